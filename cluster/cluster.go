@@ -23,7 +23,8 @@
 //
 // Files: alive.go detects offline members, members.go lists members, news.go spreads their metadata, join.go joins and
 // leaves a team, reconnect.go dials missing members, nearby.go discovers new addresses, contacts.go saves addresses,
-// remove.go removes a member and changes the token, and gate.go filters outgoing messages.
+// remove.go removes a member and changes the token, absent.go adds members that only a teammate has met, and gate.go
+// filters outgoing messages.
 package cluster
 
 import (

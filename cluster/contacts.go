@@ -15,6 +15,7 @@ import (
 const (
 	contactsFile     = "members.json"
 	removedFile      = "removed.json" // ids of removed members; added in release 0.3.0
+	tagsFile         = "team.json"    // tags of the team's tokens; added in release 0.7.0
 	contactRetention = 30 * 24 * time.Hour
 	maxURLs          = 3 // URLs remembered per member
 )
@@ -30,7 +31,8 @@ type contact struct {
 	Typed []string `json:"typed,omitempty"` // the subset of URLs that the user typed
 	Left  bool     `json:"left,omitempty"`  // the member said goodbye when it stopped
 
-	Missed bool `json:"missed,omitempty"` // this node changed its team token after it last met the member; since 0.6.0
+	Missed   bool `json:"missed,omitempty"`    // this node changed its team token after it last met the member; since 0.6.0
+	NeverMet bool `json:"never_met,omitempty"` // since 0.7.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
@@ -53,9 +55,11 @@ func savedContacts(folder *state.Folder) (contacts []contact) {
 }
 
 func (c *Cluster) load() {
-	removed, _ := os.ReadFile(c.config.Folder.Path(removedFile)) // ignore the error: most teams have removed nobody
-	json.Unmarshal(removed, &c.removed)
-	c.saved[removedFile] = cmp.Or(string(removed), "null")
+	for file, content := range map[string]any{removedFile: &c.removed, tagsFile: &c.tags} {
+		text, _ := os.ReadFile(c.config.Folder.Path(file)) // ignore the error: most teams have removed nobody
+		json.Unmarshal(text, content)
+		c.saved[file] = cmp.Or(string(text), "null")
+	}
 	b, err := os.ReadFile(c.config.Folder.Path(contactsFile))
 	if errors.Is(err, os.ErrNotExist) {
 		return
@@ -74,6 +78,7 @@ func (c *Cluster) load() {
 			k := c.entry(id)
 			c.onDisk = append(c.onDisk, saved)
 			k.Name, k.urls, k.lastSeen, k.Left, k.tokenChanged = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
+			k.NeverMet = saved.NeverMet
 			for _, url := range saved.Typed {
 				c.typed[url] = true
 			}
@@ -120,15 +125,15 @@ func (c *Cluster) save() error {
 		}
 		if !k.lastSeen.IsZero() {
 			typed := slices.DeleteFunc(slices.Clone(k.urls), func(url string) bool { return !c.typed[url] })
-			contacts = append(contacts, contact{id, k.Name, k.urls, k.lastSeen.Format(time.DateOnly), typed, k.Left, k.tokenChanged})
+			contacts = append(contacts, contact{id, k.Name, k.urls, k.lastSeen.Format(time.DateOnly), typed, k.Left, k.tokenChanged, k.NeverMet})
 		}
 	}
-	removed := slices.Clone(c.removed)
+	removed, tags := slices.Clone(c.removed), c.tags
 	c.mu.Unlock()
 	oldest := newest.Add(-contactRetention).Format(time.DateOnly)
 	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.isPinned == nil || !c.isPinned(k.ID)) })
 	slices.SortFunc(contacts, func(a, b contact) int { return cmp.Compare(a.ID, b.ID) })
-	err := errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed))
+	err := errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed), c.write(tagsFile, tags))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.onDisk = contacts

@@ -99,6 +99,7 @@ func (c *Cluster) adoptToken(id identity.ID, token identity.Token, number uint64
 type teamList struct {
 	Members []identity.ID `json:"members"`
 	Removed []identity.ID `json:"removed"`
+	Tags    []TeamTag     `json:"tags"` // since 0.7.0
 }
 
 func (c *Cluster) teamList() (r teamList) {
@@ -107,7 +108,7 @@ func (c *Cluster) teamList() (r teamList) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r.Removed = slices.Clone(c.removed)
+	r.Removed, r.Tags = slices.Clone(c.removed), c.teamTags()
 	return r
 }
 
@@ -132,6 +133,7 @@ func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, before [
 		c.removed = nil
 		maps.DeleteFunc(c.known, func(old identity.ID, _ *peerState) bool { return slices.Contains(before, old) })
 	}
+	c.tags = theirs.Tags
 	for _, removed := range gone {
 		c.remove(removed)
 	}

@@ -13,18 +13,19 @@ import (
 
 // Member is one node of the cluster.
 type Member struct {
-	ID      identity.ID
-	Name    string
-	Program string // Caucus version, such as 0.1.0; "" if the member has not connected since this node started
-	Kind    string // kind of the member's model
-	URL     string // where others can reach it
-	Version uint32 // changes whenever the member's model does
-	News    News   // summary of the member's labelled rows
-	Online  bool
-	Left    bool      // the member announced its shutdown, so nobody waits for it
-	Since   time.Time // when the member went online or offline
-	Via     string    // name of the relay to this member; "" for a direct session
-	Problem error     // why the last dial failed; nil if the member is connected or was not dialled yet
+	ID       identity.ID
+	Name     string
+	Program  string // Caucus version, such as 0.1.0; "" if the member has not connected since this node started
+	Kind     string // kind of the member's model
+	URL      string // where others can reach it
+	Version  uint32 // changes whenever the member's model does
+	News     News   // summary of the member's labelled rows
+	Online   bool
+	Left     bool      // the member announced its shutdown, so nobody waits for it
+	NeverMet bool      // this node knows the member only from a teammate; see Cluster.Introduce
+	Since    time.Time // when the member went online or offline
+	Via      string    // name of the relay to this member; "" for a direct session
+	Problem  error     // why the last dial failed; nil if the member is connected or was not dialled yet
 }
 
 // shownOffline is how long Members still lists a member that went offline.
@@ -37,6 +38,7 @@ type roster struct {
 	onDisk        []contact              // the contacts as last saved; see Knows
 	isPinned      func(identity.ID) bool // reports whether a member must never be forgotten; see KeepContacts
 	removed       []identity.ID          // members removed from the team, the newest last
+	tags          []TeamTag              // the team's tokens so far; read them with Cluster.teamTags
 	version       uint32                 // version of this node's model
 	announced     bool                   // peers may have seen the version field, so a model change must increment it
 	news          News                   // summary of this node's labelled rows
@@ -200,7 +202,7 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 	if m, ok := c.alive[id]; ok {
 		k.applyGossip(m)
 	}
-	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
+	k.Name, k.Program, k.Left, k.NeverMet, k.Problem = printable(name), printable(program), false, false, nil
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // in case it was removed, then reinvited
 	k.met, k.tokenChanged, k.lastSeen, k.givenUp, c.announced = true, false, time.Now(), time.Time{}, true
 	k.nextDial = k.lastSeen.Add(2 * c.config.Pace) // give memberlist a moment to learn of the peer

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"caucus/cluster"
+	"caucus/cluster/identity"
 	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/evaluate/heldout"
@@ -31,7 +32,9 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	batch.Start(s, files)
 	pack.Start(s, c.LentCopy)
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.leadsToOtherTeam))
-	if err := lend.Start(s.Team, c.LentCopy, c.HiddenTest.Gate.Wait); err != nil {
+	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
+	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent})
+	if err := lend.Start(s, lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed}); err != nil {
 		return err
 	}
 	labelled, err := labels.Start(s, labels.Config{From: c.LabelsFrom, Drop: c.Drop, KeepsTest: c.keepsTest()})
@@ -43,7 +46,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 		return err
 	}
 	student.Start(s, student.Config{Taken: test.Taken, Table: c.Table, Params: c.Params, Gate: test.Gate})
-	evaluate.Start(s, c.examConfig(labelled, test), files)
+	evaluate.Start(s, c.examConfig(heldOut, labelled, test), files)
 
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
@@ -59,11 +62,11 @@ func (c Config) keepsTest() bool {
 	return c.HiddenTest.Test != nil || hiddentest.HasKeptATest(c.Folder.Path(hiddentest.Dir))
 }
 
-func (c Config) examConfig(labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
+func (c Config) examConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
 	_, isNotebook := c.Model.(*upstream.Server)
 	return evaluate.Config{
-		Config: heldout.Config{Table: c.Table, Given: c.HeldOut},
-		File:   c.File, Labelled: labelled.TrainingRows, Test: test, Credits: c.LentCopy != nil && !isNotebook, For: c.For, Here: c.Here,
+		Table: c.Table, HeldOut: heldOut,
+		File: c.File, Labelled: labelled.TrainingRows, Test: test, Credits: c.lendsModel() && !isNotebook, For: c.For, Here: c.Here,
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/lend"
 	"caucus/node/addon/uploads"
 	"caucus/node/privacy"
 	"caucus/node/server"
@@ -35,7 +36,8 @@ type Config struct {
 	File        string                       // path of the training data, for messages; may be empty
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
-	LentCopy    []byte                       // Model as a file for other members, from lend.Pack; nil if it is not lent
+	LentCopy    []byte                       // Model as a file for other members, from lend.Pack, or its answers; nil if nothing is lent
+	Mailed      []*lend.Parcel               // members that came as files
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
 	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent
 	Tunnel      string                       // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none

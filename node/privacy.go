@@ -9,6 +9,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/lend/answers"
 	"caucus/node/addon/upstream"
 	"caucus/node/api"
 	"caucus/node/privacy"
@@ -19,7 +21,8 @@ import (
 
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
-	card := team.Card{Card: c.Model.Card().Redacted(c.MinRows), Groups: c.Groups, Lends: c.LentCopy != nil, MembersOnly: c.MembersOnly}
+	card := team.Card{Card: c.Model.Card().Redacted(c.MinRows), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
+	card.LentAnswers = answers.Count(c.LentCopy, card.Card)
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
@@ -31,6 +34,15 @@ func (c Config) card() team.Card {
 		}
 	}
 	return card
+}
+
+func (c Config) lendsModel() bool { return c.LentCopy != nil && !answers.Is(c.LentCopy) }
+
+// Export returns what a node with this configuration would lend, as a file that key signs. It starts no node.
+func (c Config) Export(key *identity.Key) ([]byte, error) {
+	card := c.card()
+	card.Format = team.CardFormat
+	return lend.WriteFile(key, c.Name, card, c.LentCopy, heldout.New(heldout.Config{Table: c.Table}, c.Model, card.Least))
 }
 
 // PrivacyFacts returns the facts for the report on what data leaves this node, as far as they are known before it starts.

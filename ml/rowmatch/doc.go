@@ -14,6 +14,7 @@
 //	FeatureKey           column order, the label          labels: is this a correction?      stored
 //	ShortHash            nothing                          labels: sampling, transfers        sent
 //	SecretID             the label, later drops           labels: rows with dropped columns  stored
+//	QuestionHash         number format, last digits       lent answers, sealed votes         sent, hashed again
 //	TableDigest          row order                        heldout: same table?               sent, hashed again
 //	OrderDigest          all features                     heldout: same target column?       sent, hashed again
 //	ColumnDigest         other columns, column order      heldout: same features?            sent

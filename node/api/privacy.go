@@ -7,6 +7,8 @@ const (
 	SentNothing   = "nothing" // no data from a table, a model or a question
 	SentCards     = "cards"
 	SentCopies    = "copies"
+	SentPassedOn  = "copies of others"
+	SentSealed    = "sets of encrypted held-out votes" // they travel with a copy
 	SentLabelled  = "labelled rows"
 	SentQuestions = "rows of questions"
 	SentMadeUp    = "made-up rows" // synthetic rows, built only from model cards and cluster means of training rows

@@ -71,6 +71,7 @@ type voter struct {
 	ballots        []vote.Ballot // one for each row, if the outcome is api.OK
 	took           time.Duration
 	lacks          []string // the model's columns that no row has a value for, the most important first
+	notLent        int      // the number of rows that its lent answers don't cover
 	lacksKeyColumn bool     // the model is much worse without the columns listed in lacks
 }
 
@@ -112,7 +113,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	}
 	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
-	r.notes = slices.Concat(r.joinNote(), r.awayNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
+	r.notes = slices.Concat(r.joinNote(), r.awayNote(), r.notLentNotes(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Internal {
 		if r.Consensus = r.consensus(); o.Explain {
@@ -176,10 +177,14 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 // askVoter gets m's votes on rows that are already in m's column order. The second context adds the round's timeout to ctx.
 func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
 	m, whyNot := r.answerer(m)
+	m, notLent := r.beyondAnswers(m, given)
 	if whyNot != "" {
 		return voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}
 	}
-	v := voter{Member: m, outcome: api.OK}
+	if notLent > 0 && notLent == len(given) {
+		return r.withoutAnswers(m)
+	}
+	v := voter{Member: m, outcome: api.OK, notLent: notLent}
 	if !m.CanVote() {
 		v.outcome, v.reason = m.Absence()
 		return v

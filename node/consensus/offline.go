@@ -12,8 +12,8 @@ import (
 )
 
 // away names the teammates that would vote, but are offline and were not asked. It skips those that left on purpose before
-// yesterday, and those whose name a current member has. justGone is how many of the named were still seen today or
-// yesterday.
+// yesterday without lending, and those whose name a current member has. justGone is how many of the named were still seen
+// today or yesterday.
 func (r *Round) away() (names []string, justGone int) {
 	if r.options.Here { // a local-only round would not ask them anyway
 		return nil, 0
@@ -22,7 +22,8 @@ func (r *Round) away() (names []string, justGone int) {
 	for _, m := range r.Away {
 		isListed := slices.ContainsFunc(r.Members, func(other *team.Member) bool { return other.ID == m.ID || other.Name == m.Name })
 		isRecent := m.Since.Format(time.DateOnly) >= yesterday
-		if !m.SharesTask() || isListed || slices.Contains(names, m.Name) || m.Left && !isRecent {
+		isExpected := m.NeverMet && m.Profile == nil || m.SharesTask() && (!m.Left || isRecent || m.IsLender())
+		if !isExpected || isListed || slices.Contains(names, m.Name) {
 			continue
 		}
 		names = append(names, m.Name)
@@ -37,7 +38,7 @@ func (r *Round) away() (names []string, justGone int) {
 func (r *Round) offline() []string {
 	names, _ := r.away()
 	for _, v := range r.voters {
-		if v.outcome == api.Offline {
+		if v.outcome == api.Offline || v.notLent > 0 && !v.Online {
 			names = append(names, v.Name)
 		}
 	}

@@ -200,10 +200,13 @@ func nonVotersText(silent []api.Vote) string {
 // copiesInWords says whose copies voted, and from when: " (bo voted through a copy of its model, lent on Tuesday)".
 func (r *Round) copiesInWords() string {
 	var names []string
-	oldest := time.Now()
+	oldest, one, several := time.Now(), "a copy of its model", "copies of their models"
 	for _, v := range r.voters {
 		if v.Copy != nil && v.voted(0) {
 			names = append(names, v.Name)
+			if v.Copy.IsAnswers() {
+				one, several = "a copy of its answers", "copies"
+			}
 			if v.Copy.Time.Before(oldest) {
 				oldest = v.Copy.Time
 			}
@@ -213,9 +216,9 @@ func (r *Round) copiesInWords() string {
 	case 0:
 		return ""
 	case 1:
-		return fmt.Sprintf(" (%s voted through a copy of its model, lent %s)", names[0], day(oldest))
+		return fmt.Sprintf(" (%s voted through %s, lent %s)", names[0], one, day(oldest))
 	default:
-		return fmt.Sprintf(" (%s voted through copies of their models, lent %s)", withAnd(names), day(oldest))
+		return fmt.Sprintf(" (%s voted through %s, lent %s)", withAnd(names), several, day(oldest))
 	}
 }
 

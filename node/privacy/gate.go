@@ -37,6 +37,8 @@ type rule struct {
 var rules = map[string]rule{
 	api.SentCards:     {blockedReply: noCard},
 	api.SentCopies:    {},
+	api.SentPassedOn:  {},
+	api.SentSealed:    {},
 	api.SentHeldOut:   {},
 	api.SentVotes:     {},
 	api.SentMadeUp:    {},

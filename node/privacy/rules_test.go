@@ -51,8 +51,9 @@ func digits(most int) rule {
 var rules = map[string]map[string]rule{
 	"team.Card": {
 		"Format": setting, "Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
-		"Order": digest, "Spare": name, "HandsOut": digest,
+		"Order": digest, "Spare": name, "HandsOut": digest, "LentAnswers": ofAll,
 	},
+	"team.Edition":   {"Run": setting, "Change": setting},
 	"team.LeakCheck": {"Leak": setting, "Cells": digest}, // see also TestWhatChangesTheDigestOfColumns
 	"api.Card":       {"Name": name, "Version": setting, "For": setting, "Classes": label},
 	"ml.Card": {

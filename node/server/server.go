@@ -52,6 +52,7 @@ type Hooks struct {
 	OnRound      []func()                             // called after each joint answer
 	OnAwait      []func() (done func())               // called when a request begins to wait for the team; done is called when the wait ends
 	OnRemove     []func(nameOrID string) (found bool) // called to forget a removed member
+	OnLeave      []func(context.Context)              // called before this node leaves its team, while the members can still be reached
 	WeightsReady []func(*team.View) bool              // GET /weights waits a moment for all of these to return true
 }
 

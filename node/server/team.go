@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"fmt"
 	"syscall"
 	"time"
 
@@ -17,6 +18,11 @@ func (s *Server) members(c *gin.Context) (any, error) {
 }
 
 func (s *Server) remove(c *gin.Context) (any, error) {
+	for _, m := range s.Team.Now().Members {
+		if m.Name == c.Param("name") && m.Lent != nil && m.Lent.Mailed && !s.Team.Cluster.Knows(m.ID) {
+			return nil, fmt.Errorf("%s votes from a file. Start your node without that file in --with", m.Name)
+		}
+	}
 	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		return nil, diskProblem(err)
@@ -39,6 +45,9 @@ func (s *Server) forget(nameOrID string) (found bool) {
 }
 
 func (s *Server) leave(c *gin.Context) (any, error) {
+	for _, sayGoodbye := range s.OnLeave {
+		sayGoodbye(c.Request.Context())
+	}
 	if err := s.Team.Cluster.Leave(); err != nil {
 		return nil, diskProblem(err)
 	}

@@ -56,7 +56,7 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 		return updateForPictures
 	}
 	if caucus.CompareVersions(program, "0.4.0") >= 0 {
-		return t.ownCard()
+		return t.OwnCard()
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -159,6 +159,9 @@ func (t *Team) changeCard(change func(*Profile)) {
 	t.Update(func(f *Facts) {
 		p := *f.Cards[f.Self.ID]
 		change(&p)
+		if p.Edition.Run != 0 {
+			p.Edition.Change++
+		}
 		f.Cards[f.Self.ID] = NewProfile(p.Card, 0, p.model)
 	})
 	t.Refresh() // update the view before the other members fetch the new card
@@ -186,7 +189,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	if last := saved[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
 		own.Credit = last.Credit // reuse the saved scores, so that a restart does not change the answers
 	}
-	own.Card, own.Format = t.UnredactedCard(model).Redacted(own.Least), cardFormat
+	own.Card, own.Format = t.UnredactedCard(model).Redacted(own.Least), CardFormat
 	t.facts.Cards[self] = NewProfile(own, 0, model)
 }
 

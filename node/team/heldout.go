@@ -86,8 +86,8 @@ func (t *Team) renewDigests() {
 	t.Cluster.ModelChanged()
 }
 
-// ownCard returns this node's model card. Unlike the one in a View, its table hashes always use the team's current token.
-func (t *Team) ownCard() Card {
+// OwnCard returns this node's model card. Unlike the one in a View, its table hashes always use the team's current token.
+func (t *Team) OwnCard() Card {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.renewDigests()

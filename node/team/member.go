@@ -48,21 +48,6 @@ type Answerer struct {
 	lookUp    LookUp // swaps in out-of-fold predictions for training rows; set only for this node
 }
 
-// A Copy is a snapshot of a member's model, lent to this node so that it can vote locally.
-type Copy struct {
-	Name    string    // the lender's name
-	Version uint32    // version of the lender's card and model
-	Time    time.Time // when the copy was last known to equal the lender's model
-	File    []byte
-	Model   ml.Model `json:"-"`
-}
-
-// Fits reports whether a model has the columns and the labels of a card.
-func Fits(m ml.Model, card ml.Card) bool {
-	own := m.Card().Canonical()
-	return slices.Equal(ml.Names(own.Columns), ml.Names(card.Columns)) && slices.Equal(own.Labels, card.Labels)
-}
-
 // A Profile is a member's model card, plus values derived from it for comparing the member with others.
 type Profile struct {
 	Card
@@ -101,16 +86,18 @@ type Card struct {
 	HandsOut  string `json:"hands_out,omitempty"`  // hash of the training table that it gives to members (--hand-out)
 
 	// Since format 7.
-	LeakCheck LeakCheck `json:"leak_check,omitzero"`
+	LeakCheck   LeakCheck `json:"leak_check,omitzero"`
+	LentAnswers int       `json:"lent_answers,omitempty"` // teammates may fetch its answers to this many rows; Lends is false then
+	Edition     Edition   `json:"edition,omitzero"`
 
 	// Credit says how well each model predicts this member's training rows, by the model's owner. It covers the models that
 	// teammates have lent to the member, and its own, which is scored out of fold.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
 
-// cardFormat is the current value of Card.Format. Release 0.1.0 sends neither Format nor Groups, and 0.2.0 sends 2. Since
+// CardFormat is the current value of Card.Format. Release 0.1.0 sends neither Format nor Groups, and 0.2.0 sends 2. Since
 // format 4, cards are redacted for privacy.
-const cardFormat = 7
+const CardFormat = 7
 
 // NewProfile builds a profile from a model card, which may be untrusted input. model makes the member's predictions.
 func NewProfile(card Card, version uint32, model ml.Model) *Profile {
@@ -138,7 +125,8 @@ func (m Member) AnsweredBy(c *Copy) *Member {
 	case !m.restarted:
 		m.Model = m.model
 	}
-	_, m.InProcess = m.Model.(*train.Model)
+	_, isBuiltIn := m.Model.(*train.Model)
+	m.InProcess = isBuiltIn || c.IsAnswers()
 	m.timeout = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }

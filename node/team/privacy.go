@@ -38,13 +38,19 @@ func (v *View) addPublicView(f Facts) {
 			hidden[id] = true
 		}
 	}
+	for _, m := range f.Away {
+		if m.NeverMet && f.Cards[m.ID] == nil { // without its card, it may be for members only
+			hidden[m.ID] = true
+		}
+	}
 	if v.Public = v; len(hidden) == 0 {
 		return
 	}
 	isHidden := func(m cluster.Member) bool { return hidden[m.ID] }
 	f.Others = slices.DeleteFunc(slices.Clone(f.Others), isHidden)
 	f.Away = slices.DeleteFunc(slices.Clone(f.Away), isHidden)
-	f.Cards = maps.Clone(f.Cards) // remove their model cards too, or the local copies of their models would vote
+	f.Cards, f.Copies = maps.Clone(f.Cards), maps.Clone(f.Copies)
+	maps.DeleteFunc(f.Copies, func(id identity.ID, _ *Copy) bool { return hidden[id] })
 	maps.DeleteFunc(f.Cards, func(id identity.ID, _ *Profile) bool { return hidden[id] })
 	if hidden[f.Trust.Best] {
 		f.Trust.Reason = "each vote counts as was learnt from labelled rows"
@@ -62,7 +68,7 @@ func (v *View) IsShutOut(m *Member) bool {
 // through the local copy of its model. If that is impossible, whyNot gives the reason.
 func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 	switch {
-	case m.Profile != nil && m.Asks != "":
+	case m.Profile != nil && m.Asks != "" && m.Lent == nil:
 		return m, "it sends the rows to " + m.Asks
 	case m.ID != v.Self.ID && m.Lent == nil:
 		return m, "it has lent no copy"

@@ -161,6 +161,9 @@ func (v *View) fingerprint() uint64 {
 		if m.CanVote() {
 			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)
 		}
+		if m.Lent != nil {
+			fmt.Fprint(h, m.Lent.Version)
+		}
 	}
 	return h.Sum64()
 }

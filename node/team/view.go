@@ -71,6 +71,7 @@ type Packed interface {
 
 // Build computes a view from the facts. It uses no network and no clock.
 func Build(f Facts) *View {
+	f.Cards = f.cardsWithCopies()
 	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnExam: f.OwnExam, For: f.For}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	uses := map[string]int{} // how many members have each name
@@ -116,18 +117,6 @@ func Build(f Facts) *View {
 	return v
 }
 
-// withLenders returns the other members, and those that are away but have left a copy of their model.
-func (f Facts) withLenders() []cluster.Member {
-	members := slices.Clone(f.Others)
-	for id, c := range f.Copies {
-		if p := f.Cards[id]; p != nil && !slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == id }) {
-			members = append(members, cluster.Member{ID: id, Name: c.Name, Kind: p.Kind, Version: c.Version})
-		}
-	}
-	slices.SortFunc(members, func(a, b cluster.Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	return members
-}
-
 func (f Facts) member(where cluster.Member) *Member {
 	m := &Member{Member: where}
 	p := f.Cards[m.ID]
@@ -149,17 +138,6 @@ func (f Facts) member(where cluster.Member) *Member {
 	m.Profile = p.inUnitOf(own.Card.Card)
 	m.OtherTask = otherTask(own, m.Profile)
 	return m.AnsweredBy(m.Copy)
-}
-
-// chooseLentModel lets c, the local copy of m's model, vote for m if it matches m's model card p, unless m is online with a
-// newer model.
-func (m *Member) chooseLentModel(c *Copy, p *Profile) {
-	if c == nil || !p.Lends || !Fits(c.Model, p.Card.Card) {
-		return
-	}
-	if m.Lent = c; !m.Online || c.Version == p.version {
-		m.Copy = c
-	}
 }
 
 func (v *View) addAway(f Facts) {

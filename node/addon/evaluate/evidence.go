@@ -23,7 +23,7 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 	e.mu.Unlock()
 	ev.HasCells = map[identity.ID]bool{}
 	for _, m := range v.Voters {
-		ev.HasCells[m.ID] = m.Profile != nil && m.LeakCheck.Passed && e.heldOut.HasCellsOf(m)
+		ev.HasCells[m.ID] = m.Profile != nil && m.LeakCheck.Passed && e.HeldOut.HasCellsOf(m)
 	}
 	if e.Table != nil {
 		ev.TableRows = e.Table.Len()
@@ -32,7 +32,7 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 	e.onLabelled(ctx, &ev)
 	if e.Test != nil {
 		asked, answers, votes, units := e.Test.Evidence(v)
-		ev.Test = e.sentRows(&ev, e.heldOut.NewFinder(), asked, answers, votes)
+		ev.Test = e.sentRows(&ev, e.HeldOut.NewFinder(), asked, answers, votes)
 		for k, unit := range units {
 			ev.Test[k].Case = 1 + int(unit) // related rows share a Case; table rows use the same numbers, but are scored separately
 		}
@@ -71,7 +71,7 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	}
 	votes := e.votes.Ask(team.WithContentKind(ctx, api.SentLabelled), v, q)
 	ev.LabelledCount = len(labelled)
-	for k, row := range e.sentRows(ev, e.heldOut.NewFinder(), q.Rows, answers, votes) {
+	for k, row := range e.sentRows(ev, e.HeldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
 		case math.IsNaN(row.Number):
 		case k < len(others):

@@ -23,6 +23,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node/addon/evaluate/collect"
@@ -43,7 +44,8 @@ const resultsFile = "worth.json"
 
 // Config says which rows with known answers the team is evaluated on, and what may be sent to teammates.
 type Config struct {
-	heldout.Config
+	Table    *dataset.Dataset                  // the training data of this node's model; nil if unknown
+	HeldOut  *heldout.Votes                    // the out-of-fold votes on Table
 	File     string                            // path of the table's file; may be empty
 	Labelled func() (own, others []labels.Row) // returns this node's and its teammates' labelled rows
 	Credits  bool                              // tell teammates how their models score on our rows, which can leak single rows
@@ -58,7 +60,6 @@ type Examiner struct {
 	team        *team.Team
 	initialCard ml.Card     // this node's card at startup; its columns may be renamed later
 	groups      *groups.Set // clusters of the training rows; nil if this node does not publish them
-	heldOut     *heldout.Votes
 	votes       collect.Cache
 	last        atomic.Pointer[judge.Result]
 
@@ -83,11 +84,9 @@ type results struct {
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
 func Start(s *server.Server, c Config, files *uploads.Store) {
 	t := s.Team
-	c.Sent = func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	self := t.Now().Self
 	e := &Examiner{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.OutOfFold{}}
 	e.load()
-	e.heldOut = heldout.Start(t, c.Config)
 	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
 	e.votes.Load(t.Folder)
 	t.Refresh() // the first exam needs a view with the state that was just loaded
@@ -205,7 +204,7 @@ func (e *Examiner) updateResults(change func(*results)) {
 	before, _ := json.Marshal(e.results)
 	change(&e.results)
 	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ judge.FileResult) bool {
-		return id != e.team.Now().Self.ID && !e.team.Cluster.Knows(id)
+		return !e.team.Knows(id)
 	})
 	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
 		if err := e.team.Folder.WriteOrRetry(resultsFile, text); err != nil {

@@ -31,7 +31,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 	o.WaitAll, o.Exam = true, true
 	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
-		finder = e.heldOut.NewFinder()
+		finder = e.HeldOut.NewFinder()
 	}
 	var waiting []judge.Row
 	var answered int // number of rows that have a right answer

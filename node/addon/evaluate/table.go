@@ -24,7 +24,7 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	var inTable []int
 	switch {
 	case v.Self.HasFolds():
-		inTable = e.heldOut.Rows()
+		inTable = e.HeldOut.Rows()
 	case !needsTable(v):
 		return nil, nil
 	default:
@@ -32,17 +32,20 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 		if err != nil {
 			return nil, err
 		}
-		inTable = e.heldOut.SortByKey(baseline.Rows)
+		inTable = e.HeldOut.SortByKey(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), maxTableRows)]
-	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable), Keys: e.heldOut.Keys(inTable)}
+	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable), Keys: e.HeldOut.Keys(inTable)}
 	q.HeldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
-		return e.heldOut.Of(ctx, m, inTable)
+		return e.HeldOut.Of(ctx, m, inTable)
 	}
 	q.Answerers = func(m *team.Member) []*team.Member {
-		if judge.CanAskByIndex(m) {
+		switch {
+		case judge.CanAskByIndex(m) && m.Copy != nil && m.Copy.Table.HeldOut != nil:
+			return []*team.Member{m}
+		case judge.CanAskByIndex(m):
 			return []*team.Member{m.AnsweredBy(nil)}
-		} else if m.Lent != nil && judge.OnTable(m) == vote.OtherRows {
+		case m.HasLentModel() && judge.OnTable(m) == vote.OtherRows:
 			return []*team.Member{m.AnsweredBy(m.Lent)}
 		}
 		return nil
@@ -69,10 +72,10 @@ func needsTable(v *team.View) bool {
 func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]judge.Row, error) {
 	answerers := func(m *team.Member) []*team.Member {
 		switch {
-		case m.Lent != nil && (needs[m] || judge.OnTable(m) == vote.OtherRows):
+		case m.HasLentModel() && (needs[m] || judge.OnTable(m) == vote.OtherRows):
 			return []*team.Member{m.AnsweredBy(m.Lent)}
 		case needs[m] && m.MaxRows == 0 && !m.TakesFile() && !(v.Self.MembersOnly && v.IsShutOut(m)):
-			return []*team.Member{m}
+			return []*team.Member{m.AnsweredBy(nil)}
 		}
 		return nil
 	}
@@ -93,7 +96,7 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	for k, row := range unseen.Rows {
 		at[row] = k
 	}
-	inTable := e.heldOut.SortByKey(unseen.Rows)[:min(len(unseen.Rows), maxTableRows)]
+	inTable := e.HeldOut.SortByKey(unseen.Rows)[:min(len(unseen.Rows), maxTableRows)]
 	votes := make([][]vote.Ballot, len(inTable))
 	for k, row := range inTable {
 		votes[k] = slices.Clone(byGroup[e.groupOf(row)])

@@ -150,7 +150,7 @@ func readResults(path string) (results, error) {
 func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered bool) {
 	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
-	if !isKnown && len(k.results) >= maxResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
+	if !isKnown && len(k.results) >= maxResults || !k.team.Knows(m.ID) {
 		return
 	}
 	r.Model, r.Tries = m.Kind, old.Tries

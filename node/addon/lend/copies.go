@@ -1,254 +1,258 @@
 package lend
 
 import (
-	"bytes"
-	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
-	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/node/api"
+	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/team"
 )
 
-// borrowed is the JSON format in which a lent copy is saved.
+// Each owner has a file in these subfolders of the state folder.
+const (
+	lentFolder     = "lent"      // its copy
+	manifestFolder = "manifests" // its newest manifest, which changes more often, and outlives a withdrawn copy; since format 7
+)
+
+const (
+	MaxCopies = 50  // copies that a node keeps from its teammates
+	maxOwners = 500 // owners of copies and of withdrawals
+)
+
+var errNoRoom = fmt.Errorf("this node has %d lent models already", MaxCopies)
+
+// borrowed is the JSON format of a file in lentFolder.
 type borrowed struct {
 	ID   identity.ID
 	Card ml.Card
 	team.Copy
+	Manifest []byte `json:",omitempty"` // since format 7, like Votes
+	Votes    []byte `json:",omitempty"`
 }
 
-// Copies are the models that this node has borrowed. Each has a file in the state folder.
+// A loan is what this node has from one owner. Any field may be nil.
+type loan struct {
+	newest *manifest  // the owner's last word; older manifests are refused
+	copy   *team.Copy // the copy that votes; it is older than newest until the new parts have come
+	parcel *Parcel    // copy as it is passed on; nil if a release before 0.7.0 has lent it
+}
+
+// isComplete reports whether this node has all that the newest manifest describes.
+func (l loan) isComplete() bool {
+	return l.newest.isWithdrawal() || l.parcel != nil && l.parcel.edition() == l.newest.edition()
+}
+
+// Copies stores what this node has borrowed, in memory and in the state folder.
 type Copies struct {
 	folder *state.Folder
 	log    *slog.Logger
+	table  *heldout.Votes // opens the held-out votes of copies; may be nil
 
 	mu        sync.Mutex
-	byOwner   map[identity.ID]*team.Copy
+	loans     map[identity.ID]loan
 	downloads map[identity.ID]*download
 }
 
-// A download is the part of a member's model file that has arrived so far.
-type download struct {
-	sum     [sha256.Size]byte
-	file    []byte
-	refused *uint32 // version of the model that was unusable and is not requested again; nil if none
-}
-
-const (
-	lentFolder = "lent" // subfolder of the state folder
-	MaxCopies  = 50
-)
-
-var topicCopy = cluster.Topic{Name: "copy", Question: cluster.One(api.SentNothing), Answer: sentCopies}
-
-func sentCopies(_ context.Context, body []byte) (string, int) {
-	if len(body) <= sha256.Size { // only the hash was sent, because the member already has the file
-		return api.SentCopies, 0
-	}
-	return api.SentCopies, 1
-}
-
-// Start makes the node download the models that its teammates lend. If file, this node's saved model, is not nil, teammates
-// may download it in turn. maySend must approve each such transfer, and may block.
-func Start(t *team.Team, file []byte, maySend func(cancel <-chan struct{}) bool) error {
-	c, err := Open(t.Folder, t.Log)
-	if err != nil {
-		return err
-	}
-	if file != nil {
-		t.Cluster.HandleFetch(topicCopy, func(have []byte, w io.Writer) error {
-			if !maySend(t.Context().Done()) {
-				return errors.New("this node lends no model")
-			}
-			return Send(w, file, have)
-		})
-	}
-	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // remember offline lenders, or Prune drops their models
-	show := func(f *team.Facts) { f.Copies = c.All() }
-	t.Update(show)
-	t.FetchMissing(10*time.Second, c.Lacks, func(ctx context.Context, m *team.Member) error {
-		defer t.Update(show)
-		err := c.Fetch(m, func(have []byte) (io.ReadCloser, error) { return t.Cluster.Fetch(ctx, m.ID, topicCopy, have) })
-		if err != nil {
-			t.Log.Warn("cannot fetch the model that a member lends. It is asked itself", "member", m.Name, "error", err)
-		}
-		return err
-	})
-	t.Watch(func(_ context.Context, v *team.View) {
-		if c.Prune(func(id identity.ID) bool {
-			m := v.Member(id)
-			return t.Cluster.Knows(id) && (m == nil || m.Profile == nil || m.Lends)
-		}) {
-			t.Update(show)
-		}
-	})
-	return nil
-}
-
 // Open loads the copies saved in the state folder, and deletes damaged ones.
-func Open(folder *state.Folder, log *slog.Logger) (*Copies, error) {
-	c := &Copies{folder: folder, log: log, byOwner: map[identity.ID]*team.Copy{}, downloads: map[identity.ID]*download{}}
-	if err := os.MkdirAll(folder.Path(lentFolder), 0o700); err != nil {
-		return nil, state.CannotWrite(folder.Path(lentFolder), err)
+func Open(folder *state.Folder, log *slog.Logger, table *heldout.Votes) (*Copies, error) {
+	c := &Copies{folder: folder, log: log, table: table, loans: map[identity.ID]loan{}, downloads: map[identity.ID]*download{}}
+	if err := c.loadEach(lentFolder, c.loadCopy); err != nil {
+		return nil, err
 	}
-	files, _ := os.ReadDir(folder.Path(lentFolder)) // ignore the error: missing copies are fetched again
+	return c, c.loadEach(manifestFolder, c.loadManifest)
+}
+
+func (c *Copies) loadEach(subfolder string, load func(identity.ID, []byte) error) error {
+	dir := c.folder.Path(subfolder)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return state.CannotWrite(dir, err)
+	}
+	files, _ := os.ReadDir(dir) // ignore the error: missing copies are fetched again
 	for _, file := range files {
-		path := folder.Path(filepath.Join(lentFolder, file.Name()))
-		var copied borrowed
+		path := filepath.Join(dir, file.Name())
 		text, err := os.ReadFile(path)
 		if err == nil {
-			err = json.Unmarshal(text, &copied)
-		}
-		if err == nil && file.Name() != string(copied.ID) {
-			err = errors.New("it was not written to the end")
-		}
-		if err == nil {
-			copied.Model, err = Read(copied.File, copied.Card)
-		}
-		if err == nil {
-			err = c.add(copied.ID, &copied.Copy)
+			err = load(identity.ID(file.Name()), text)
 		}
 		if err != nil {
-			log.Warn("a lent model is damaged. This node fetches it again", "file", path, "error", err)
+			c.log.Warn("a lent model is damaged. This node fetches it again", "file", path, "error", err)
 			os.Remove(path)
 		}
 	}
-	return c, nil
-}
-
-func fileOf(id identity.ID) string { return filepath.Join(lentFolder, string(id)) }
-
-// add stores a member's copy, replacing its previous one.
-func (c *Copies) add(id identity.ID, copied *team.Copy) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.byOwner[id] == nil && len(c.byOwner) == MaxCopies {
-		return errNoRoom
-	}
-	c.byOwner[id] = copied
 	return nil
 }
 
-var errNoRoom = fmt.Errorf("this node has %d lent models already", MaxCopies)
+var errHalfWritten = errors.New("it was not written to the end")
 
-func (c *Copies) hasRoom(id identity.ID) bool {
+func (c *Copies) loadCopy(id identity.ID, text []byte) error {
+	var saved borrowed
+	err := json.Unmarshal(text, &saved)
+	switch {
+	case err != nil:
+		return err
+	case saved.ID != id:
+		return errHalfWritten
+	case !hasRoom(c.loans, id):
+		return errNoRoom
+	case saved.Manifest == nil:
+		if saved.Model, err = Read(saved.File, saved.Card); err == nil {
+			c.loans[id] = loan{copy: &saved.Copy}
+		}
+		return err
+	}
+	p := &Parcel{file: saved.File, votes: saved.Votes}
+	if p.manifest, err = parseManifest(saved.Manifest); err != nil {
+		return err
+	}
+	if err := p.load(nil); err != nil {
+		return err
+	}
+	c.loans[id] = loan{p.manifest, p.asCopy(c.table), p}
+	return nil
+}
+
+func (c *Copies) loadManifest(id identity.ID, signed []byte) error {
+	m, err := parseManifest(signed)
+	if err != nil {
+		return err
+	}
+	if m.owner != id {
+		return errHalfWritten
+	}
+	if m.edition().After(c.loans[id].newest.edition()) {
+		c.apply(m)
+	}
+	return nil
+}
+
+func hasRoom(loans map[identity.ID]loan, id identity.ID) bool {
+	others := 0
+	for owner, l := range loans {
+		if owner != id && !l.newest.isWithdrawal() {
+			others++
+		}
+	}
+	return others < MaxCopies
+}
+
+// lacks reports whether an offer is newer or more complete than what this node has, and there is room for it.
+func (c *Copies) lacks(o offer) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.byOwner[id] != nil || len(c.byOwner) < MaxCopies
+	l := c.loans[o.Owner]
+	isNews := o.Edition.After(l.newest.edition()) || o.Edition == l.newest.edition() && !l.isComplete()
+	return isNews && (o.Withdrawal || hasRoom(c.loans, o.Owner))
+}
+
+// setManifest stores m if it is its owner's newest.
+func (c *Copies) setManifest(m *manifest) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	l, isKnown := c.loans[m.owner]
+	switch {
+	case !m.edition().After(l.newest.edition()):
+		return nil
+	case !isKnown && len(c.loans) >= maxOwners, !m.isWithdrawal() && !hasRoom(c.loans, m.owner):
+		return errNoRoom
+	}
+	c.write(manifestFolder, m.owner, m.signed)
+	c.apply(m)
+	return nil
+}
+
+// apply makes m its owner's newest manifest. If m has new parts, the old copy votes until these have come, unless its owner
+// has switched on --members-only.
+func (c *Copies) apply(m *manifest) {
+	l := c.loans[m.owner]
+	l.newest = m
+	switch old := l.parcel; {
+	case old != nil && m.hasPartsOf(old.manifest) && team.Fits(old.model, m.Card.Card):
+		l.parcel = &Parcel{m, old.file, old.votes, old.model}
+		l.copy = l.parcel.asCopy(c.table)
+	case m.isWithdrawal(), old != nil && m.Card.MembersOnly && !old.Card.MembersOnly:
+		l.copy, l.parcel = nil, nil
+		c.remove(lentFolder, m.owner)
+	}
+	c.loans[m.owner] = l
+}
+
+// setParcel stores a loaded parcel, unless it was withdrawn or replaced while it was on its way.
+func (c *Copies) setParcel(p *Parcel) {
+	copied := p.asCopy(c.table)
+	text, _ := json.Marshal(borrowed{p.owner, p.Card.Card, *copied, p.signed, p.votes}) // cannot fail: the card came as JSON
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.loans[p.owner].newest.edition() == p.edition() {
+		c.loans[p.owner] = loan{p.manifest, copied, p}
+		c.write(lentFolder, p.owner, text)
+	}
+}
+
+// setUnsigned stores the copy of a release before 0.7.0.
+func (c *Copies) setUnsigned(fetched *borrowed, hasChanged bool) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !hasRoom(c.loans, fetched.ID) { // concurrent downloads have taken the last free slot
+		return errNoRoom
+	}
+	c.loans[fetched.ID] = loan{copy: &fetched.Copy}
+	if hasChanged {
+		text, _ := json.Marshal(fetched) // cannot fail: the card came as JSON
+		c.remove(manifestFolder, fetched.ID)
+		c.write(lentFolder, fetched.ID, text)
+	}
+	return nil
+}
+
+func (c *Copies) write(subfolder string, id identity.ID, content []byte) {
+	if err := c.folder.WriteOrRetry(filepath.Join(subfolder, string(id)), content); err != nil {
+		c.log.Warn("a lent model is not saved yet", "member", id, "error", err)
+	}
+}
+
+func (c *Copies) remove(subfolder string, id identity.ID) {
+	_ = c.folder.Remove(filepath.Join(subfolder, string(id))) // ignore the error: there may be no such file
+}
+
+func (c *Copies) snapshot() map[identity.ID]loan {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.loans)
 }
 
 // All returns the copies, keyed by owner.
 func (c *Copies) All() map[identity.ID]*team.Copy {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return maps.Clone(c.byOwner)
-}
-
-// state returns a member's current copy (nil if there is none) and its download, which it creates if needed.
-func (c *Copies) state(id identity.ID) (*team.Copy, *download) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.downloads[id] == nil {
-		c.downloads[id] = &download{}
-	}
-	return c.byOwner[id], c.downloads[id]
-}
-
-// Lacks reports whether m's model should be downloaded: m lends it, this node lacks the current version, and there is room.
-func (c *Copies) Lacks(m *team.Member) bool {
-	if m.Profile == nil || m.CardPending || !m.Lends || !c.hasRoom(m.ID) {
-		return false
-	}
-	old, f := c.state(m.ID)
-	return (old == nil || old.Version != m.Version) && (f.refused == nil || *f.refused != m.Version)
-}
-
-// Fetch downloads m's model, resuming an interrupted download. The ask callback sends the request, whose body is the file's
-// hash and the number of bytes received so far. For each member, only one call may run at a time.
-func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, error)) (err error) {
-	if !c.hasRoom(m.ID) {
-		return errNoRoom
-	}
-	old, f := c.state(m.ID)
-	if f.file == nil && old != nil { // usually the model is unchanged, and then only its hash is transferred
-		f.sum, f.file = sha256.Sum256(old.File), old.File
-	}
-	if err := f.read(ask); err != nil {
-		return err
-	}
-	fetched := &borrowed{m.ID, m.Original().Card, team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: f.file}}
-	f.file, f.refused = nil, new(m.Version)
-	if len(fetched.File) <= maxSize && sha256.Sum256(fetched.File) != f.sum {
-		return errors.New("the copy is damaged")
-	}
-	if old != nil && bytes.Equal(old.File, fetched.File) && team.Fits(old.Model, fetched.Card) { // same model; only the card changed
-		fetched.Model, f.refused = old.Model, nil
-		return c.add(m.ID, &fetched.Copy)
-	}
-	if fetched.Model, err = Read(fetched.File, fetched.Card); err == nil {
-		err = CheckSpeed(fetched.Model, fetched.Card)
-	}
-	if err != nil {
-		return fmt.Errorf("the copy cannot be used: %w", err)
-	}
-	f.refused = nil
-	if err := c.add(m.ID, &fetched.Copy); err != nil { // concurrent downloads have taken the last free slot
-		return err
-	}
-	text, err := json.Marshal(fetched)
-	if err != nil {
-		return err
-	}
-	if err := c.folder.WriteOrRetry(fileOf(m.ID), text); err != nil {
-		c.log.Warn("a lent model votes, but is not saved yet", "member", m.Name, "error", err)
-	}
-	return nil
-}
-
-// read downloads the rest of the file. It starts over if the owner's file has changed.
-func (f *download) read(ask func(have []byte) (io.ReadCloser, error)) error {
-	stream, err := ask(binary.BigEndian.AppendUint64(f.sum[:], uint64(len(f.file))))
-	if err != nil {
-		return err
-	}
-	defer stream.Close()
-	var sum [sha256.Size]byte
-	if _, err := io.ReadFull(stream, sum[:]); err != nil {
-		return err
-	}
-	if sum != f.sum {
-		f.sum, f.file = sum, nil
-	}
-	rest, err := io.ReadAll(io.LimitReader(stream, int64(maxSize+1-len(f.file))))
-	f.file = append(f.file, rest...)
-	return err
-}
-
-// Prune deletes the copies of the members for which mayLend is false, and reports whether it deleted any.
-func (c *Copies) Prune(mayLend func(identity.ID) bool) (deleted bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id := range c.byOwner {
-		if !mayLend(id) {
-			delete(c.byOwner, id)
-			c.folder.Remove(fileOf(id))
-			deleted = true
+	all := map[identity.ID]*team.Copy{}
+	for id, l := range c.snapshot() {
+		if l.copy != nil {
+			all[id] = l.copy
 		}
 	}
-	maps.DeleteFunc(c.downloads, func(id identity.ID, _ *download) bool { return !mayLend(id) })
-	return deleted
+	return all
+}
+
+// Prune deletes the copies for which isLent is false. Withdrawals stay, so that no old copy comes back.
+func (c *Copies) Prune(isLent func(identity.ID, team.Edition) bool) {
+	for id, l := range c.snapshot() {
+		if l.newest.isWithdrawal() || isLent(id, l.newest.edition()) {
+			continue
+		}
+		c.mu.Lock()
+		if c.loans[id] == l {
+			delete(c.loans, id)
+			delete(c.downloads, id)
+			c.remove(lentFolder, id)
+			c.remove(manifestFolder, id)
+		}
+		c.mu.Unlock()
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/node/addon/lend"
+	"caucus/node/team"
 )
 
 func TestACopyIsSavedWhenTheDiskAllowsIt(t *testing.T) {
@@ -19,7 +20,7 @@ func TestACopyIsSavedWhenTheDiskAllowsIt(t *testing.T) {
 	}
 	m := fitted(t, "tree")
 	s, bo := &sender{file: pack(t, m)}, lender(1, m.Card())
-	if err := copies.Fetch(bo, s.ask); err != nil || copies.All()["bo"] == nil {
+	if err := copies.FetchUnsigned(bo, s.ask); err != nil || copies.All()["bo"] == nil {
 		t.Fatalf("the copy should vote, and be saved later: %v", err)
 	}
 	if err := os.Mkdir(lent, 0o700); err != nil {
@@ -38,16 +39,16 @@ func TestNoCopyIsFetchedWithoutRoom(t *testing.T) {
 	for i := range lend.MaxCopies {
 		member := lender(1, m.Card())
 		member.ID = identity.ID(fmt.Sprint(i))
-		if err := copies.Fetch(member, s.ask); err != nil {
+		if err := copies.FetchUnsigned(member, s.ask); err != nil {
 			t.Fatal(err)
 		}
 	}
 	s.sends = 0
-	if err := copies.Fetch(last, s.ask); err == nil || s.sends != 0 || copies.Lacks(last) {
+	if err := copies.FetchUnsigned(last, s.ask); err == nil || s.sends != 0 || copies.LacksUnsigned(last) {
 		t.Errorf("%d bytes of one more came: %v", s.sends, err)
 	}
-	copies.Prune(func(id identity.ID) bool { return id != "0" })
-	if !copies.Lacks(last) {
+	copies.Prune(func(id identity.ID, _ team.Edition) bool { return id != "0" })
+	if !copies.LacksUnsigned(last) {
 		t.Error("it is not fetched, although there is room now")
 	}
 }

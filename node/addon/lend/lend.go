@@ -1,123 +1,111 @@
-// Package lend lets a member's model vote on its teammates' machines, even while the member is offline.
+// Package lend lets a member vote on other machines while it is offline. A copy of its model, or of its answers to some rows,
+// travels by itself as a [Parcel]:
 //
-// The lender serialises its model with [Pack]. Teammates download the file and store it in [Copies]. A request has the
-// SHA-256 of the file being downloaded and the number of bytes received. [Send] replies with the SHA-256 of the current
-// file and the missing bytes. So an interrupted download resumes, and an unchanged model is not sent again.
+//	manifest  the owner's card and the hashes of the other two parts, signed by the owner   manifest.go
+//	model     a model file, or answers                                                      model.go, package answers
+//	votes     its held-out votes, which only somebody with the same table can decrypt       package heldout
+//
+// A parcel comes in three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file
+// (file.go). In each case it becomes a team.Copy, which is examined and weighed like any member.
+//
+// Only the newest manifest of an owner counts, and the end of lending is a manifest too. So the order in which news arrives
+// does not matter. transfer.go and download.go move the parts, and copies.go stores them.
 package lend
 
 import (
-	"bytes"
-	"compress/gzip"
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
-	"errors"
-	"fmt"
-	"io"
-	"os"
-	"slices"
+	"maps"
+	"sync"
 	"time"
 
-	"caucus/ml"
-	"caucus/ml/onnx"
-	"caucus/ml/train"
+	"caucus/cluster/identity"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/server"
 	"caucus/node/team"
 )
 
-// Pack serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
-func Pack(m ml.Model, path string) (file []byte, err error) {
-	const choose = "Choose another kind, such as --model randforest"
-	switch m := m.(type) {
-	case *train.Model:
-		if m.KeepsRows() {
-			return nil, fmt.Errorf("%s keeps your rows inside, so it is not lent. %s", m.Card().Kind, choose)
-		}
-		var packed bytes.Buffer
-		err = m.WithoutFingerprints().Save(&packed)
-		file = packed.Bytes()
-	case *onnx.Model:
-		if m.KeepsRows() {
-			return nil, errors.New("this SVM keeps some of your rows inside, so it is not lent. " + choose)
-		}
-		file, err = os.ReadFile(path)
-	case team.Packed:
-		return nil, errors.New("a packed team is not lent on: its models belong to others")
-	default:
-		return nil, errors.New("this model runs in another program, so it cannot be lent. " + choose)
-	}
-	if err != nil && !errors.Is(err, train.ErrTooLarge) {
-		return nil, err
-	}
-	if err != nil || isTooLarge(file) {
-		return nil, fmt.Errorf("the model has more than %d MB, so it is not lent. Fit a smaller one, such as --model boost", maxSize>>20)
-	}
-	return file, nil
+// Config says what a node lends, and which files it was given.
+type Config struct {
+	File    []byte                            // this node's model file or answers; nil if it lends nothing
+	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
+	HeldOut *heldout.Votes                    // this node's table and held-out votes; may be nil
+	Mailed  []*Parcel                         // the members of --with
 }
 
-// Send writes the model file's SHA-256, and then the part of the file that a teammate still lacks. The parameter have is
-// the teammate's request: the hash of the file that it was downloading, and the number of bytes received.
-func Send(w io.Writer, file, have []byte) error {
-	sum := sha256.Sum256(file)
-	if at, same := bytes.CutPrefix(have, sum[:]); same && len(at) == 8 {
-		file = file[min(binary.BigEndian.Uint64(at), uint64(len(file))):]
-	}
-	_, err := w.Write(append(sum[:], file...))
-	return err
+// retryDelay is the pause after a failed exchange with a member.
+const retryDelay = 2 * time.Second
+
+// exchange lends this node's copy, borrows those of others, and passes them on.
+type exchange struct {
+	team   *team.Team
+	own    *lender
+	copies *Copies
+	mailed []mailedCopy
+
+	fetching sync.Map // the owners whose copies are being downloaded
+
+	mu    sync.Mutex
+	heard map[identity.ID]map[identity.ID]heardOffer // by sender and owner
+	told  map[identity.ID]told
+
+	showing sync.Mutex
+	shown   map[identity.ID]*team.Copy
 }
 
-// Limits on the memory and time that a teammate's model may use.
-const (
-	maxSize   = 32 << 20 // size of a model file in bytes, uncompressed
-	trialRows = 100
-	trialTime = time.Second
-)
-
-// MaxParameters is roughly how many parameters a lent model can have. Each takes 4 bytes or a little more.
-const MaxParameters = maxSize / 4
-
-// Read loads a lent model, and checks that its columns and labels match its owner's card.
-func Read(file []byte, card ml.Card) (m ml.Model, err error) {
-	kind, err := onnx.Kind(file)
+// Start loads the saved copies and begins to exchange copies with teammates. Call it before the cluster starts.
+func Start(s *server.Server, c Config) error {
+	t := s.Team
+	copies, err := Open(t.Folder, t.Log, c.HeldOut)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	e := &exchange{team: t, own: newLender(t, c), copies: copies}
+	e.heard, e.told = map[identity.ID]map[identity.ID]heardOffer{}, map[identity.ID]told{}
+	for _, p := range c.Mailed {
+		copied := p.asCopy(c.HeldOut)
+		copied.Mailed = true
+		e.mailed = append(e.mailed, mailedCopy{p.owner, copied})
+	}
+	t.Cluster.KeepContacts(func(id identity.ID) bool { return copies.All()[id] != nil }) // or their copies would expire with them
+	e.serveOffers()
+	e.serveParts()
+	e.addRoutes(s)
+	e.show()
+	t.Watch(func(context.Context, *team.View) {
+		e.introduceOwners()
+		e.show()
+	})
+	t.FetchMissing(retryDelay, e.hasNewsFor, func(ctx context.Context, m *team.Member) error {
+		_, err := e.tell(ctx, m)
+		return err
+	})
+	t.FetchMissing(retryDelay, e.canFetchFrom, e.fetchFrom)
+	return nil
+}
+
+// show deletes the copies that are no longer lent, and gives the others to the team.
+func (e *exchange) show() {
+	e.showing.Lock()
+	defer e.showing.Unlock()
+	e.copies.Prune(e.isLent)
+	all := e.copies.All()
+	e.addMailed(all)
+	if !maps.Equal(all, e.shown) {
+		e.shown = all
+		e.team.Update(func(f *team.Facts) { f.Copies = all })
+	}
+}
+
+// isLent reports whether an owner is still a member, and has sent no card that ends the loan of the given edition.
+func (e *exchange) isLent(owner identity.ID, edition team.Edition) bool {
+	card, m := e.team.CardOf(owner), e.team.Now().Member(owner)
 	switch {
-	case isTooLarge(file):
-		return nil, fmt.Errorf("it has more than %d MB", maxSize>>20)
-	case kind == "caucus":
-		m, err = train.Load(bytes.NewReader(file))
-	default:
-		m, err = onnx.Load(file, onnx.Options{FeatureNames: ml.Names(card.Columns), LabelNames: card.Labels})
+	case !e.team.Cluster.Knows(owner):
+		return false
+	case card == nil || card.IsLender():
+		return true
+	case card.Format < signedSince && m != nil && m.Online && !m.CardPending: // the owner has gone back to an older release
+		return false
 	}
-	if err == nil && !team.Fits(m, card) {
-		err = errors.New("it predicts something else than its owner says")
-	}
-	return m, err
-}
-
-// isTooLarge reports whether file exceeds maxSize when uncompressed.
-func isTooLarge(file []byte) bool {
-	z, err := gzip.NewReader(bytes.NewReader(file))
-	if err != nil {
-		return len(file) > maxSize // the file is not compressed
-	}
-	size, _ := io.Copy(io.Discard, io.LimitReader(z, maxSize+1)) // ignore the error: loading the model reports damage
-	return size > maxSize
-}
-
-// CheckSpeed returns an error if m fails on trialRows example rows, or takes longer than trialTime.
-func CheckSpeed(m ml.Model, card ml.Card) error {
-	row := make(ml.Row, len(card.Columns))
-	for i, c := range card.Columns {
-		row[i] = ml.Parse(c.Example())
-	}
-	var took time.Duration
-	for range 3 { // retry, because a busy laptop can stall briefly
-		start := time.Now()
-		_, err := m.Predict(context.Background(), slices.Repeat([]ml.Row{row}, trialRows))
-		if took = time.Since(start); err != nil || took <= trialTime {
-			return err
-		}
-	}
-	return fmt.Errorf("it takes %v for %d rows", took, trialRows)
+	return edition.After(card.Edition)
 }

@@ -48,7 +48,7 @@ func open(t testing.TB, root string) (copies *lend.Copies, stop func() error) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { folder.Close() })
-	if copies, err = lend.Open(folder, slog.New(slog.DiscardHandler)); err != nil {
+	if copies, err = lend.Open(folder, slog.New(slog.DiscardHandler), nil); err != nil {
 		t.Fatal(err)
 	}
 	return copies, folder.Close
@@ -98,7 +98,7 @@ func TestBadCopies(t *testing.T) {
 	copies, stop := open(t, root)
 	good := fitted(t, "tree")
 	file := pack(t, good)
-	if err := copies.Fetch(lender(1, good.Card()), (&sender{file: file}).ask); err != nil {
+	if err := copies.FetchUnsigned(lender(1, good.Card()), (&sender{file: file}).ask); err != nil {
 		t.Fatal(err)
 	}
 	var bomb bytes.Buffer
@@ -121,10 +121,10 @@ func TestBadCopies(t *testing.T) {
 		{"another task", file, other},
 	} {
 		bo := lender(uint32(i+2), c.card)
-		if err := copies.Fetch(bo, (&sender{file: c.file}).ask); err == nil {
+		if err := copies.FetchUnsigned(bo, (&sender{file: c.file}).ask); err == nil {
 			t.Errorf("%s: it was taken", c.name)
 		}
-		if copies.Lacks(bo) {
+		if copies.LacksUnsigned(bo) {
 			t.Errorf("%s: the same version was fetched again", c.name)
 		}
 		if kept := copies.All()["bo"]; kept == nil || kept.Version != 1 {
@@ -136,7 +136,7 @@ func TestBadCopies(t *testing.T) {
 	if kept := copies.All()["bo"]; kept == nil || kept.Version != 1 {
 		t.Error("after a restart, the old copy is gone")
 	}
-	copies.Prune(func(identity.ID) bool { return false })
+	copies.Prune(func(identity.ID, team.Edition) bool { return false })
 	if copies.All()["bo"] != nil {
 		t.Error("who lends no more is not forgotten")
 	}
@@ -147,15 +147,15 @@ func TestACopyGoesOnWhereTheLineBroke(t *testing.T) {
 	m := fitted(t, "tree")
 	s := &sender{file: pack(t, m), breaks: 32 + 100}
 	bo := lender(1, m.Card())
-	if err := copies.Fetch(bo, s.ask); err == nil {
+	if err := copies.FetchUnsigned(bo, s.ask); err == nil {
 		t.Error("the line did not break")
 	}
 	s.breaks = 0
-	if err := copies.Fetch(bo, s.ask); err != nil || s.sends != len(s.file)-100 || copies.All()["bo"] == nil {
+	if err := copies.FetchUnsigned(bo, s.ask); err != nil || s.sends != len(s.file)-100 || copies.All()["bo"] == nil {
 		t.Errorf("%d of %d bytes came again: %v", s.sends, len(s.file), err)
 	}
 	bo.Version = 2 // only its node has started again
-	if err := copies.Fetch(bo, s.ask); err != nil || s.sends != 0 || copies.All()["bo"].Version != 2 {
+	if err := copies.FetchUnsigned(bo, s.ask); err != nil || s.sends != 0 || copies.All()["bo"].Version != 2 {
 		t.Errorf("%d bytes of the same model came again: %v", s.sends, err)
 	}
 }
@@ -180,7 +180,7 @@ func FuzzCopy(f *testing.F) {
 		z.Close()
 		version++
 		bo := lender(version, m.Card())
-		if copies.Fetch(bo, (&sender{file: file.Bytes()}).ask) != nil {
+		if copies.FetchUnsigned(bo, (&sender{file: file.Bytes()}).ask) != nil {
 			return
 		}
 		_, err := copies.All()["bo"].Model.Predict(t.Context(), []ml.Row{dataset.Iris().Row(0)})

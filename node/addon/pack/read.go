@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"maps"
 	"slices"
@@ -27,29 +28,61 @@ func Is(packed []byte) bool {
 
 // Read loads a packed team. The file is treated as untrusted input.
 func Read(packed []byte) (team.Packed, error) {
+	_, facts, err := read(packed)
+	if err != nil {
+		return nil, err
+	}
+	return model{team.Build(*facts)}, nil
+}
+
+// ReadMembers is like Read, but returns each model as a member of its own, without the weights of the team.
+func ReadMembers(packed []byte) (members []*lend.Parcel, _ error) {
+	f, facts, err := read(packed)
+	if err != nil {
+		return nil, err
+	}
+	view, prefix := team.Build(*facts), fmt.Sprintf("%x-", crc32.ChecksumIEEE(packed))
+	for i, text := range f.Members {
+		var m member
+		_ = json.Unmarshal(text, &m) // cannot fail: read has decoded it
+		card, loaded := facts.Cards[idOf(i)].Card, view.Self.Model
+		if i > 0 {
+			loaded = facts.Copies[idOf(i)].Model
+		}
+		for _, digest := range []*string{&card.Digest, &card.Order} { // each pack numbers its tables from 1
+			if *digest != "" {
+				*digest = prefix + *digest
+			}
+		}
+		members = append(members, lend.Unsigned(m.Name, m.Lent, card, m.Model, loaded))
+	}
+	return members, nil
+}
+
+func read(packed []byte) (*file, *team.Facts, error) {
 	var text []byte
 	z, err := gzip.NewReader(bytes.NewReader(packed))
 	if err == nil {
 		text, err = io.ReadAll(io.LimitReader(z, maxSize+1))
 	}
 	if len(text) > maxSize || bytes.Count(text, []byte(",")) > maxValues {
-		return nil, fmt.Errorf("the packed team is too large: its models may have about %d MB together. Lend smaller ones, such as --model boost", maxSize*3/4>>20)
+		return nil, nil, fmt.Errorf("the packed team is too large: its models may have about %d MB together. Lend smaller ones, such as --model boost", maxSize*3/4>>20)
 	}
 	var f file
 	if err = cmp.Or(err, json.Unmarshal(text, &f)); f.Version > version {
-		return nil, fmt.Errorf("the team was packed by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, version)
+		return nil, nil, fmt.Errorf("the team was packed by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, version)
 	}
 	var facts team.Facts
 	if err == nil {
 		if err := f.checkMemory(len(packed)); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		facts, err = f.facts()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the packed team is damaged: %w. Get the file again", err)
+		return nil, nil, fmt.Errorf("the packed team is damaged: %w. Get the file again", err)
 	}
-	return model{team.Build(facts)}, nil
+	return &f, &facts, nil
 }
 
 func (f file) facts() (team.Facts, error) {

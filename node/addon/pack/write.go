@@ -95,7 +95,7 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 		f.Trust.Disbelieved = append(f.Trust.Disbelieved, ids[id])
 	}
 	for _, m := range members {
-		m.Card.Credit, m.Card.Asks = withNewIDs(m.Card.Credit, ids), ""
+		m.Card.Credit, m.Card.Asks, m.Card.Edition = withNewIDs(m.Card.Credit, ids), "", team.Edition{}
 		if digest := m.Card.Digest; digest != "" { // the table's hash is private: replace it by an id that is equal for equal tables
 			m.Card.Digest = string(idOf(slices.IndexFunc(members, func(o member) bool { return o.Card.Digest == digest })))
 		}
@@ -130,6 +130,10 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 		return nil, errors.New("it " + m.Doubt.Text)
 	case m != v.Self && m.Profile != nil && m.MembersOnly:
 		return nil, errors.New("it is for members only, and a pack answers anybody")
+	case m.Lent.IsAnswers() || m == v.Self && m.LentAnswers > 0:
+		return nil, errors.New("it lends only its answers to some rows, and a pack needs a model")
+	case m.Lent != nil && m.Lent.Mailed:
+		return nil, errors.New("it came as a file, and is not passed on. Name that file with --with where you use the pack")
 	case m.Lent != nil:
 		return m.Lent, nil
 	case m != v.Self:

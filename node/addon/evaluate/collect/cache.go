@@ -15,6 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
+	"caucus/node/addon/evaluate/judge"
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -32,8 +33,8 @@ type Questions struct {
 	Keys      []uint64                          // hash of each row
 	Answerers func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model
 
-	// HeldOut, if set, fetches a member's out-of-fold predictions instead of sending it the rows. Local copies of
-	// teammates' models still predict the rows directly.
+	// HeldOut, if set, fetches a member's out-of-fold predictions instead of sending it the rows. Copies of
+	// models with another table still predict the rows directly.
 	HeldOut func(context.Context, *team.Member) ([]ml.Prediction, error)
 }
 
@@ -205,7 +206,7 @@ func quota(m *team.Member, missing, answered int) int {
 // fetch asks m about the rows at the given indexes, and reports whether it answered. Before 0.5.0, a node whose model
 // server is down abstains on every row, so such a reply counts as a failure unless the member has answered before.
 func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) ([]ml.Prediction, bool) {
-	if q.HeldOut != nil && m.Copy == nil {
+	if q.HeldOut != nil && judge.CanAskByIndex(m) {
 		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()
 		all, err := q.HeldOut(ctx, m)

@@ -124,12 +124,19 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	return h.refitted[key], nil
 }
 
-// Of returns m's out-of-fold predictions for rows of this node's table. m must be this node, or have the same table.
+// Of returns m's out-of-fold predictions for rows of this node's table. m must be this node, or have the same table. If a
+// copy answers for m, it must have held-out votes.
 func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
 	self := h.team.Now().Self.ID
 	if m.ID == self {
 		for _, row := range rows {
 			all = append(all, h.own.Load().of(row))
+		}
+		return all, nil
+	}
+	if m.Copy != nil {
+		for _, row := range rows {
+			all = append(all, m.Copy.Table.HeldOut(row))
 		}
 		return all, nil
 	}

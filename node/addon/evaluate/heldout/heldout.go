@@ -3,6 +3,7 @@
 //
 //	by position  Members with the same table number its rows alike, and ask for votes without sending a row: ask.go
 //	by content   A member that is sent test rows or labelled rows looks them up in its table: lookup.go
+//	sealed       A copy carries its owner's votes, encrypted with a hash of the table: seal.go
 package heldout
 
 import (
@@ -19,6 +20,7 @@ import (
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/ml/train"
+	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote/weight"
 )
@@ -48,6 +50,8 @@ type Votes struct {
 	hashes team.TableHashes
 	own    atomic.Pointer[byRow] // this node's votes; nil until they are available
 
+	modelColumns []string // the names of the table's columns that the model has, too
+
 	refitting sync.Mutex
 	refitted  map[string]*byRow // held-out votes recomputed without some columns, keyed by those columns; see votesFor
 
@@ -57,32 +61,46 @@ type Votes struct {
 	byHash    func() map[uint64]ml.Prediction
 }
 
+// New returns the held-out votes of a model that belongs to no running node. It returns nil without a table. minRows is the
+// privacy threshold, ml.Card.Least.
+func New(c Config, m ml.Model, minRows int) *Votes {
+	if c.Table == nil {
+		return nil
+	}
+	h, card := &Votes{Config: c, refitted: map[string]*byRow{}}, m.Card()
+	names := question.NamesOf(card.Columns)
+	h.modelColumns = slices.DeleteFunc(ml.Names(c.Table.Columns), func(name string) bool { return !names.Has(name) })
+	h.positions = sync.OnceValue(func() positions { return newPositions(c.Table) })
+	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
+	h.byHash = sync.OnceValue(h.votesByHash)
+	if c.Table.Len() >= max(weight.MinRows, minRows) { // a smaller table could be guessed from its hash
+		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
+	}
+	if model, _ := m.(*train.Model); model.FittedOn(c.Table) {
+		unseen, _ := train.CrossValPredict(context.Background(), c.Table, model, nil) // cannot fail: the result was cached in training
+		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
+	}
+	return h
+}
+
 // Start publishes hashes of this node's training table, and serves its model's out-of-fold votes. It returns nil without a
 // table.
 func Start(t *team.Team, c Config) *Votes {
 	self := t.Now().Self
-	model, _ := self.Model.(*train.Model)
-	if c.Table == nil {
-		if model != nil {
+	h := New(c, self.Model, self.Least)
+	if h == nil {
+		if model, ok := self.Model.(*train.Model); ok {
 			t.Update(func(f *team.Facts) { f.LookUp = lookUpInFile(model) })
 		}
 		return nil
 	}
-	h, card := &Votes{Config: c, team: t, refitted: map[string]*byRow{}}, self.Model.Card()
-	h.positions = sync.OnceValue(func() positions { return newPositions(c.Table) })
-	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
-	h.byHash = sync.OnceValue(h.votesByHash)
-	if c.Table.Len() >= max(weight.MinRows, self.Least) { // a smaller table could be guessed from its hash
-		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
-		t.SetTable(h.hashes)
-	}
+	h.team = t
+	t.SetTable(h.hashes)
 	t.Cluster.Handle(topic, h.answer)
 	t.Update(func(f *team.Facts) { f.LookUp = h.lookUp })
 
 	switch {
-	case model.FittedOn(c.Table):
-		unseen, _ := train.CrossValPredict(context.Background(), c.Table, model, nil) // cannot fail: the result was cached in training
-		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
+	case h.own.Load() != nil:
 		t.SetFolds(team.FoldsReady)
 	case c.Given != nil:
 		t.SetFolds(team.FoldsSoon)

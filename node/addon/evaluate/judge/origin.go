@@ -60,7 +60,7 @@ func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 			continue
 		}
 		origin := standings[j].origin(OnTable(m))
-		if !origin.Allows(vote.Answer) || origin == vote.OtherRows && m.Lent == nil {
+		if !origin.Allows(vote.Answer) || origin == vote.OtherRows && !m.HasLentModel() {
 			needs[m] = true
 		}
 	}

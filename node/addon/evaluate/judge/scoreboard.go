@@ -271,7 +271,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.FewInCommon, nil
 	case len(counts) > 0:
 		return notesOn[origin], nil
-	case OnTable(m) == vote.OtherRows && onTable && m.Lent == nil:
+	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
 		return finding.NotAsked, nil
 	case OnTable(m) == vote.Learnt && b.Table == nil:
 		return finding.Untestable, nil

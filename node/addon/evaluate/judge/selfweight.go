@@ -197,7 +197,7 @@ func spread(exam weight.Exam, answers []vote.Result) ml.Spread {
 // published on this node's model card.
 func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	v := r.View
-	hasCopy := func(m *team.Member) bool { return m.Lent != nil }
+	hasCopy := func(m *team.Member) bool { return m.HasLentModel() && !m.Lent.Mailed }
 	if r.Table == nil || v.Self.Groups == nil || v.Self.Credit == nil && !slices.ContainsFunc(v.Voters, hasCopy) {
 		return v.Self.Credit
 	}
@@ -205,7 +205,7 @@ func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	table := r.exam(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]
-		if right == nil || m.Match >= team.SameGroups && (j > 0 || !fitted) {
+		if right == nil || m.Lent != nil && m.Lent.Mailed || m.Match >= team.SameGroups && (j > 0 || !fitted) {
 			continue
 		}
 		if credit == nil {

@@ -32,7 +32,7 @@ func (r *Result) whyNobody(own team.OwnExam) api.ExamFinding {
 		return finding.SameRows.With()
 	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
 		return finding.FewVotes.With()
-	case anybody(func(m *team.Member) bool { return m.Lent == nil && r.View.Self.Groups == nil }):
+	case anybody(func(m *team.Member) bool { return !m.HasLentModel() && r.View.Self.Groups == nil }):
 		return finding.NoGroups.With()
 	case anybody((*team.Member).CanVote):
 		return finding.AllAbstain.With()
@@ -65,7 +65,7 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 			w, found, better = scored, append(found, shown), verdict
 		}
 	}
-	couldLend := func(m *team.Member) bool { return m.CanVote() && m.Lent == nil && m.Match == team.OtherTable }
+	couldLend := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match == team.OtherTable }
 	needsCopies, isNumber := onMeans && slices.ContainsFunc(v.Voters, couldLend), v.Self.Number != nil
 	switch {
 	case better > 0:

@@ -1,0 +1,82 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/session"
+)
+
+// A teammate can tell this node about a member that is away. That is believed only if the member belonged to this team,
+// and was not removed since. Each removal replaces the team's token, so a team remembers a tag for each token that it had.
+
+// A TeamTag identifies one token of a team, without revealing it.
+type TeamTag string
+
+func tagOf(token identity.Token) TeamTag { return TeamTag(token.Digest([]byte("team"))) }
+
+// TeamTag returns the tag of the team's current token.
+func (c *Cluster) TeamTag() TeamTag {
+	token, _ := c.config.Folder.Token()
+	return tagOf(token)
+}
+
+// teamTags returns the tags of the team's tokens, the current one last. The caller must hold c.mu.
+func (c *Cluster) teamTags() []TeamTag {
+	current := c.TeamTag()
+	if len(c.tags) == 0 || c.tags[len(c.tags)-1] != current { // the saved tags are those of an earlier team
+		return []TeamTag{current}
+	}
+	return slices.Clone(c.tags[max(0, len(c.tags)-session.MaxSessions):])
+}
+
+// Admits reports whether a node that was a member under the given token still belongs to this team. A removed node does only
+// if the token is the current one, since it must then have been invited again.
+func (c *Cluster) Admits(id identity.ID, since TeamTag) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.admits(id, since)
+}
+
+func (c *Cluster) admits(id identity.ID, since TeamTag) bool {
+	return since == c.TeamTag() || slices.Contains(c.teamTags(), since) && !slices.Contains(c.removed, id)
+}
+
+// Introduce adds an absent member that a teammate has named, unless it was removed. The member is then listed by Away, and
+// can be removed by its name.
+func (c *Cluster) Introduce(id identity.ID, name string, since TeamTag) {
+	c.introduce(id, name, since, false)
+}
+
+// Readmit is like Introduce, but also adds a removed member that was invited again. The member itself must have signed the
+// tag. It reports whether the member belongs to the team.
+func (c *Cluster) Readmit(id identity.ID, name string, since TeamTag) bool {
+	return c.introduce(id, name, since, true)
+}
+
+func (c *Cluster) introduce(id identity.ID, name string, since TeamTag, isSigned bool) bool {
+	_, err := identity.ParseID(string(id))
+	c.mu.Lock()
+	isAdmitted := err == nil && id != c.self && c.admits(id, since) && (isSigned || !slices.Contains(c.removed, id))
+	isKnown := c.known[id] != nil && !c.known[id].lastSeen.IsZero()
+	if !isAdmitted || isKnown || len(c.known) >= session.MaxSessions {
+		c.mu.Unlock()
+		return isAdmitted && isKnown
+	}
+	defer c.unlockAndSave()
+	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id })
+	k := c.entry(id)
+	k.Name, k.lastSeen, k.Left, k.NeverMet = printable(name), time.Now(), true, true
+	return true
+}
+
+// Forget drops an absent member without changing the team's token.
+func (c *Cluster) Forget(id identity.ID) {
+	if _, isConnected := c.sessions.Peers()[id]; isConnected {
+		return
+	}
+	c.mu.Lock()
+	defer c.unlockAndSave()
+	delete(c.known, id)
+}

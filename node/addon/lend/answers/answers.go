@@ -1,0 +1,144 @@
+// Package answers stores a model's predictions for fixed rows, such as a contest's test set, without the rows or the model.
+// Whoever has a row can look up its prediction by the row's hash.
+//
+// The file, since format 7, with numbers in little-endian order:
+//
+//	"caucus answers\n"
+//	32 bytes    salt, so that a row has other keys in a file for other rows
+//	1 per column of the card: 1 if the column is part of the key, else 0
+//	records, sorted by key:
+//	  8 bytes   key: the start of SHA-256(salt, rowmatch.QuestionHash)
+//	  2 bytes   index of the label; 65535 if the model abstains
+//	  a float32 probability for each label (all 0 if the model has none) or, in regression, one float64
+package answers
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"math"
+	"slices"
+	"sort"
+
+	"caucus/ml"
+	"caucus/ml/rowmatch"
+)
+
+const (
+	magic     = "caucus answers\n"
+	keySize   = 8
+	labelSize = 2
+	abstains  = math.MaxUint16
+
+	// MaxSize is the size limit of a file in bytes.
+	MaxSize = 32 << 20
+)
+
+type hash = [sha256.Size]byte
+
+func recordSize(card ml.Card) int {
+	if card.Number != nil {
+		return keySize + labelSize + 8
+	}
+	return keySize + labelSize + 4*len(card.Labels)
+}
+
+func headerSize(card ml.Card) int { return len(magic) + sha256.Size + len(card.Columns) }
+
+// MaxRows returns how many answers of a model with this card fit into a file, rounded down to a hundred.
+func MaxRows(card ml.Card) int { return (MaxSize - headerSize(card)) / recordSize(card) / 100 * 100 }
+
+func keyOf(salt, row hash) []byte {
+	sum := sha256.Sum256(append(salt[:], row[:]...))
+	return sum[:keySize]
+}
+
+// Is reports whether a file has answers, and not a model.
+func Is(file []byte) bool { return bytes.HasPrefix(file, []byte(magic)) }
+
+// Count returns the number of answers in a file, or 0 if it is a file of another kind.
+func Count(file []byte, card ml.Card) int {
+	if !Is(file) {
+		return 0
+	}
+	return (len(file) - headerSize(card)) / recordSize(card)
+}
+
+// A Model answers from a file. It searches the file's bytes, and so needs no more memory than these.
+type Model struct {
+	card    ml.Card
+	salt    hash
+	keyed   []int // indexes of the columns in the key
+	records []byte
+	size    int // bytes of one record
+}
+
+// Read opens an untrusted file. card is that of the model which gave the answers.
+func Read(file []byte, card ml.Card) (*Model, error) {
+	m := &Model{card: card, size: recordSize(card)}
+	if Count(file, card) <= 0 || (len(file)-headerSize(card))%m.size != 0 {
+		return nil, errors.New("its answers don't fit to its card")
+	}
+	m.salt, m.records = hash(file[len(magic):]), file[headerSize(card):]
+	for j, isKeyed := range file[len(magic)+sha256.Size : headerSize(card)] {
+		if isKeyed == 1 {
+			m.keyed = append(m.keyed, j)
+		}
+	}
+	return m, nil
+}
+
+// Card returns the card of the model which gave the answers.
+func (m *Model) Card() ml.Card { return m.card }
+
+// find returns the record of a row without its key, or nil.
+func (m *Model) find(row ml.Row) []byte {
+	key := keyOf(m.salt, rowmatch.QuestionHash(row, m.card.Columns, m.keyed))
+	i, found := sort.Find(len(m.records)/m.size, func(i int) int { return bytes.Compare(key, m.records[i*m.size:][:keySize]) })
+	if !found {
+		return nil
+	}
+	return m.records[i*m.size+keySize : (i+1)*m.size]
+}
+
+// CountUnknown returns for how many rows the file has no record.
+func (m *Model) CountUnknown(rows []ml.Row) (n int) {
+	for _, row := range rows {
+		if m.find(row) == nil {
+			n++
+		}
+	}
+	return n
+}
+
+// Predict looks up each row, and abstains on those that it does not find.
+func (m *Model) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	predictions := make([]ml.Prediction, len(rows))
+	for i, row := range rows {
+		predictions[i] = m.decode(m.find(row))
+	}
+	return predictions, nil
+}
+
+func (m *Model) decode(record []byte) ml.Prediction {
+	if record == nil {
+		return ml.Prediction{Abstain: "it has lent no answer for this row"}
+	}
+	label, values := binary.LittleEndian.Uint16(record), record[labelSize:]
+	switch {
+	case label == abstains:
+		return ml.Prediction{Abstain: "its model could not answer this row"}
+	case m.card.Number != nil:
+		return ml.Prediction{Number: math.Float64frombits(binary.LittleEndian.Uint64(values))}
+	}
+	p := ml.Prediction{Label: int(label)}
+	if slices.ContainsFunc(values, func(b byte) bool { return b != 0 }) {
+		p.Probabilities = make([]float64, len(m.card.Labels))
+		for l := range p.Probabilities {
+			p.Probabilities[l] = float64(math.Float32frombits(binary.LittleEndian.Uint32(values[4*l:])))
+		}
+	}
+	return p
+}

@@ -1,0 +1,123 @@
+package answers
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/rowmatch"
+	"caucus/node/question"
+)
+
+// A Writer asks a model about rows, part by part, and makes the file of its answers.
+type Writer struct {
+	model   ml.Model
+	card    ml.Card
+	keyed   []int
+	hashes  []hash
+	records [][]byte // one for each hash; File fills in the keys
+
+	abstained int
+	reason    string // why the model abstained the first time
+}
+
+// NewWriter prepares to store the answers to the given number of rows. card is the model's card as teammates get it, since
+// they must read a row as the Writer does. The dropped columns are in no key.
+func NewWriter(model ml.Model, card ml.Card, dropped []string, rows int) (*Writer, error) {
+	switch {
+	case card.IsPictures():
+		return nil, errors.New("answers can be lent for the rows of a table, but not for pictures")
+	case !card.Predicts() || len(card.Columns) == 0:
+		return nil, errors.New("the model does not know its columns and labels yet. Name its table with --data")
+	case rows == 0:
+		return nil, errors.New("there are no rows to answer")
+	case rows > MaxRows(card):
+		const text = "%s are too many: this model can lend its answers to %s, which is %d MB. Lend a part of the rows, or the model itself"
+		return nil, fmt.Errorf(text, ml.CountRows(rows), ml.CountRows(MaxRows(card)), MaxSize>>20)
+	}
+	w := &Writer{model: model, card: card}
+	for j, c := range card.Columns {
+		if ml.FindName(dropped, c.Name) < 0 {
+			w.keyed = append(w.keyed, j)
+		}
+	}
+	return w, nil
+}
+
+// Add asks the model about some of the rows.
+func (w *Writer) Add(ctx context.Context, asked question.Rows) error {
+	rows := asked.For(w.card, question.NamesOf(w.card.Columns))
+	for part := range slices.Chunk(rows, cmp.Or(w.card.MaxRows, max(1, len(rows)))) {
+		predictions, err := w.model.Predict(ctx, part)
+		if err := cmp.Or(ctx.Err(), err); err != nil {
+			return err
+		}
+		for i, p := range predictions {
+			w.hashes = append(w.hashes, rowmatch.QuestionHash(part[i], w.card.Columns, w.keyed))
+			w.records = append(w.records, w.encode(p))
+			if p.Abstain != "" {
+				w.abstained++
+				w.reason = cmp.Or(w.reason, p.Abstain)
+			}
+		}
+	}
+	return nil
+}
+
+// encode leaves out why a model abstains, since the reason may quote the row.
+func (w *Writer) encode(p ml.Prediction) []byte {
+	record := make([]byte, recordSize(w.card))
+	label, values := record[keySize:], record[keySize+labelSize:]
+	switch {
+	case p.Abstain != "":
+		binary.LittleEndian.PutUint16(label, abstains)
+	case w.card.Number != nil:
+		binary.LittleEndian.PutUint64(values, math.Float64bits(p.Number))
+	default:
+		binary.LittleEndian.PutUint16(label, uint16(p.Label))
+		for l, x := range p.Probabilities[:min(len(p.Probabilities), len(w.card.Labels))] {
+			binary.LittleEndian.PutUint32(values[4*l:], math.Float32bits(float32(x)))
+		}
+	}
+	return record
+}
+
+// Len returns the number of rows added so far.
+func (w *Writer) Len() int { return len(w.records) }
+
+// Warning tells the owner on how many rows the model abstained, and why. It is empty if the model answered all.
+func (w *Writer) Warning() string {
+	if w.abstained == 0 {
+		return ""
+	}
+	return fmt.Sprintf("your model has no answer for %d of %s: %s", w.abstained, ml.CountRows(w.Len()), w.reason)
+}
+
+// File returns the answers. The same rows and answers give the same file, so teammates need not fetch it after a restart.
+func (w *Writer) File() ([]byte, error) {
+	if w.abstained == w.Len() {
+		return nil, errors.New(w.Warning())
+	}
+	all := sha256.New()
+	for _, row := range w.hashes {
+		all.Write(row[:])
+	}
+	salt := hash(all.Sum(nil))
+	for i, record := range w.records {
+		copy(record, keyOf(salt, w.hashes[i]))
+	}
+	sorted := slices.SortedFunc(slices.Values(w.records), bytes.Compare)
+	sorted = slices.CompactFunc(sorted, func(a, b []byte) bool { return bytes.Equal(a[:keySize], b[:keySize]) })
+	isKeyed := make([]byte, len(w.card.Columns))
+	for _, j := range w.keyed {
+		isKeyed[j] = 1
+	}
+	return slices.Concat([]byte(magic), salt[:], isKeyed, bytes.Join(sorted, nil)), nil
+}

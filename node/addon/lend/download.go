@@ -1,0 +1,153 @@
+package lend
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/node/team"
+)
+
+// A request for a file has the file's SHA-256 and the number of bytes received so far. The reply has the SHA-256 of the
+// sender's file, and the missing bytes. So an interrupted download resumes, and an unchanged model is not sent again.
+
+// A source sends such a request to a member, and returns the reply.
+type source = func(have []byte) (io.ReadCloser, error)
+
+// Send writes the reply to the request have.
+func Send(w io.Writer, file, have []byte) error {
+	sum := sha256.Sum256(file)
+	if at, same := bytes.CutPrefix(have, sum[:]); same && len(at) == 8 {
+		file = file[min(binary.BigEndian.Uint64(at), uint64(len(file))):]
+	}
+	_, err := w.Write(append(sum[:], file...))
+	return err
+}
+
+// A download is the part of a file that has arrived so far.
+type download struct {
+	sum     [sha256.Size]byte
+	file    []byte
+	refused *uint32 // version of an unsigned model that was unusable and is not requested again; nil if none
+}
+
+// read downloads the rest of the file. It starts over if the sender's file is another one.
+func (d *download) read(ask source) error {
+	stream, err := ask(binary.BigEndian.AppendUint64(d.sum[:], uint64(len(d.file))))
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+	var sum [sha256.Size]byte
+	if _, err := io.ReadFull(stream, sum[:]); err != nil {
+		return err
+	}
+	if sum != d.sum {
+		d.sum, d.file = sum, nil
+	}
+	rest, err := io.ReadAll(io.LimitReader(stream, int64(maxSize+1-len(d.file))))
+	d.file = append(d.file, rest...)
+	return err
+}
+
+// part returns the file with the given hash. That is old if it has not changed.
+func (d *download) part(sum, old []byte, ask source) ([]byte, error) {
+	if len(sum) != sha256.Size {
+		return nil, nil
+	}
+	if bytes.Equal(sumOf(old), sum) {
+		return old, nil
+	}
+	if !bytes.Equal(d.sum[:], sum) {
+		d.sum, d.file = [sha256.Size]byte(sum), nil
+	}
+	if err := d.read(ask); err != nil {
+		return nil, err
+	}
+	file := d.file
+	d.file = nil
+	return file, nil
+}
+
+// state returns what this node has from an owner, and the download of its model, which it creates if needed.
+func (c *Copies) state(id identity.ID) (loan, *download) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.downloads[id] == nil {
+		c.downloads[id] = &download{}
+	}
+	return c.loans[id], c.downloads[id]
+}
+
+// errUnusable marks a failure that another attempt would not mend.
+var errUnusable = errors.New("the copy cannot be used")
+
+// fetchParts downloads the parts of m that this node lacks, and stores the copy. For each owner, only one call may run at a
+// time.
+func (c *Copies) fetchParts(m *manifest, askModel, askVotes source) (err error) {
+	old, modelDownload := c.state(m.owner)
+	p := &Parcel{manifest: m}
+	if old.copy != nil {
+		p.file = old.copy.File
+	}
+	if p.votes, err = new(download).part(m.VotesSum, nil, askVotes); err != nil {
+		return err
+	}
+	if p.file, err = modelDownload.part(m.ModelSum, p.file, askModel); err != nil {
+		return err
+	}
+	if err = p.load(old.copy); err == nil {
+		err = CheckSpeed(p.model, m.Card.Card)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errUnusable, err)
+	}
+	c.setParcel(p)
+	return nil
+}
+
+// LacksUnsigned reports whether m lends with a release before 0.7.0, this node lacks its current model, and there is room.
+func (c *Copies) LacksUnsigned(m *team.Member) bool {
+	if m.Profile == nil || m.CardPending || !m.Lends || m.Edition.Run != 0 || !hasRoom(c.snapshot(), m.ID) {
+		return false
+	}
+	old, d := c.state(m.ID)
+	return (old.copy == nil || old.copy.Version != m.Version) && (d.refused == nil || *d.refused != m.Version)
+}
+
+// FetchUnsigned downloads the model of such a member. For each member, only one call may run at a time.
+func (c *Copies) FetchUnsigned(m *team.Member, ask source) (err error) {
+	if !hasRoom(c.snapshot(), m.ID) {
+		return errNoRoom
+	}
+	l, d := c.state(m.ID)
+	old := l.copy
+	if d.file == nil && old != nil { // usually the model is unchanged, and then only its hash is transferred
+		d.sum, d.file = sha256.Sum256(old.File), old.File
+	}
+	if err := d.read(ask); err != nil {
+		return err
+	}
+	fetched := &borrowed{ID: m.ID, Card: m.Original().Card, Copy: team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: d.file}}
+	d.file, d.refused = nil, new(m.Version)
+	if len(fetched.File) <= maxSize && sha256.Sum256(fetched.File) != d.sum {
+		return errors.New("the copy is damaged")
+	}
+	if old != nil && bytes.Equal(old.File, fetched.File) && team.Fits(old.Model, fetched.Card) { // same model; only the card changed
+		fetched.Model, d.refused = old.Model, nil
+		return c.setUnsigned(fetched, l.newest != nil)
+	}
+	if fetched.Model, err = Read(fetched.File, fetched.Card); err == nil {
+		err = CheckSpeed(fetched.Model, fetched.Card)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errUnusable, err)
+	}
+	d.refused = nil
+	return c.setUnsigned(fetched, true)
+}

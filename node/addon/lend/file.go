@@ -1,0 +1,156 @@
+package lend
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/reach"
+	"caucus/ml"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/team"
+)
+
+const (
+	fileName    = "caucus copy"  // in the gzip header, it marks a parcel as a file
+	fileFormat  = "caucus model" // as in model files, so that an older release asks for an update
+	fileVersion = 7
+	maxFile     = (maxManifest + maxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
+)
+
+// parcelFile is a parcel as gzipped JSON.
+type parcelFile struct {
+	Format   string `json:"format"`
+	Version  int    `json:"version"`
+	Manifest []byte `json:"manifest"`
+	Model    []byte `json:"model"`
+	Votes    []byte `json:"votes,omitempty"`
+}
+
+// WriteFile returns a copy as a file to send by mail. model is a model file or answers. The file says nothing about the
+// owner's team, and so no team accepts it from a node that would pass it on.
+func WriteFile(key *identity.Key, name string, card team.Card, model []byte, votes *heldout.Votes) ([]byte, error) {
+	card.Credit, card.KeepsTest, card.HandsOut, card.Asks = nil, false, "", ""
+	votes.ForFile(&card)
+	f := parcelFile{Format: fileFormat, Version: fileVersion, Model: model, Votes: votes.Seal(key.ID())}
+	f.Manifest = manifest{Name: name, Card: card, ModelSum: sumOf(f.Model), VotesSum: sumOf(f.Votes)}.signedBy(key).signed
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	z.Name = fileName
+	err := cmp.Or(json.NewEncoder(z).Encode(f), z.Close())
+	return packed.Bytes(), err
+}
+
+// IsFile reports whether a file begins like one of WriteFile.
+func IsFile(start []byte) bool {
+	z, err := gzip.NewReader(bytes.NewReader(start))
+	return err == nil && z.Name == fileName
+}
+
+// ReadFile loads an untrusted file of WriteFile.
+func ReadFile(packed []byte) (*Parcel, error) {
+	var text []byte
+	z, err := gzip.NewReader(bytes.NewReader(packed))
+	if err == nil {
+		text, err = io.ReadAll(io.LimitReader(z, maxFile))
+	}
+	var f parcelFile
+	err = cmp.Or(err, json.Unmarshal(text, &f))
+	if f.Version > fileVersion {
+		return nil, fmt.Errorf("a newer version of caucus has saved it (format %d, this one reads up to %d): update caucus", f.Version, fileVersion)
+	}
+	if err != nil {
+		return nil, errors.New("the file is damaged or cut off. Ask for it again")
+	}
+	p := &Parcel{file: f.Model, votes: f.Votes}
+	if p.manifest, err = parseManifest(f.Manifest); err == nil {
+		err = p.load(nil)
+	}
+	if err == nil {
+		err = CheckSpeed(p.model, p.Card.Card)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the file cannot be used: %w. Ask for it again", err)
+	}
+	return p, nil
+}
+
+// Unsigned makes a parcel of a model from another kind of file, such as a pack. Its id depends on its name and its content.
+func Unsigned(name string, saved time.Time, card team.Card, file []byte, model ml.Model) *Parcel {
+	seed := sha256.Sum256(append(sumOf(file), name...))
+	card.Lends, card.Credit, card.Kind = true, nil, reach.Printable(card.Kind, 64)
+	m := &manifest{Name: reach.Printable(name, 64), Time: saved, Card: card, owner: identity.KeyFromSeed(seed[:]).ID()}
+	return &Parcel{manifest: m, file: file, model: model}
+}
+
+// Model returns the model or the answers in the parcel.
+func (p *Parcel) Model() ml.Model { return p.model }
+
+// A mailedCopy is a member from a file.
+type mailedCopy struct {
+	owner identity.ID
+	*team.Copy
+}
+
+// addMailed adds the members from files to the team's copies, so that each owner counts once. Of two copies, the newer wins.
+func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) {
+	for _, mailed := range e.mailed {
+		owner := e.ownerOf(mailed, copies)
+		if old := copies[owner]; owner != e.team.Now().Self.ID && (old == nil || mailed.isNewerThan(old)) {
+			copies[owner] = mailed.Copy
+		}
+	}
+}
+
+func (m mailedCopy) isNewerThan(other *team.Copy) bool {
+	if other.Mailed && min(m.Profile.Edition.Run, other.Profile.Edition.Run) == 0 {
+		return m.Time.After(other.Time)
+	}
+	return other.Profile != nil && m.Profile.Edition.After(other.Profile.Edition)
+}
+
+// ownerOf returns the id under which a mailed copy votes. "caucus export" and "caucus train" need no node, and so their
+// files don't have the key of one. Their owners are recognised by isSameOwner.
+func (e *exchange) ownerOf(mailed mailedCopy, copies map[identity.ID]*team.Copy) identity.ID {
+	v := e.team.Now()
+	if mailed.owner == v.Self.ID || e.team.Cluster.Knows(mailed.owner) {
+		return mailed.owner
+	}
+	for _, m := range slices.Concat(v.Members, v.Away) {
+		if card := e.team.CardOf(m.ID); card != nil && mailed.isSameOwner(cmp.Or(e.team.Cluster.Name(m.ID), e.team.Folder.Name()), card) {
+			return m.ID
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(copies)) {
+		if c := copies[id]; c.Profile != nil && mailed.isSameOwner(c.Name, &c.Profile.Card) {
+			return id
+		}
+	}
+	return mailed.owner
+}
+
+// isSameOwner reports whether a card describes the table of the mailed copy, and also has its name or its very model.
+func (m mailedCopy) isSameOwner(name string, card *team.Card) bool {
+	a, b := m.Profile, card
+	sameRange := func(x, y ml.Column) bool {
+		return x.Name == y.Name && x.Min == y.Min && x.Max == y.Max && x.Typical == y.Typical
+	}
+	if a.Rows != b.Rows || a.Target != b.Target || !slices.EqualFunc(a.Columns, b.Columns, sameRange) {
+		return false
+	}
+	if a.Groups != nil && b.Groups != nil && a.Least == b.Least && !a.Groups.SameTable(b.Groups) {
+		return false
+	}
+	sameScores := a.Accuracy == b.Accuracy && a.Balanced == b.Balanced && reflect.DeepEqual(a.Number, b.Number)
+	return name == m.Name || a.IsBuiltIn() && a.Kind == b.Kind && sameScores
+}

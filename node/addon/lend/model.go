@@ -1,0 +1,109 @@
+package lend
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/onnx"
+	"caucus/ml/train"
+	"caucus/node/addon/lend/answers"
+	"caucus/node/team"
+)
+
+// Pack serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
+func Pack(m ml.Model, path string) (file []byte, err error) {
+	const choose = "Choose another kind, such as --model randforest, or lend its answers to some rows with --answers FILE"
+	switch m := m.(type) {
+	case *train.Model:
+		if m.KeepsRows() {
+			return nil, fmt.Errorf("%s keeps your rows inside, so it is not lent. %s", m.Card().Kind, choose)
+		}
+		var packed bytes.Buffer
+		err = m.WithoutFingerprints().Save(&packed)
+		file = packed.Bytes()
+	case *onnx.Model:
+		if m.KeepsRows() {
+			return nil, errors.New("this SVM keeps some of your rows inside, so it is not lent. " + choose)
+		}
+		file, err = os.ReadFile(path)
+	case team.Packed:
+		return nil, errors.New("a packed team is not lent on: its models belong to others")
+	default:
+		return nil, errors.New("this model runs in another program, so it cannot be lent. " + choose)
+	}
+	if err != nil && !errors.Is(err, train.ErrTooLarge) {
+		return nil, err
+	}
+	if err != nil || isTooLarge(file) {
+		return nil, fmt.Errorf("the model has more than %d MB, so it is not lent. Fit a smaller one, such as --model boost", maxSize>>20)
+	}
+	return file, nil
+}
+
+// Limits on the memory and time that a teammate's model may use.
+const (
+	maxSize   = answers.MaxSize // size of a model file in bytes, uncompressed
+	trialRows = 100
+	trialTime = time.Second
+)
+
+// MaxParameters is roughly how many parameters a lent model can have. Each takes 4 bytes or a little more.
+const MaxParameters = maxSize / 4
+
+// Read loads a lent model or lent answers, and checks that its columns and labels match its owner's card.
+func Read(file []byte, card ml.Card) (m ml.Model, err error) {
+	if answers.Is(file) && len(file) <= maxSize {
+		return answers.Read(file, card)
+	}
+	kind, err := onnx.Kind(file)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case isTooLarge(file):
+		return nil, fmt.Errorf("it has more than %d MB", maxSize>>20)
+	case kind == "caucus":
+		m, err = train.Load(bytes.NewReader(file))
+	default:
+		m, err = onnx.Load(file, onnx.Options{FeatureNames: ml.Names(card.Columns), LabelNames: card.Labels})
+	}
+	if err == nil && !team.Fits(m, card) {
+		err = errors.New("it predicts something else than its owner says")
+	}
+	return m, err
+}
+
+// isTooLarge reports whether file exceeds maxSize when uncompressed.
+func isTooLarge(file []byte) bool {
+	z, err := gzip.NewReader(bytes.NewReader(file))
+	if err != nil {
+		return len(file) > maxSize // the file is not compressed
+	}
+	size, _ := io.Copy(io.Discard, io.LimitReader(z, maxSize+1)) // ignore the error: loading the model reports damage
+	return size > maxSize
+}
+
+// CheckSpeed returns an error if m fails on trialRows example rows, or takes longer than trialTime.
+func CheckSpeed(m ml.Model, card ml.Card) error {
+	row := make(ml.Row, len(card.Columns))
+	for i, c := range card.Columns {
+		row[i] = ml.Parse(c.Example())
+	}
+	var took time.Duration
+	for range 3 { // retry, because a busy laptop can stall briefly
+		start := time.Now()
+		_, err := m.Predict(context.Background(), slices.Repeat([]ml.Row{row}, trialRows))
+		if took = time.Since(start); err != nil || took <= trialTime {
+			return err
+		}
+	}
+	return fmt.Errorf("it takes %v for %d rows", took, trialRows)
+}

@@ -1,0 +1,206 @@
+package lend
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// Whenever its offers change, a node tells them to each member. It offers its own manifest, and those of owners who are
+// away. The member then fetches what is newer than its own. In a team where nobody lends, nothing is sent.
+var topicOffers = cluster.Topic{Name: "copy-offers", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
+
+// signedSince is the format of the first release that signs copies and passes them on.
+const signedSince = 7
+
+// An offer names a manifest that the sender has. It is not signed, so it can only cause a download, or a name in the list of
+// missing members.
+type offer struct {
+	Owner      identity.ID     `json:"owner"`
+	Name       string          `json:"name"`
+	Team       cluster.TeamTag `json:"team"`
+	Edition    team.Edition    `json:"edition,omitzero"` // zero if the owner lends, but its copy cannot be passed on
+	Withdrawal bool            `json:"withdrawal,omitempty"`
+}
+
+func (m *manifest) offer() offer {
+	return offer{m.owner, m.Name, m.Team, m.edition(), m.isWithdrawal()}
+}
+
+// A receipt is the reply to a list of offers.
+type receipt struct {
+	Offers   []offer `json:"offers"`    // the receiver's own list
+	Fetching bool    `json:"fetching"`  // the receiver still wants one of the sender's offers
+	HasYours bool    `json:"has_yours"` // the receiver has the sender's current copy
+}
+
+// told records which offers a member got. It forgets them when it restarts.
+type told struct {
+	offers  []offer
+	version uint32 // the member's version at that time
+}
+
+// mayPassOn reports whether a loan is the owner's last word, and belongs to this team.
+func (e *exchange) mayPassOn(l loan) bool {
+	return l.isComplete() && e.team.Cluster.Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
+}
+
+// isOutdated reports whether the owner has sent this node a card from a later run than that of an offered copy.
+func (e *exchange) isOutdated(o offer) bool {
+	card := e.team.CardOf(o.Owner)
+	return card != nil && card.Edition.Run > o.Edition.Run && (!o.Withdrawal || card.IsLender())
+}
+
+func (e *exchange) isOnline(id identity.ID) bool {
+	m := e.team.Now().Member(id)
+	return m != nil && m.Online
+}
+
+func (e *exchange) offers() (offers []offer) {
+	if own := e.own.current(); own != nil {
+		offers = append(offers, own.offer())
+	}
+	for id, l := range e.copies.snapshot() {
+		switch {
+		case e.isOnline(id):
+		case e.mayPassOn(l):
+			offers = append(offers, l.newest.offer())
+		case l.newest == nil:
+			offers = append(offers, offer{Owner: id, Name: l.copy.Name, Team: e.team.Cluster.TeamTag()})
+		case !l.newest.isWithdrawal() && e.team.Cluster.Admits(id, l.newest.Team):
+			offers = append(offers, offer{Owner: id, Name: l.newest.Name, Team: l.newest.Team})
+		}
+	}
+	slices.SortFunc(offers, func(a, b offer) int { return cmp.Compare(a.Owner, b.Owner) })
+	return offers
+}
+
+func takesOffers(m *team.Member) bool {
+	return m.Online && m.Profile != nil && !m.CardPending && m.Format >= signedSince
+}
+
+// hasNewsFor reports whether m lacks this node's current offers.
+func (e *exchange) hasNewsFor(m *team.Member) bool {
+	e.mu.Lock()
+	last := e.told[m.ID]
+	e.mu.Unlock()
+	if m.HasRestartedSince(last.version) {
+		last.offers = nil
+	}
+	return takesOffers(m) && !slices.Equal(last.offers, e.offers())
+}
+
+// tell sends this node's offers to m.
+func (e *exchange) tell(ctx context.Context, m *team.Member) (r receipt, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	offers := e.offers()
+	question, _ := json.Marshal(offers) // cannot fail: offers have only strings and numbers
+	reply, err := e.team.Cluster.Ask(ctx, m.ID, topicOffers, question)
+	if err := cmp.Or(err, decodeOffers(reply, &r)); err != nil {
+		return r, err
+	}
+	e.hear(m.ID, r.Offers)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.told[m.ID] = told{offers, m.Version}
+	return r, nil
+}
+
+func decodeOffers(text []byte, to any) error {
+	const maxOfferSize = 400
+	if len(text) > maxOwners*maxOfferSize {
+		return errors.New("too many copies are offered")
+	}
+	return json.Unmarshal(text, to)
+}
+
+func (e *exchange) serveOffers() {
+	e.team.Cluster.Handle(topicOffers, func(_ context.Context, from identity.ID, question []byte) ([]byte, error) {
+		var offers []offer
+		if err := decodeOffers(question, &offers); err != nil {
+			return nil, err
+		}
+		e.hear(from, offers)
+		r := receipt{Offers: e.offers(), Fetching: len(e.wanted(from)) > 0}
+		if p := e.copies.snapshot()[from].parcel; p != nil {
+			r.HasYours = slices.ContainsFunc(offers, func(o offer) bool { return o.Owner == from && o.Edition == p.edition() })
+		}
+		return json.Marshal(r)
+	})
+}
+
+// A heardOffer is an offer that this node has received.
+type heardOffer struct {
+	offer
+	isSpent bool // fetching it again would bring nothing: the sender has no such copy, or the copy is unusable
+}
+
+// hear adds a member's offers to those that it made before. Two lists can overtake each other, so the newest edition stays.
+func (e *exchange) hear(from identity.ID, offers []offer) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.heard[from] == nil {
+		e.heard[from] = map[identity.ID]heardOffer{}
+	}
+	heard := e.heard[from]
+	for _, o := range offers {
+		old, isKnown := heard[o.Owner]
+		if isKnown && o.Edition.After(old.Edition) || !isKnown && len(heard) <= maxOwners {
+			heard[o.Owner] = heardOffer{offer: o}
+			e.team.Changed()
+		}
+	}
+}
+
+func (e *exchange) heardFrom(from identity.ID) []heardOffer {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return slices.Collect(maps.Values(e.heard[from]))
+}
+
+// spend makes this node ignore an offer from now on.
+func (e *exchange) spend(from identity.ID, o offer) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.heard[from][o.Owner].offer == o {
+		e.heard[from][o.Owner] = heardOffer{o, true}
+	}
+}
+
+// wanted returns the offers of a member that this node should fetch. An owner who is online is asked itself.
+func (e *exchange) wanted(from identity.ID) (offers []offer) {
+	for _, o := range e.heardFrom(from) {
+		if !o.isSpent && (o.Owner == from || !e.isOnline(o.Owner)) && e.lacks(o.offer) {
+			offers = append(offers, o.offer)
+		}
+	}
+	return offers
+}
+
+// lacks reports whether an offer is news to this node, and may be stored.
+func (e *exchange) lacks(o offer) bool {
+	return o.Edition.Run > 0 && e.copies.lacks(o) && e.team.Cluster.Admits(o.Owner, o.Team) && !e.isOutdated(o)
+}
+
+// introduceOwners makes the owners of offered copies known to the cluster. So they are named as missing while their copies
+// are on the way, and if these cannot come.
+func (e *exchange) introduceOwners() {
+	loans := e.copies.snapshot()
+	for _, m := range e.team.Now().Members[1:] {
+		for _, o := range e.heardFrom(m.ID) {
+			if m.Online && o.Owner != m.ID && !o.Withdrawal && loans[o.Owner].newest == nil {
+				e.team.Cluster.Introduce(o.Owner, o.Name, o.Team)
+			}
+		}
+	}
+}

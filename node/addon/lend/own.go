@@ -1,0 +1,81 @@
+package lend
+
+import (
+	"os"
+	"strconv"
+	"sync"
+	"time"
+
+	"caucus/cluster"
+	"caucus/node/team"
+)
+
+// runFile, in the state folder, has the Edition.Run of the last start. It exists once the node has lent something.
+const runFile = "lent-run"
+
+// A lender signs what this node lends or, if it lent something earlier, that it no longer does.
+type lender struct {
+	Config
+	team *team.Team
+	run  int64 // 0 if the node has never lent anything
+
+	mu     sync.Mutex
+	parcel *Parcel
+	left   cluster.TeamTag // the team that this node is leaving
+}
+
+func newLender(t *team.Team, c Config) *lender {
+	l := &lender{Config: c, team: t}
+	saved, err := os.ReadFile(t.Folder.Path(runFile))
+	if err != nil && c.File == nil {
+		return l
+	}
+	// The saved number helps if the clock was set back, and the clock helps if the file is damaged or from a backup.
+	last, _ := strconv.ParseInt(string(saved), 10, 63)
+	l.run = max(last+1, time.Now().UnixMilli())
+	if err := t.Folder.WriteOrRetry(runFile, strconv.AppendInt(nil, l.run, 10)); err != nil {
+		t.Log.Warn("cannot write down that this node lends", "error", err)
+	}
+	t.NewEdition(l.run)
+	return l
+}
+
+// current returns this node's parcel, and signs it anew if the card or the team's token has changed. It returns nil if the
+// node has never lent anything.
+func (l *lender) current() *Parcel {
+	if l.run == 0 {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	old, tag, key := l.parcel, l.team.Cluster.TeamTag(), l.team.Folder.Key()
+	if old != nil && old.Team != tag {
+		l.team.NewEdition(l.run)
+	}
+	card := l.team.OwnCard()
+	if old != nil && old.edition() == card.Edition {
+		return old
+	}
+	p := &Parcel{}
+	m := manifest{Name: l.team.Folder.Name(), Team: tag, Card: team.Card{Edition: card.Edition}, Left: tag == l.left}
+	switch {
+	case l.File == nil || m.Left:
+	case old != nil && !old.isWithdrawal() && old.Card.Folds == card.Folds:
+		p.file, p.votes = old.file, old.votes
+		m.Card, m.ModelSum, m.VotesSum = card, old.ModelSum, old.VotesSum
+	default:
+		p.file, p.votes = l.File, l.HeldOut.Seal(key.ID())
+		m.Card, m.ModelSum, m.VotesSum = card, sumOf(p.file), sumOf(p.votes)
+	}
+	p.manifest = m.signedBy(key)
+	l.parcel = p
+	return p
+}
+
+// leave withdraws the copy from the current team. Whoever joins this node afterwards gets it as usual.
+func (l *lender) leave() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.left = l.team.Cluster.TeamTag()
+	l.team.NewEdition(l.run)
+}

@@ -1,0 +1,85 @@
+package lend
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/cluster/identity"
+	"caucus/node/api"
+	"caucus/node/server"
+)
+
+// settleTimeout is how long a request waits for copies that are on their way.
+const settleTimeout = 5 * time.Second
+
+func (e *exchange) addRoutes(s *server.Server) {
+	s.Route("GET /lending", server.Owner, func(c *gin.Context) (any, error) { return e.settle(c.Request.Context()), nil }).Doc(nil, api.Lending{},
+		"Which online members have the copy of this node. It waits a moment for copies that are on their way.")
+	s.Route("GET /export", server.Owner, e.export).Doc(nil, api.Export{},
+		"What this node lends, as a file for --with. ?name= gives its member another name.")
+	s.OnLeave = append(s.OnLeave, func(ctx context.Context) {
+		if e.own.run != 0 {
+			e.own.leave()
+			e.settle(ctx)
+		}
+	})
+}
+
+// settle waits until this node and the online members have each other's copies, or until settleTimeout.
+func (e *exchange) settle(ctx context.Context) (l api.Lending) {
+	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
+	defer cancel()
+	v := e.team.Now()
+	l.Holders, l.Fitting = []string{}, v.Self.IsFitting()
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	for _, m := range v.Members[1:] {
+		asking.Go(func() {
+			hasCopy, isSettled := e.settleWith(ctx, m.ID)
+			mu.Lock()
+			defer mu.Unlock()
+			l.Pending = l.Pending || !isSettled
+			if hasCopy {
+				l.Holders = append(l.Holders, m.Name)
+			}
+		})
+	}
+	asking.Wait()
+	slices.Sort(l.Holders)
+	e.introduceOwners()
+	e.show()
+	e.team.Refresh()
+	return l
+}
+
+func (e *exchange) settleWith(ctx context.Context, id identity.ID) (hasCopy, isSettled bool) {
+	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+		m := e.team.Now().Member(id)
+		if m == nil || !m.CardPending && !takesOffers(m) {
+			return false, true
+		}
+		if r, err := e.tell(ctx, m); err == nil && !r.Fetching && len(e.wanted(id)) == 0 {
+			return r.HasYours, true
+		}
+		select {
+		case <-ctx.Done():
+			return false, false
+		case <-time.After(pause):
+		}
+	}
+}
+
+func (e *exchange) export(c *gin.Context) (any, error) {
+	name := cmp.Or(c.Query("name"), e.team.Folder.Name())
+	if e.own.File == nil || !e.own.MaySend(c.Request.Context().Done()) {
+		return nil, api.NewProblem(http.StatusConflict, "this node lends nothing, so it has no copy to save. Start it with --lend")
+	}
+	file, err := WriteFile(e.team.Folder.Key(), name, e.team.OwnCard(), e.own.File, e.own.HeldOut)
+	return api.Export{Name: name, File: file}, err
+}

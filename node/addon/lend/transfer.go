@@ -1,0 +1,174 @@
+package lend
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// The request for a manifest has the id of its owner. The other three are downloads: see Send.
+var (
+	topicManifest = cluster.Topic{Name: "copy-manifest", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
+	topicCopy     = downloadTopic("copy", api.SentCopies) // the member's own model; all releases since 0.2.0 know it
+	topicPassedOn = downloadTopic("copy-passed-on", api.SentPassedOn)
+	topicVotes    = downloadTopic("copy-votes", api.SentSealed)
+)
+
+func downloadTopic(name, content string) cluster.Topic {
+	count := func(_ context.Context, body []byte) (string, int) {
+		if len(body) <= sha256.Size { // only the hash was sent, because the member already has the file
+			return content, 0
+		}
+		return content, 1
+	}
+	return cluster.Topic{Name: name, Question: cluster.One(api.SentNothing), Answer: count}
+}
+
+var errNotHere = errors.New("this node has no such copy")
+
+// find returns the first parcel or withdrawal that this node may send and that matches. If there is none, it is empty.
+func (e *exchange) find(matches func(*manifest) bool) Parcel {
+	for _, l := range e.copies.snapshot() {
+		if !e.mayPassOn(l) || !matches(l.newest) {
+			continue
+		}
+		if l.parcel == nil {
+			return Parcel{manifest: l.newest}
+		}
+		return *l.parcel
+	}
+	if own := e.own.current(); own != nil && matches(own.manifest) && e.own.MaySend(e.team.Context().Done()) {
+		return *own
+	}
+	return Parcel{manifest: &manifest{}}
+}
+
+func (e *exchange) serveParts() {
+	c := e.team.Cluster
+	c.HandleFetch(topicManifest, func(owner []byte, w io.Writer) error {
+		_, err := w.Write(e.find(func(m *manifest) bool { return string(m.owner) == string(owner) }).signed)
+		return err
+	})
+	serve := func(topic cluster.Topic, find func(sum []byte) []byte) {
+		c.HandleFetch(topic, func(have []byte, w io.Writer) error {
+			file := find(have[:min(len(have), sha256.Size)])
+			if file == nil {
+				return errNotHere
+			}
+			return Send(w, file, have)
+		})
+	}
+	serve(topicCopy, func([]byte) []byte {
+		return e.find(func(m *manifest) bool { return m.owner == c.Self().ID }).file
+	})
+	serve(topicPassedOn, func(sum []byte) []byte {
+		return e.find(func(m *manifest) bool { return m.owner != c.Self().ID && bytes.Equal(m.ModelSum, sum) }).file
+	})
+	serve(topicVotes, func(sum []byte) []byte {
+		return e.find(func(m *manifest) bool { return bytes.Equal(m.VotesSum, sum) }).votes
+	})
+}
+
+// canFetchFrom reports whether m has something that this node wants, and is not already fetching elsewhere.
+func (e *exchange) canFetchFrom(m *team.Member) bool {
+	isFree := func(owner identity.ID) bool { _, isBusy := e.fetching.Load(owner); return !isBusy }
+	return isFree(m.ID) && e.copies.LacksUnsigned(m) || slices.ContainsFunc(e.wanted(m.ID), func(o offer) bool { return isFree(o.Owner) })
+}
+
+// fetchFrom downloads all that this node wants from m.
+func (e *exchange) fetchFrom(ctx context.Context, m *team.Member) (problems error) {
+	ask := func(topic cluster.Topic) source {
+		return func(have []byte) (io.ReadCloser, error) { return e.team.Cluster.Fetch(ctx, m.ID, topic, have) }
+	}
+	if e.copies.LacksUnsigned(m) {
+		problems = e.fetchOnce(m.ID, m.Name, func() error { return e.copies.FetchUnsigned(m, ask(topicCopy)) })
+	}
+	for _, o := range e.wanted(m.ID) {
+		err := e.fetchOnce(o.Owner, o.Name, func() error { return e.fetchOffer(m.ID, o, ask) })
+		if errors.Is(err, errUnusable) || errors.Is(err, errNotHere) || errors.Is(err, errNoRoom) {
+			e.spend(m.ID, o)
+		} else {
+			problems = errors.Join(problems, err)
+		}
+	}
+	return problems
+}
+
+// fetchOnce runs fetch, unless a download of the same owner's copy is running.
+func (e *exchange) fetchOnce(owner identity.ID, name string, fetch func() error) error {
+	if _, isBusy := e.fetching.LoadOrStore(owner, true); isBusy {
+		return nil
+	}
+	defer e.fetching.Delete(owner)
+	defer e.show()
+	err := fetch()
+	if errors.Is(err, errUnusable) {
+		e.team.Log.Warn("cannot take the model that a member lends. It is asked itself", "member", name, "error", err)
+	}
+	return err
+}
+
+// fetchOffer downloads a manifest, and then its parts. Only the manifest is believed, not the offer.
+func (e *exchange) fetchOffer(from identity.ID, o offer, ask func(cluster.Topic) source) error {
+	m, err := fetchManifest(o.Owner, ask(topicManifest))
+	switch {
+	case err != nil:
+		return err
+	case !e.lacks(m.offer()):
+		return errNotHere
+	case m.isWithdrawal():
+		return e.withdraw(m)
+	case !e.team.Cluster.Readmit(m.owner, m.Name, m.Team):
+		return errNoRoom
+	}
+	if err := e.copies.setManifest(m); err != nil || !e.copies.lacks(m.offer()) {
+		return err
+	}
+	e.show()
+	if from == m.owner {
+		return e.copies.fetchParts(m, ask(topicCopy), ask(topicVotes))
+	}
+	return e.copies.fetchParts(m, ask(topicPassedOn), ask(topicVotes))
+}
+
+func fetchManifest(owner identity.ID, ask source) (*manifest, error) {
+	stream, err := ask([]byte(owner))
+	if err != nil {
+		return nil, err
+	}
+	defer stream.Close()
+	signed, err := io.ReadAll(io.LimitReader(stream, maxManifest))
+	if err != nil {
+		return nil, err
+	}
+	if len(signed) == 0 {
+		return nil, errNotHere
+	}
+	m, err := parseManifest(signed)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnusable, err)
+	}
+	if m.owner != owner {
+		return nil, fmt.Errorf("%w: somebody else has signed it", errUnusable)
+	}
+	return m, nil
+}
+
+// withdraw stores a withdrawal. It forgets an owner who has left, or whom this node knew only through the copy.
+func (e *exchange) withdraw(m *manifest) error {
+	card := e.team.CardOf(m.owner)
+	err := e.copies.setManifest(m)
+	if card == nil || m.Left && !card.Edition.After(m.edition()) {
+		e.team.Cluster.Forget(m.owner)
+	}
+	return err
+}

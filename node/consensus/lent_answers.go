@@ -1,0 +1,43 @@
+package consensus
+
+import (
+	"fmt"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// beyondAnswers handles a member whose lent answers don't cover all rows. It returns the member's own node if that may be
+// asked. Otherwise it returns m, and the number of rows without an answer.
+func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, notLent int) {
+	if answers, ok := m.Model.(team.Answers); ok {
+		notLent = answers.CountUnknown(rows)
+	}
+	if notLent > 0 && !r.options.Here && m.AnsweredBy(nil).CanVote() {
+		return m.AnsweredBy(nil), 0
+	}
+	return m, notLent
+}
+
+// withoutAnswers returns the outcome for a member that cannot be asked, and has lent an answer to none of the rows.
+func (r *Round) withoutAnswers(m *team.Member) voter {
+	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "it has lent its answers only for other rows"}
+	if lacking := m.Lacking(r.Rows.Filled()); lacking != nil {
+		v.reason += fmt.Sprintf(", or needs the column %.60s to find them", m.Columns[lacking[0]].Name)
+	}
+	if m.Online {
+		v.outcome, v.reason = api.NotAsked, "because "+v.reason
+	}
+	return v
+}
+
+// notLentNotes names the members whose lent answers cover only a part of the rows.
+func (r *Round) notLentNotes() (notes []string) {
+	for _, v := range r.voters {
+		if v.notLent > 0 {
+			notes = append(notes, v.Name+" has lent no answer for some of these rows, so its vote is missing there")
+		}
+	}
+	return notes
+}

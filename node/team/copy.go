@@ -1,0 +1,144 @@
+package team
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+)
+
+// A Copy votes on this node in place of a member. It is a snapshot of the member's model, or of its Answers to some rows.
+type Copy struct {
+	Name    string    // the lender's name
+	Version uint32    // version of the lender's card and model
+	Time    time.Time // when the copy was last known to equal the lender's model
+	File    []byte
+	Model   ml.Model `json:"-"`
+
+	// These fields let a copy vote on a node that has never met its owner. Lenders before 0.7.0 don't provide them.
+	Profile *Profile  `json:"-"` // the card that came with the copy
+	Table   CopyTable `json:"-"`
+	Mailed  bool      `json:"-"` // the user gave this node the copy as a file (--with)
+}
+
+// A CopyTable relates the training table of a copy to this node's. The digests on the copy's card cannot, since they may be
+// keyed with another token.
+type CopyTable struct {
+	SameCells, SameOrder bool
+	HeldOut              func(row int) ml.Prediction // the out-of-fold vote for a row of this node's table; nil if the copy has none
+}
+
+// Answers is a model that has stored predictions for some rows, and abstains on all others.
+type Answers interface {
+	ml.Model
+	CountUnknown(rows []ml.Row) int
+}
+
+// IsAnswers reports whether the copy has only answers. c may be nil.
+func (c *Copy) IsAnswers() bool {
+	if c == nil {
+		return false
+	}
+	_, ok := c.Model.(Answers)
+	return ok
+}
+
+// HasLentModel reports whether this node has a copy of the member that can predict any row.
+func (m *Member) HasLentModel() bool { return m.Lent != nil && !m.Lent.IsAnswers() }
+
+// IsLender reports whether teammates may fetch a copy of the member's model, or of its answers.
+func (c *Card) IsLender() bool { return c.Lends || c.LentAnswers > 0 }
+
+// An Edition orders the cards of one node, also across restarts. It is zero for a node that has never lent anything, and
+// before release 0.7.0.
+type Edition struct {
+	Run    int64 `json:"run"`    // grows with each start; a node lends the same copy during a whole run
+	Change int   `json:"change"` // grows with each change of the card
+}
+
+// After reports whether e is newer than other.
+func (e Edition) After(other Edition) bool {
+	return e.Run > other.Run || e.Run == other.Run && e.Change > other.Change
+}
+
+// NewEdition publishes this node's card anew, with the given Edition.Run.
+func (t *Team) NewEdition(run int64) { t.changeCard(func(p *Profile) { p.Edition.Run = run }) }
+
+// CardOf returns the last card that a member itself has sent, or nil. A View may show the card of its copy instead.
+func (t *Team) CardOf(id identity.ID) *Card {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if p := t.facts.Cards[id]; p != nil && p.model != nil {
+		return &p.Card
+	}
+	return nil
+}
+
+// Knows reports whether an id belongs to this node, to a teammate that is online or away, or to a mailed copy.
+func (t *Team) Knows(id identity.ID) bool {
+	v := t.Now()
+	m := v.Member(id)
+	return m == v.Self || t.Cluster.Knows(id) || m != nil && m.Lent != nil && m.Lent.Mailed
+}
+
+// Fits reports whether a model has the columns and the labels of a card.
+func Fits(m ml.Model, card ml.Card) bool {
+	own := m.Card().Canonical()
+	return slices.Equal(ml.Names(own.Columns), ml.Names(card.Columns)) && slices.Equal(own.Labels, card.Labels)
+}
+
+// cardsWithCopies returns the members' cards. An absent member gets the card of its copy, unless it has sent a newer one.
+func (f Facts) cardsWithCopies() map[identity.ID]*Profile {
+	cards, self := maps.Clone(f.Cards), f.Cards[f.Self.ID]
+	for id, c := range f.Copies {
+		sent := f.Cards[id]
+		isOnline := slices.ContainsFunc(f.Others, func(m cluster.Member) bool { return m.ID == id && m.Online })
+		if c.Profile == nil || sent != nil && (isOnline || !c.Mailed && sent.Edition.After(c.Profile.Edition)) {
+			continue
+		}
+		p := *c.Profile
+		if c.Table.SameCells {
+			p.Digest = self.Digest
+		}
+		if c.Table.SameOrder {
+			p.Order = self.Order
+		}
+		if sent == nil && c.Table.SameOrder && c.Table.HeldOut == nil { // this node can neither read the votes nor has asked for them
+			p.Folds = ""
+		}
+		p.MembersOnly = p.MembersOnly || c.Mailed && sent != nil && sent.MembersOnly
+		cards[id] = &p
+	}
+	return cards
+}
+
+// withLenders returns the other members, and those that are away but have left a copy.
+func (f Facts) withLenders() []cluster.Member {
+	members := slices.Clone(f.Others)
+	for id, c := range f.Copies {
+		if p := f.Cards[id]; p != nil && !slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == id }) {
+			members = append(members, cluster.Member{ID: id, Name: c.Name, Kind: p.Kind, Version: c.Version})
+		}
+	}
+	slices.SortFunc(members, func(a, b cluster.Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	return members
+}
+
+// chooseLentModel lets the copy c vote for m if it matches m's card p, unless m is online and may have a newer model.
+func (m *Member) chooseLentModel(c *Copy, p *Profile) {
+	if c == nil || !c.Mailed && !p.IsLender() || !Fits(c.Model, p.Card.Card) {
+		return
+	}
+	m.Lent = c
+	isCurrent := c.Version == p.version
+	if c.Profile != nil {
+		isCurrent = !c.Mailed && c.Profile.Edition.Run == p.Edition.Run
+	}
+	if !m.Online || isCurrent {
+		m.Copy = c
+	}
+}
