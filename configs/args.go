@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
+	"caucus/node/addon/lend"
 )
 
 // Example names the built-in folder of three example tables, as in "caucus up --data flowers".
@@ -40,6 +41,8 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 		switch {
 		case name == "":
 			rest = append(rest, word)
+		case name == "model-file" && fs.Changed("with") && lend.IsFile(StartOf(word, 1024)): // as from --with *.caucus
+			_ = fs.Lookup("with").Value.(pflag.SliceValue).Append(word) // fails only for lists of numbers
 		case strings.Contains(word, "://"):
 			return fmt.Errorf("%s is not on this machine. Download it, and type the name of the file", word)
 		case fs.Lookup(name) == nil:

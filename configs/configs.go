@@ -56,21 +56,24 @@ type Fit struct {
 // Model says where a node's model comes from and what it shares. The model is fitted unless File, Upstream or LLM is set.
 type Model struct {
 	Fit
-	File         string // path of a model that is already trained
-	Upstream     string // URL of a model server
-	LLM          string // URL of a language model
-	LLMModel     string
-	LLMKeyFile   string
-	FeatureNames []string
-	LabelNames   []string
-	Lend         bool   // leave a copy of the model with each teammate
-	Groups       int    // teammates get the means of clusters of at least this many training rows; 0 sends none
-	Test         string // a file or folder with rows on which each member is measured
-	HandOut      bool   // members get the table, except for the rows of a hidden test
-	HandOutTyped bool   // --hand-out was given at this start, not restored from the last one
-	NewContest   bool   // start the hidden test anew, with an empty leaderboard
-	Yes          string // accepts a confirmation prompt about the hidden test: the code shown with it, or YesToAll
-	DefaultKind  bool   // the user did not choose Kind
+	File          string // path of a model that is already trained
+	Upstream      string // URL of a model server
+	LLM           string // URL of a language model
+	LLMModel      string
+	LLMKeyFile    string
+	FeatureNames  []string
+	LabelNames    []string
+	Lend          bool     // leave a copy of the model with each teammate
+	Answers       string   // with Lend: lend only the answers to the rows of this file
+	AllowGuessing bool     // lend answers even with --here or --members-only
+	With          []string // files whose models vote as members
+	Groups        int      // teammates get the means of clusters of at least this many training rows; 0 sends none
+	Test          string   // a file or folder with rows on which each member is measured
+	HandOut       bool     // members get the table, except for the rows of a hidden test
+	HandOutTyped  bool     // --hand-out was given at this start, not restored from the last one
+	NewContest    bool     // start the hidden test anew, with an empty leaderboard
+	Yes           string   // accepts a confirmation prompt about the hidden test: the code shown with it, or YesToAll
+	DefaultKind   bool     // the user did not choose Kind
 }
 
 // Node says how a node runs.

@@ -24,6 +24,7 @@ type trait int
 const (
 	inUp         trait = 1 << iota // "caucus up" and "caucus train" have the flag too
 	inTrain                        // "caucus train" has the flag too
+	inExport                       // "caucus export" has the flag too, as well as those of "caucus train"
 	selectsNode                    // the value helps to decide which saved node is resumed, or whether a new one starts
 	definesModel                   // changing the value changes the model
 	definesTask                    // changing the value may change what the model predicts
@@ -32,6 +33,7 @@ const (
 	sharing                        // the setting shares something with others, and is off by default
 	backedUp                       // the value matters for privacy, so it is saved twice; see Last.restore
 	filePath                       // the value is a file name, and is saved as an absolute path
+	fileList                       // like filePath, for a list of files
 	oneStart                       // the value applies to this run only: it is not saved, and does not select a saved node
 )
 
@@ -50,30 +52,33 @@ func table(m *Model, n *Node) []setting {
 		{"ignore", &m.Ignore, inTrain | definesModel | perTable, "the model does not use these `COLUMNS`, but they stay in your table; to keep them private, use --drop"},
 		{"params", &m.Params, inTrain | definesModel | perTable, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`; \"caucus train --help\" explains them"},
 
-		{"model-file", &m.File, selectsNode | definesModel | definesTask | filePath, "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON"},
-		{"upstream", &m.Upstream, selectsNode | definesModel | definesTask, "vote with a model server that already runs, such as a Flask app, at this `URL`"},
+		{"model-file", &m.File, inExport | selectsNode | definesModel | definesTask | filePath, "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON"},
+		{"upstream", &m.Upstream, inExport | selectsNode | definesModel | definesTask, "vote with a model server that already runs, such as a Flask app, at this `URL`"},
 		{"llm", &m.LLM, selectsNode | definesModel | definesTask, "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY"},
 		{"llm-model", &m.LLMModel, definesModel | perServer, "`NAME` of the language model, such as llama3.2"},
 		{"llm-key-file", &m.LLMKeyFile, perServer | filePath, "`FILE` with the key of the language model (default: OPENAI_API_KEY)"},
 
-		{"groups", &m.Groups, backedUp, "teammates get the averages of groups of your rows; each group has at least `N` rows; 0: no groups"},
+		{"groups", &m.Groups, inExport | backedUp, "teammates get the averages of groups of your rows; each group has at least `N` rows; 0: no groups"},
 		{"lend", &m.Lend, sharing, "leave a copy of your model with each teammate: it votes while you are away"},
+		{"answers", &m.Answers, inExport | backedUp | filePath, "with --lend: lend no model, but its answers to the rows of this `FILE`; any model can do that"},
+		{"allow-guessing", &m.AllowGuessing, inExport | perTable, "lend answers despite --here or --members-only: whoever guesses a row can confirm it, and read its answer"},
+		{"with", &m.With, fileList, "let the models in these `FILES` of teammates vote as members, with commas between; --with= ends it"},
 		{"hand-out", &m.HandOut, perTable | sharing | backedUp, "give your table to members who have none, but hide 30% of its rows as a test"},
 		{"test", &m.Test, perTable | sharing | backedUp | filePath, "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here"},
 		{"new-contest", &m.NewContest, oneStart, "with --hand-out or --test: begin with an empty board; the marks so far are kept"},
 		{"yes", &m.Yes, oneStart, "agree to the question about your contest that has this `CODE`; all agrees to any, unread"},
-		{"feature-names", &m.FeatureNames, definesModel | perServer, "`NAMES` of the columns, if the model does not have them"},
-		{"label-names", &m.LabelNames, definesModel | perServer, "`NAMES` of the labels, if the model does not have them"},
+		{"feature-names", &m.FeatureNames, inExport | definesModel | perServer, "`NAMES` of the columns, if the model does not have them"},
+		{"label-names", &m.LabelNames, inExport | definesModel | perServer, "`NAMES` of the labels, if the model does not have them"},
 
 		{"join", &n.join, 0, "join a teammate: the `LINK` that their node prints; host:port is enough on this machine"},
-		{"name", &c.Name, 0, "`NAME` that the others see; a new name begins a new node (default: yours and the kind of model, such as ana-knn)"},
+		{"name", &c.Name, inExport, "`NAME` that the others see; a new name begins a new node (default: yours and the kind of model, such as ana-knn)"},
 		{"listen", &c.Listen, 0, "answer at this `HOST:PORT`, or at a port alone (default: the first free port from 5001)"},
 		{"public-url", &c.PublicURL, 0, "`URL` of this node for the Internet (default: that of ngrok, if it runs)"},
 		{"tunnel", &c.Tunnel, sharing, "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= ends it"},
 		{"for", &c.For, 0, "`WHOSE` rows you ask about: me or anyone. Without it, or with --for=, a row counts as yours if it is like those of your table"},
 		{"nearby", &c.Nearby, 0, "find teammates in the same network, and be found there"},
 		{"here", &c.Here, backedUp, "let no question and no labelled row leave: only your model and lent copies answer"},
-		{"members-only", &c.MembersOnly, backedUp, "answer nobody without a password, here and at teammates' nodes"},
+		{"members-only", &c.MembersOnly, inExport | backedUp, "answer nobody without a password, here and at teammates' nodes"},
 		{"labels-from", &c.LabelsFrom, 0, "also learn from the labelled rows of these members: `NAMES`, or members for everyone"},
 		{"allow-origin", &c.Origins, 0, "let web pages of other sites ask this node: `ORIGINS` such as https://ana.github.io, or * for all"},
 		{"config", new(""), selectsNode | filePath, "read settings from this `FILE.yaml`"},
@@ -109,13 +114,22 @@ func Flags(fs *pflag.FlagSet, m *Model, n *Node) {
 }
 
 // UpFlags declares the settings of "caucus up".
-func (m *Model) UpFlags(fs *pflag.FlagSet) { m.flagsWith(fs, inUp) }
+func (m *Model) UpFlags(fs *pflag.FlagSet) { flagsWith(fs, m, new(Node), inUp) }
 
 // TrainFlags declares the settings of "caucus train".
-func (m *Model) TrainFlags(fs *pflag.FlagSet) { m.flagsWith(fs, inUp|inTrain) }
+func (m *Model) TrainFlags(fs *pflag.FlagSet) { flagsWith(fs, m, new(Node), inUp|inTrain) }
 
-func (m *Model) flagsWith(fs *pflag.FlagSet, traits trait) {
-	for _, s := range table(m, new(Node)) {
+// ExportFlags declares the settings of "caucus export".
+func ExportFlags(fs *pflag.FlagSet, m *Model, n *Node) {
+	flagsWith(fs, m, n, inUp|inTrain|inExport)
+	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures"
+	fs.Lookup("name").Usage = "`NAME` that the others see (default: that of the saved file)"
+	fs.Lookup("answers").Usage = "save no model, but its answers to the rows of this `FILE`; any model can do that"
+	fs.Lookup("members-only").Usage = "at teammates' nodes, answer nobody without a password"
+}
+
+func flagsWith(fs *pflag.FlagSet, m *Model, n *Node, traits trait) {
+	for _, s := range table(m, n) {
 		if s.traits&traits != 0 {
 			s.declare(fs)
 		}

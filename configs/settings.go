@@ -2,6 +2,7 @@ package configs
 
 import (
 	"cmp"
+	"encoding/csv"
 	"maps"
 	"os"
 	"path/filepath"
@@ -60,6 +61,9 @@ func (s Settings) over(earlier Settings) Settings {
 		if left["drop"] = withoutColumn(left["drop"], value); left["drop"] == "" {
 			end("drop")
 		}
+	}
+	if value, ok := s["answers"]; ok && value != earlier["answers"] {
+		end("allow-guessing")
 	}
 	if value, ok := s["tunnel"]; ok && value != earlier["tunnel"] {
 		end("public-url")
@@ -128,6 +132,9 @@ func Given(fs *pflag.FlagSet) Settings {
 		if strings.HasSuffix(f.Value.Type(), "Slice") || f.Value.Type() == "stringToString" {
 			value = value[1 : len(value)-1] // pflag prints lists as [a,b]
 		}
+		if list, ok := f.Value.(pflag.SliceValue); ok && slices.Contains(namesWith(fileList), f.Name) {
+			value = absoluteList(list.GetSlice())
+		}
 		if f.Name != "join" && f.Name != "child" && f.Name != "node" && !IsForOneStart(f.Name) {
 			s[f.Name] = absolute(f.Name, value)
 		}
@@ -141,4 +148,15 @@ func absolute(name, value string) string {
 		value, _ = filepath.Abs(value)
 	}
 	return value
+}
+
+// absoluteList returns absolute paths as the value of a list flag, which is a line of CSV.
+func absoluteList(paths []string) string {
+	paths = slices.Clone(paths)
+	for i, path := range paths {
+		paths[i], _ = filepath.Abs(strings.TrimSpace(path))
+	}
+	var line strings.Builder
+	_ = csv.NewWriter(&line).WriteAll([][]string{paths}) // writing to a strings.Builder cannot fail
+	return strings.TrimSuffix(line.String(), "\n")
 }

@@ -58,12 +58,12 @@ func (l *Last) restore(backup Settings, damaged, configLost bool) {
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(strictest)), func(name string) bool { return l.typed[name] != "" && !has(name) })
 	} else if l.typed["config"] == "" { // a vanished flag means damage, unless the user may have removed it from a --config file
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(backup)), func(name string) bool {
-			return (strictest[name] != "" || name == "drop" || name == "hand-out") && !has(name)
+			return (strictest[name] != "" || name == "drop" || name == "hand-out" || name == "answers") && !has(name)
 		})
 	}
 	mended := ""
 	for _, name := range slices.Sorted(maps.Keys(backup)) {
-		if !has(name) && (damaged || configLost && (strictest[name] != "" || name == "drop")) {
+		if !has(name) && (damaged || configLost && (strictest[name] != "" || name == "drop" || name == "answers")) {
 			l.typed[name] = backup[name]
 			mended += fmt.Sprintf(" --%s=%s", name, backup[name])
 		}

@@ -38,6 +38,14 @@ func (c Config) card() team.Card {
 
 func (c Config) lendsModel() bool { return c.LentCopy != nil && !answers.Is(c.LentCopy) }
 
+// InCopy tells the owner what others can find out from the lent copy.
+func (c Config) InCopy() string {
+	if c.lendsModel() {
+		return privacy.InCopy(c.Model.Card(), c.MinRows)
+	}
+	return privacy.InAnswers(answers.Count(c.LentCopy, c.Model.Card()))
+}
+
 // Export returns what a node with this configuration would lend, as a file that key signs. It starts no node.
 func (c Config) Export(key *identity.Key) ([]byte, error) {
 	card := c.card()

@@ -180,6 +180,9 @@ func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
 // ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows are hidden.
 func (f *Folder) ProtectTest() error { return f.needFormat(7) }
 
+// ProtectAnswers makes releases before 0.7.0 refuse the folder. They would lend the model in place of its answers.
+func (f *Folder) ProtectAnswers() error { return f.needFormat(7) }
+
 func (f *Folder) needFormat(format int) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

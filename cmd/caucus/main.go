@@ -145,7 +145,7 @@ votes, and anyone can ask for the joint answer.`,
 	add("learn", "Measure and improve:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
 	add("look", "See what is going on:",
 		hintsCommand(), asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
-	add("more", "More:", trainCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
+	add("more", "More:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())

@@ -89,3 +89,9 @@ func InCopy(whole ml.Card, minRows int) string {
 	return fmt.Sprintf("The copy can show exact ranges and words of free texts. It also shows the words "+
 		"that fewer than %d rows have (your table has %d).", max(minRows, ml.MinRows), len(whole.RareCategories(minRows)))
 }
+
+// InAnswers says what others can find out from lent answers.
+func InAnswers(rows int) string {
+	return fmt.Sprintf("The copy has your answers to %s, but neither these rows nor your model. "+
+		"Whoever guesses one of the rows can confirm it, and read its answer.", ml.CountRows(rows))
+}

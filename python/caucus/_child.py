@@ -1,6 +1,7 @@
 """Runs the program caucus as a child, which ends with this Python (see cmd/caucus/host/child.go)."""
 
 import contextlib
+import itertools
 import json
 import os
 import shutil
@@ -8,6 +9,7 @@ import subprocess
 import sysconfig
 import tempfile
 import threading
+from collections.abc import Iterable
 from typing import Any
 
 from ._advice import in_python
@@ -31,10 +33,10 @@ class Child:
         if hasattr(os, "register_at_fork"):  # worker processes must not hold that end
             os.register_at_fork(after_in_child=self.process.stdin.close)
 
-    def started(self, *lines: Any) -> Any:
+    def started(self, *lines: Any, more: Iterable[Any] = ()) -> Any:
         """Send what the flags announce, and return what the node says when it has joined."""
         with contextlib.suppress(OSError):  # it has ended already: its log says why
-            self.process.stdin.writelines(json.dumps(line).encode() + b"\n" for line in lines)
+            self.process.stdin.writelines(json.dumps(line).encode() + b"\n" for line in itertools.chain(lines, more))
             self.process.stdin.flush()
         said = self.process.stdout.readline()
         if not said:

@@ -8,7 +8,7 @@ from typing import Any
 # In these, scikit-learn keeps rows that a model was fitted on: neighbours, support vectors and the like.
 ROWS = {"_fit_X", "X_fit_", "X_train_", "X_", "support_vectors_", "component_indices_"}
 
-CHOOSE = "Choose another model, such as a forest with max_depth=10"
+CHOOSE = "Choose another model, such as a forest with max_depth=10, or lend its answers: lend=test"
 
 
 class NotLentError(Exception):

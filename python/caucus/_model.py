@@ -124,7 +124,7 @@ class Model:
     def make_copy(self) -> bytes:
         """Return a file that says the same as the model, or raise NotLentError."""
         if self.prepare:
-            raise NotLentError("prepare is Python, and runs only in this notebook. Leave it open, or drop lend=True")
+            raise NotLentError("prepare is Python, and runs only in this notebook. Lend its answers: lend=test")
         example = self.table([[column.typical for column in self.columns]])
         missing = [None if c.names or c.missing != c.missing else c.missing for c in self.columns]
         copy = make_copy(self.model, example, missing)

@@ -4,6 +4,7 @@ import base64
 import contextlib
 import http.server
 import json
+import os
 import socketserver
 import threading
 import urllib.error
@@ -15,6 +16,7 @@ from typing import Any
 
 from ._advice import forget, in_python
 from ._child import Child
+from ._copies import LentRows, await_copies, is_table, save, tell_holders, with_flag
 from ._held_out import HeldOut
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
@@ -29,7 +31,7 @@ shared = []  # the nodes of this notebook, the last one last
 
 def share(
     model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
-    here: bool | None = None, members_only: bool | None = None, held_out: Any = None, **settings,
+    here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None, **settings,
 ):
     """Let a fitted model vote from now on, until the notebook ends.
 
@@ -48,12 +50,18 @@ def share(
         probabilities, which a DataFrame may have in any order. By default, clones are fitted in the background if the
         model is from scikit-learn, XGBoost, LightGBM or CatBoost. With True, any model is cloned. With False, none is
     lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
-        package skl2onnx, but not for XGBoost
+        package skl2onnx, but not for XGBoost. Or give rows like X, such as lend=test: then teammates get only the
+        answers to these rows, which works with any model. With here or members_only, add allow_guessing=True
+    with_: files of teammates, from node.save or "caucus export". Each model in them votes as a member
     here: let no question and no labelled row leave this machine. The model still votes for others
     members_only: answer nobody without a password, also at the nodes of teammates
     settings: other options of "caucus serve", such as public_url="https://...". Words of Python end in _:
         for_="me" or "anyone" says whose rows this node is asked about, as_="number" or "labels" what y is
     """
+    if isinstance(lend, (str, os.PathLike)) and os.path.splitext(lend)[1]:
+        raise ValueError(f'lend takes the rows, and not the name of their file: lend=pandas.read_csv("{lend}")')
+    if are_pictures(X) and is_table(lend):
+        raise ValueError("answers can be lent for the rows of a table, but not for pictures")
     if are_pictures(X):
         voter = PictureModel(model, X, labels, y=y, columns=columns, test=test, prepare=prepare)
         settings["data"] = X
@@ -64,7 +72,8 @@ def share(
     voter.doubt = doubt_in_thread(voter, apply_settings) or voter.doubt
     folds = HeldOut(voter, X, y, held_out)
     copy, not_lent = b"", ""
-    if lend:
+    lent_rows = LentRows(lend, X, voter.card) if is_table(lend) else None
+    if not lent_rows and lend:
         try:
             copy = voter.make_copy()
         except NotLentError as e:
@@ -79,25 +88,30 @@ def share(
     settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "copy": base64.b64encode(copy).decode()}
     settings.update(here=here, members_only=members_only)
+    settings.update(with_=with_flag(with_), child_lent_rows=lent_rows and lent_rows.count)
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
     child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
     node = Node("", "", name, voter.values, child, server)
     shared.append(node)
     try:
-        started = child.started(*filter(None, sent.values()))
-    except RuntimeError:
+        started = child.started(*filter(None, sent.values()), more=lent_rows.parts() if lent_rows else ())
+    except BaseException:
         node.close()
         raise
     node.url, _, node.password = started["page"].partition("/#password=")
-    node.name = started["name"]
+    node.name, node._unnamed = started["name"], unnamed
     if folds:
         folds.start(child.send, started.get("units"))
-    _tell(node, voter, started, lend, not_lent)
+    _tell(node, voter, started, bool(lent_rows), not_lent)
+    lends_answers = bool(lent_rows) and "in_copy" in started
+    holders = await_copies(node, with_votes=lends_answers)
+    if lends_answers:
+        tell_holders(holders)
     return node
 
 
-def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_lent: str) -> None:
+def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, not_lent: str) -> None:
     """Say how the start went. People publish notebooks, so this shows no link."""
     renamed = node.ask("/card")["columns"][0]["name"] != voter.card["columns"][0]["name"]
     for note in map(in_python, started["notes"] or []):
@@ -120,12 +134,13 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_l
     if "rare_labels" in started:
         print(started["rare_labels"])
     if "not_lent" in started:
-        not_lent = f'{started["not_lent"]}. {CHOOSE}'
+        not_lent = in_python(started["not_lent"]) if answers else f'{started["not_lent"]}. {CHOOSE}'
     if not_lent:
         warnings.warn(f"The model votes, but it is not lent: {not_lent}", stacklevel=3)
-    elif lend:
-        print("Your teammates get a copy of the model. It votes while you are away. They may keep it.")
-        print(started.get("in_copy", ""))
+    elif "in_copy" in started:
+        what = "your answers" if answers else "the model"
+        print(f"Your teammates get a copy of {what}. It votes while you are away. They may keep it.")
+        print(started["in_copy"])
 
 
 class _Handler(http.server.BaseHTTPRequestHandler):
@@ -151,7 +166,7 @@ class Node(contextlib.AbstractContextManager):
 
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels
-        self._child, self._server, self._folder = child, server, name
+        self._child, self._server, self._folder, self._unnamed = child, server, name, False
 
     def __reduce__(self):  # a copy asks the same node, but cannot close it
         return Node, (self.url, self.password, self.name, self.labels)
@@ -186,6 +201,10 @@ class Node(contextlib.AbstractContextManager):
         """
         question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
         return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode({"for": for_ or ""}), question))
+
+    def save(self, file: Any) -> None:
+        """Write what this node lends to a file, such as "bo.caucus". Teammates give it to share as with_."""
+        save(self, file, self._unnamed)
 
     def close(self):
         """Leave the team."""

@@ -18,6 +18,7 @@ import (
 type draft struct {
 	node.Config
 	rows    []ml.Row // the training rows, with all columns, if the model comes from a Python notebook
+	notes   []string // about lent answers and mailed files; a notebook shows them as warnings
 	notLent error    // why the model cannot be lent, although the user asked for it
 }
 
@@ -26,6 +27,11 @@ type draft struct {
 func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
+			return draft{}, err
+		}
+	}
+	if model.Answers != "" {
+		if err := config.Folder.ProtectAnswers(); err != nil {
 			return draft{}, err
 		}
 	}

@@ -26,11 +26,13 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/privacy"
+	"caucus/node/question"
 )
 
 // parentSends says which lines of JSON the parent process (such as a notebook) writes to standard input, in this order.
 type parentSends struct {
 	rows, answers, file bool
+	lentRows            int  // the number of rows whose answers are lent; they come in parts, and an empty part ends them
 	heldOut             bool // the held-out votes arrive later, while the node runs
 }
 
@@ -96,6 +98,42 @@ func (h *Host) addFromParent(ctx context.Context, p fromParent, d *draft) {
 	}
 }
 
+// readParts passes on each line of rows, and closes the channel at the first line that has none.
+func readParts(stdin *bufio.Reader, parts chan<- []ml.Row) {
+	defer close(parts)
+	for {
+		var rows []ml.Row
+		if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &rows) != nil || len(rows) == 0 {
+			return
+		}
+		parts <- rows
+	}
+}
+
+// lendParentAnswers lends the answers to the given number of rows, which arrive in parts. It does nothing if there are none.
+func (h *Host) lendParentAnswers(ctx context.Context, d *draft, settings configs.Model, rows int, parts <-chan []ml.Row) error {
+	if rows <= 0 {
+		return nil
+	}
+	names, missing := question.NamesOf(d.Model.Card().Columns), rows
+	err := h.lendAnswers(ctx, d, settings, rows, func() (question.Rows, error) {
+		part, ok := <-parts
+		missing -= len(part)
+		switch {
+		case ok:
+			return question.Rows{Names: names, Values: part}, nil
+		case missing != 0:
+			return question.Rows{}, fmt.Errorf("%d of %d rows have not come", missing, rows)
+		}
+		return question.Rows{}, io.EOF
+	})
+	if err == nil {
+		for range parts { // without the user's consent, the rows were not read
+		}
+	}
+	return err
+}
+
 // childStarted is the line of JSON that tells the parent process that the node has started.
 type childStarted struct {
 	Page    string   `json:"page"`
@@ -143,11 +181,14 @@ func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []
 	return leftBehind, nil
 }
 
-// withStdin returns a context that is cancelled when standard input closes, which happens even if the parent is killed. If
-// heldOut is not nil, it receives the next line of input.
-func withStdin(ctx context.Context, stdin *bufio.Reader, heldOut chan<- heldout.ExternalVotes) context.Context {
+// withStdin returns a context that is cancelled when standard input closes, which happens even if the parent is killed. It
+// first passes the next lines of input to lentRows and then to heldOut, unless these are nil.
+func withStdin(ctx context.Context, stdin *bufio.Reader, lentRows chan<- []ml.Row, heldOut chan<- heldout.ExternalVotes) context.Context {
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
+		if lentRows != nil {
+			readParts(stdin, lentRows)
+		}
 		if heldOut != nil {
 			var given heldout.ExternalVotes
 			if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &given) != nil {
@@ -175,30 +216,42 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	if sends.heldOut {
 		heldOut = make(chan heldout.ExternalVotes, 1)
 	}
-	ctx = withStdin(ctx, stdin, heldOut)
+	var lentRows chan []ml.Row
+	if sends.lentRows > 0 {
+		lentRows = make(chan []ml.Row)
+	}
+	ctx = withStdin(ctx, stdin, lentRows, heldOut)
 	own, err := h.openDraft(ctx, config, model)
 	if err != nil {
 		return err
 	}
 	h.addFromParent(ctx, sent, &own)
+	if err := h.lendParentAnswers(ctx, &own, model, sends.lentRows, lentRows); err != nil {
+		return fmt.Errorf("cannot lend your answers: %w", err)
+	}
 	own.HeldOut = heldOut
 	config = h.assemble(own, model)
 	config.Setup.Fixed = "A notebook or a script has started this node. Change it there, in caucus.share."
 	if !sends.rows { // tell the user which data leaves the machine; a parent that sends rows does that itself
 		h.showWhatLeaves(config, own.notLent)
 	}
+	return h.runChild(ctx, config, own, leftBehind)
+}
+
+// runChild starts a notebook's node, tells the parent how that went, and waits for the end.
+func (h *Host) runChild(ctx context.Context, config node.Config, own draft, leftBehind []string) error {
 	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.MinRows)}
-	if sends.heldOut && own.Table != nil {
+	if own.HeldOut != nil && own.Table != nil {
 		started.Units = own.Table.Units
 	}
 	if own.notLent != nil {
 		started.NotLent = own.notLent.Error()
 	} else if config.LentCopy != nil {
-		started.InCopy = privacy.InCopy(config.Model.Card(), config.MinRows)
+		started.InCopy = config.InCopy()
 	}
 	// Teammates will get a copy of this model, which may have been trained on rows that an earlier contest keeps secret.
 	// Record that in the contest's saved state first.
-	if config.LentCopy != nil && !model.HandOut && model.Test == "" {
+	if config.LentCopy != nil {
 		if err := commitContest(config, func() error { return nil }); err != nil {
 			return err
 		}
@@ -217,6 +270,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 		team := n.Members(ctx)
 		started.Notes = append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
 	}
+	started.Notes = append(started.Notes, own.notes...)
 	if note := n.TunnelNote(); note != "" {
 		started.Notes = append(started.Notes, note)
 	}

@@ -18,7 +18,6 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
-	"caucus/node/addon/lend"
 )
 
 // AskTeam asks a team which column it predicts, and which training table it gives to members. It tries the join links in
@@ -157,9 +156,6 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 	if d.Model, d.Table, err = h.openModel(ctx, model, joins); err != nil {
 		return d, err
 	}
-	if model.Lend {
-		d.LentCopy, d.notLent = lend.Pack(d.Model, model.File)
-	}
 	if state.Exists(model.Data.File) {
 		d.File, _ = filepath.Abs(model.Data.File) // ignore the error: File is optional
 	}
@@ -168,6 +164,9 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 		if model.Drop = d.Table.Dropped; hasUnits && d.Table.Units == nil {
 			h.Terminal.Say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
 		}
+	}
+	if err := h.openLending(ctx, &d, model); err != nil {
+		return d, err
 	}
 	test, err := openTest(ctx, d.HiddenTest, model, d.Model.Card())
 	if err != nil {

@@ -26,6 +26,7 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
+	"caucus/node/api/shell"
 )
 
 // openModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
@@ -53,7 +54,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 		model, err = h.openServer(ctx, m, o, t, joins)
 	default:
 		o := train.Options{}
-		if m.Lend {
+		if m.Lend && m.Answers == "" {
 			o.MaxNumbers = lend.MaxParameters
 		}
 		model, err = h.FitModel(ctx, t, m.Fit, o)
@@ -76,6 +77,8 @@ func LoadModel(m configs.Model) (ml.Model, error) {
 	switch {
 	case pack.Is(b):
 		model, err = pack.Read(b)
+	case lend.IsFile(b):
+		err = errors.New("this is the copy of a teammate, which votes beside your own model. Type: caucus serve YOUR.csv" + shell.Flag("with", m.File))
 	case err != nil:
 	case kind == "caucus":
 		model, err = train.Load(bytes.NewReader(b))

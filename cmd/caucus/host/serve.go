@@ -15,6 +15,7 @@ import (
 	"caucus/configs"
 	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/lend/answers"
 	"caucus/node/addon/uploads"
 	"caucus/node/privacy"
 )
@@ -41,9 +42,10 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 	flags.BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
 	flags.BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the right answer of each row")
 	flags.BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a file that says the same as the model, to lend it")
+	flags.IntVar(&s.sends.lentRows, "child-lent-rows", 0, "with --child-rows: the next lines have this many rows, to lend their answers; an empty list ends them")
 	flags.BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the held-out votes of the model")
 	flags.BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
-	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy", "child-held-out"} {
+	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy", "child-lent-rows", "child-held-out"} {
 		_ = flags.MarkHidden(flag) // cannot fail: the flag is declared above
 	}
 }
@@ -138,8 +140,12 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	case notLent != nil:
 		h.Terminal.Say("Note: %v", notLent)
 	case config.LentCopy != nil:
-		h.Terminal.Say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
-		h.Terminal.Say("%s", privacy.InCopy(config.Model.Card(), config.MinRows))
+		what := "model"
+		if answers.Is(config.LentCopy) {
+			what = "answers"
+		}
+		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. To stop lending: --lend=false", what)
+		h.Terminal.Say("%s", config.InCopy())
 	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
 	}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/ml"
+	"caucus/ml/train"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/team"
 )
@@ -91,6 +93,15 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 	card.Lends, card.Credit, card.Kind = true, nil, reach.Printable(card.Kind, 64)
 	m := &manifest{Name: reach.Printable(name, 64), Time: saved, Card: card, owner: identity.KeyFromSeed(seed[:]).ID()}
 	return &Parcel{manifest: m, file: file, model: model}
+}
+
+// Trained makes a parcel of a file of "caucus train".
+func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Parcel, error) {
+	card := team.Card{Card: model.Card().Redacted(0), Format: team.CardFormat}
+	// A digest that matches nobody lets the exam try the model on this node's rows. That is fair, because the file has
+	// fingerprints, and so the model flags the rows that it was trained on.
+	card.Digest = hex.EncodeToString(sumOf(file))
+	return Unsigned(name, saved, card, file, model), card.Check()
 }
 
 // Model returns the model or the answers in the parcel.

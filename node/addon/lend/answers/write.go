@@ -28,27 +28,32 @@ type Writer struct {
 	reason    string // why the model abstained the first time
 }
 
-// NewWriter prepares to store the answers to the given number of rows. card is the model's card as teammates get it, since
-// they must read a row as the Writer does. The dropped columns are in no key.
-func NewWriter(model ml.Model, card ml.Card, dropped []string, rows int) (*Writer, error) {
+// Check says why a model with this card cannot lend its answers to the given number of rows.
+func Check(card ml.Card, rows int) error {
 	switch {
 	case card.IsPictures():
-		return nil, errors.New("answers can be lent for the rows of a table, but not for pictures")
+		return errors.New("answers can be lent for the rows of a table, but not for pictures")
 	case !card.Predicts() || len(card.Columns) == 0:
-		return nil, errors.New("the model does not know its columns and labels yet. Name its table with --data")
+		return errors.New("the model does not know its columns and labels yet. Name its table with --data")
 	case rows == 0:
-		return nil, errors.New("there are no rows to answer")
+		return errors.New("there are no rows to answer")
 	case rows > MaxRows(card):
-		const text = "%s are too many: this model can lend its answers to %s, which is %d MB. Lend a part of the rows, or the model itself"
-		return nil, fmt.Errorf(text, ml.CountRows(rows), ml.CountRows(MaxRows(card)), MaxSize>>20)
+		const text = "there are too many rows: this model can lend its answers to %s at most, which is %d MB. Lend a part of the rows, or the model itself"
+		return fmt.Errorf(text, ml.CountRows(MaxRows(card)), MaxSize>>20)
 	}
+	return nil
+}
+
+// NewWriter returns a Writer for a model that has passed Check. card is its card as teammates get it, since they must read a
+// row as the Writer does. The dropped columns are in no key.
+func NewWriter(model ml.Model, card ml.Card, dropped []string) *Writer {
 	w := &Writer{model: model, card: card}
 	for j, c := range card.Columns {
 		if ml.FindName(dropped, c.Name) < 0 {
 			w.keyed = append(w.keyed, j)
 		}
 	}
-	return w, nil
+	return w
 }
 
 // Add asks the model about some of the rows.

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus/cluster/state"
+	"caucus/cmd/caucus/host"
+	"caucus/configs"
+	"caucus/ml"
+	"caucus/node/addon/lend"
+)
+
+func exportCommand() *cobra.Command {
+	var s host.Command
+	var save string
+	cmd := &cobra.Command{
+		Use:   "export FILE --save NAME.caucus",
+		Short: "Save your model as a file for your teammates",
+		Long: `Save your model as a file that you can send by mail. It needs no node and no network.
+
+The file has what a lent copy has, and no row. Whoever starts a node with it has you as a member.`,
+		Example: `  caucus export site.csv --label diagnosis --save north.caucus
+  caucus privacy north.caucus
+  caucus serve mine.csv --with north.caucus,south.caucus --here`,
+		Args: parseArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if filepath.Ext(save) != ".caucus" {
+				return usageError("name the file to write, with the ending .caucus: --save north.caucus")
+			}
+			if old := configs.StartOf(save, 1024); len(old) > 0 && !lend.IsFile(old) {
+				return fmt.Errorf(`%s is there already, and is no file of "caucus export": choose another name`, save)
+			}
+			file, err := thisHost.Export(cmd.Context(), &s, cmd.Flags(), strings.TrimSuffix(filepath.Base(save), ".caucus"))
+			if err != nil {
+				return err
+			}
+			if err := state.Replace(save, file); err != nil {
+				return err
+			}
+			fmt.Printf("Saved %s (%s bytes).\n", save, ml.Thousands(strconv.Itoa(len(file))))
+			fmt.Printf("To see what is in it: %s privacy %s\n", programName(), quote(save))
+			fmt.Printf("Teammates use it with: caucus serve YOUR.csv --with %s\n", quote(filepath.Base(save)))
+			return nil
+		},
+	}
+	s.ExportFlags(cmd.Flags())
+	cmd.Flags().StringVar(&save, "save", "", "write the copy to this `FILE.caucus`")
+	return cmd
+}

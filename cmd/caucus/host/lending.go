@@ -1,0 +1,156 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/ml/table"
+	"caucus/ml/train"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/lend/answers"
+	"caucus/node/privacy"
+	"caucus/node/question"
+)
+
+// openLending prepares what a node lends, and reads the files of --with.
+func (h *Host) openLending(ctx context.Context, d *draft, settings configs.Model) (err error) {
+	switch {
+	case settings.Lend && settings.Answers != "":
+		err = h.lendAnswersTo(ctx, d, settings)
+	case settings.Lend:
+		d.LentCopy, d.notLent = lend.Pack(d.Model, settings.File)
+	case settings.Answers != "":
+		d.notLent = fmt.Errorf("your answers to %s are not lent. To lend them, add --lend", filepath.Base(settings.Answers))
+	}
+	if err != nil {
+		return fmt.Errorf("cannot lend your answers to %s: %w", filepath.Base(settings.Answers), err)
+	}
+	for _, path := range settings.With {
+		file, err := ReadMail(path)
+		if err != nil {
+			return err
+		}
+		if d.Mailed = append(d.Mailed, file.Members...); len(d.Mailed) > lend.MaxCopies {
+			return fmt.Errorf("the files have more than %d models. Leave out %s", lend.MaxCopies, filepath.Base(path))
+		}
+		if note := file.Note(); note != "" {
+			d.notes = append(d.notes, note)
+		}
+	}
+	h.Terminal.Notes(d.notes)
+	return nil
+}
+
+var errNeedsConsent = errors.New("your answers stay here, because this node is closed: whoever guesses a row " +
+	"could confirm it, and read its answer. To lend them anyway, add --allow-guessing")
+
+// lendAnswers asks the model about the rows that next returns until io.EOF, and makes its answers the node's copy.
+func (h *Host) lendAnswers(ctx context.Context, d *draft, settings configs.Model, rows int, next func() (question.Rows, error)) error {
+	if (d.Here || d.MembersOnly) && !settings.AllowGuessing {
+		d.notLent = errNeedsConsent
+		return nil
+	}
+	card := d.Model.Card().Redacted(settings.Groups)
+	err := answers.Check(card, rows)
+	if err != nil {
+		return err
+	}
+	w := answers.NewWriter(d.Model, card, settings.Drop)
+	progress := h.Terminal.Progress("answering")
+	for asked, err := next(); err != io.EOF; asked, err = next() {
+		if err == nil {
+			err = w.Add(ctx, asked)
+		}
+		if err != nil {
+			return err
+		}
+		progress(float64(w.Len()) / float64(rows))
+	}
+	if warning := w.Warning(); warning != "" {
+		d.notes = append(d.notes, warning)
+	}
+	d.LentCopy, err = w.File()
+	return err
+}
+
+// lendAnswersTo reads the file of --answers as "caucus consensus FILE" does, so that teammates find the same rows in it.
+func (h *Host) lendAnswersTo(ctx context.Context, d *draft, settings configs.Model) error {
+	card := d.Model.Card().Redacted(settings.Groups)
+	if err := answers.Check(card, 1); err != nil {
+		return err
+	}
+	file, err := os.Open(settings.Answers)
+	if errors.Is(err, fs.ErrNotExist) {
+		return errors.New("there is no such file. Name another one with --answers, or stop lending with --lend=false")
+	} else if err != nil {
+		return err
+	}
+	defer file.Close()
+	reader, err := table.Open(file, table.Layout{})
+	if err != nil {
+		return err
+	}
+	text, rows, err := reader.Part(answers.MaxRows(card)+1, math.MaxInt)
+	if err := cmp.Or(err, answers.Check(card, rows)); err != nil {
+		return err
+	}
+	asked, err := question.Open(card, text, nil)
+	if err != nil {
+		return err
+	}
+	d.notes = slices.Concat(d.notes, reader.Notes(), asked.Notes)
+	return h.lendAnswers(ctx, d, settings, rows, func() (question.Rows, error) {
+		chunk, err := asked.Next()
+		if err != nil {
+			return question.Rows{}, err
+		}
+		return chunk.Rows, nil
+	})
+}
+
+// Export returns the file of "caucus export". It opens no port, and leaves no state behind.
+func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, defaultName string) ([]byte, error) {
+	if err := configs.Load(flags); err != nil {
+		return nil, terminal.WithCode(terminal.ExitUsage, err)
+	}
+	if s.model.Data.File+s.model.File+s.model.Upstream == "" {
+		return nil, terminal.UsageError("name your table, such as: caucus export site.csv --save north.caucus")
+	}
+	if !flags.Changed("model") {
+		s.model.Kind = train.Auto
+	}
+	config, err := h.configure(&s.node)
+	if err != nil {
+		return nil, err
+	}
+	config.Name, s.model.Lend = cmp.Or(config.Name, defaultName), true
+	d, err := h.openModelAndTest(ctx, config, s.model, history{}, false)
+	if err := cmp.Or(err, d.notLent); err != nil {
+		return nil, err
+	}
+	config = h.assemble(d, s.model)
+	h.Terminal.Printf("%s\n", strings.Join(describe.About(d.Model.Card(), d.Model, config.Drop), "\n"))
+	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
+		h.Terminal.Say("Note: %s", note)
+	}
+	h.Terminal.Say("%s", config.InCopy())
+	return config.Export(identity.Generate())
+}
+
+// ExportFlags declares the settings of "caucus export".
+func (s *Command) ExportFlags(flags *pflag.FlagSet) { configs.ExportFlags(flags, &s.model, &s.node) }

@@ -1,0 +1,71 @@
+package host
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"caucus/configs"
+	"caucus/ml/onnx"
+	"caucus/ml/train"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/pack"
+)
+
+// A Mail is a file that --with takes.
+type Mail struct {
+	Name    string // the file's name, without its folder
+	Members []*lend.Parcel
+	IsPack  bool
+	Trained *train.Model // set for a file of "caucus train"
+}
+
+// ReadMail reads an untrusted file of "caucus export" or node.save, a pack, or a file of "caucus train".
+func ReadMail(path string) (mail Mail, err error) {
+	mail.Name = filepath.Base(path)
+	info, err := os.Stat(path)
+	if err != nil {
+		return mail, fmt.Errorf("there is no file %s. Name the files of your teammates with --with, or none with --with=", path)
+	}
+	if kind, _ := onnx.Kind(configs.StartOf(path, 100)); kind != "caucus" {
+		return mail, fmt.Errorf(`%s is no file of Caucus. Its owner makes one with "caucus export", or with node.save in Python`, mail.Name)
+	}
+	file, err := readModelFile(path)
+	if err != nil {
+		return mail, err
+	}
+	var member *lend.Parcel
+	switch mail.IsPack = pack.Is(file); {
+	case mail.IsPack:
+		mail.Members, err = pack.ReadMembers(file)
+	case lend.IsFile(file):
+		member, err = lend.ReadFile(file)
+	default:
+		if mail.Trained, err = train.Load(bytes.NewReader(file)); err == nil {
+			member, err = lend.Trained(strings.TrimSuffix(mail.Name, filepath.Ext(path)), info.ModTime(), file, mail.Trained)
+		}
+	}
+	if err != nil {
+		return mail, fmt.Errorf("%s: %w", mail.Name, err)
+	}
+	if member != nil {
+		mail.Members = []*lend.Parcel{member}
+	}
+	return mail, nil
+}
+
+// Note says what a file holds beyond one lent copy, or returns "".
+func (m Mail) Note() string {
+	const trained = `%s is a file of "caucus train", so it has %s. "caucus export" makes a file with less`
+	switch {
+	case m.IsPack:
+		return fmt.Sprintf("%s is a packed team. Each of its models votes as a member, and the weights in it are not used", m.Name)
+	case m.Trained == nil:
+		return ""
+	case m.Trained.KeepsRows():
+		return fmt.Sprintf(trained, m.Name, "the rows of its owner")
+	}
+	return fmt.Sprintf(trained, m.Name, "a fingerprint of each row of its owner, and exact extremes")
+}

@@ -1,0 +1,107 @@
+"""Lends a model's answers, waits for copies that are on their way, and saves a copy as a file (see node/addon/lend)."""
+
+import base64
+import os
+import time
+import urllib.parse
+import warnings
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from ._advice import in_python
+from ._cells import names_of, rows_of
+from ._table import count_of
+
+PART_CELLS = 50_000  # the node gets the rows in parts of about this size
+PROGRESS_EVERY = 10.0  # seconds
+TRANSFER_TIMEOUT = 300.0
+
+
+def is_table(lend: Any) -> bool:
+    """Return whether the argument lend has rows, and is not True or False."""
+    return isinstance(lend, (list, tuple)) or bool(getattr(lend, "shape", ()))
+
+
+class LentRows:
+    """The rows for which a model lends its answers, in the order of its columns."""
+
+    def __init__(self, rows: Any, X: Any, card: dict[str, Any]) -> None:
+        self.rows = rows.tocsr() if hasattr(rows, "tocsr") else rows
+        self.count: int = count_of(self.rows)
+        if not self.count:
+            raise ValueError("lend has no rows. Give those that your team will ask about, such as lend=test")
+        wanted, names = [column["name"] for column in card["columns"]], names_of(rows)
+        width = len(rows_of(self.rows[:1])[0])
+        by_name = names if names and (names_of(X) or set(wanted) <= set(names)) else None
+        if by_name and by_name == names_of(X) and width == len(wanted):  # columns= may have renamed them
+            by_name = None
+        if by_name:
+            missing = [name for name in wanted if name not in by_name]
+            if missing:
+                raise ValueError(f"lend has no column {missing[0]}. Give rows like those of X, or drop it from X")
+        elif width != len(wanted):
+            raise ValueError(f"lend has {width} columns, but X has {len(wanted)}. Give rows like those of X")
+        self.indexes = [by_name.index(name) for name in wanted] if by_name else list(range(width))
+
+    def parts(self) -> Iterator[list[Any]]:
+        """Yield some rows at a time, and an empty list at the end. The node takes the next when it has the answers."""
+        size, told = min(5000, 1 + PART_CELLS // len(self.indexes)), time.monotonic()
+        by_position = getattr(self.rows, "iloc", self.rows)
+        for start in range(0, self.count, size):
+            if time.monotonic() - told > PROGRESS_EVERY:
+                print(f"Your model has answered {start:,} of {self.count:,} rows ...", flush=True)
+                told = time.monotonic()
+            yield [[row[j] for j in self.indexes] for row in rows_of(by_position[start : start + size])]
+        yield []
+
+
+def with_flag(files: Any) -> str | None:
+    """Return one or more paths as the value of --with, which is a line of CSV."""
+    paths = [files] if isinstance(files, (str, os.PathLike)) else list(files or [])
+    return ",".join('"' + os.fspath(path).replace('"', '""') + '"' for path in paths) or None
+
+
+def await_copies(node: Any, with_votes: bool) -> list[str]:
+    """Wait until no copy is on its way and, if asked, the held-out votes are in this node's. Return who has it."""
+    start, told = time.monotonic(), False
+    while True:
+        state = node.ask("/lending")
+        is_fitting, waited = with_votes and state["fitting"], time.monotonic() - start
+        if not is_fitting and (not state["pending"] or waited > TRANSFER_TIMEOUT):
+            break
+        if waited > PROGRESS_EVERY and not told:
+            print("Waiting for the held-out votes ..." if is_fitting else "Copies are on their way ...", flush=True)
+            told = True
+        time.sleep(0.1)
+    if state["pending"]:
+        warnings.warn("A copy is still on its way. Keep this notebook open.", stacklevel=3)
+    return [in_python(name) for name in state["holders"]]
+
+
+def tell_holders(holders: list[str]) -> None:
+    """Say whether the notebook may be closed now."""
+    if holders:
+        print(f"Your answers are with {', '.join(holders)}. You can close this notebook.")
+    else:
+        print('Nobody has them yet. Stay until a teammate has joined, or send a file: node.save("NAME.caucus")')
+
+
+def save(node: Any, file: Any, is_unnamed: bool) -> None:
+    """Write what a node lends to a file."""
+    path = Path(file)
+    if path.suffix != ".caucus":
+        raise ValueError(f'the name of the file ends in .caucus, such as "{path.stem}.caucus"')
+    await_copies(node, with_votes=True)
+    try:
+        reply = node.ask("/export?" + urllib.parse.urlencode({"name": path.stem if is_unnamed else ""}))
+    except RuntimeError as e:
+        raise RuntimeError(f"{e}, or with lend=test for its answers to these rows") from None
+    unfinished = path.with_name(path.name + ".tmp")
+    try:
+        unfinished.write_bytes(base64.b64decode(reply["file"]))
+        unfinished.replace(path)
+    finally:
+        unfinished.unlink(missing_ok=True)
+    print(f'Saved {reply["name"]} as {path}. Teammates give it to share: with_=["{path.name}"]')
+    print(f'To see what is in it: !caucus privacy "{path}"')
