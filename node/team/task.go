@@ -14,9 +14,23 @@ import (
 	"caucus/node/team/compare"
 )
 
-// otherTask returns why two models cannot vote together and how to fix it, or "". They need a feature in common. If both
-// name their target, the names must match, but the labels may differ. Otherwise they need a label in common.
+// otherTask returns why two models cannot vote together and how to fix it, or "". They need the same target, and a feature
+// in common.
 func otherTask(a, b *Profile) string {
+	if why := otherTarget(a, b); why != "" {
+		return why
+	}
+	return otherColumns(a, b)
+}
+
+// OtherTarget returns why a model predicts something else than this node's, or "".
+func OtherTarget(own ml.Card, other Card) string {
+	return otherTarget(NewProfile(Card{Card: own}, 0, nil), NewProfile(other, 0, nil).inUnitOf(own))
+}
+
+// otherTarget compares what two models predict. If both name their target, the names must match, but the labels may differ.
+// Otherwise they need a label in common.
+func otherTarget(a, b *Profile) string {
 	if why := otherInput(a, b); why != "" && a.Predicts() && b.Predicts() {
 		return why
 	}
@@ -25,7 +39,7 @@ func otherTask(a, b *Profile) string {
 		return fmt.Sprintf("it predicts %s, and this node %s. Both need the same column to predict", y, x)
 	}
 	if a.Number != nil && b.Number != nil {
-		return otherColumns(a, b)
+		return ""
 	}
 	if a.Predicts() && b.Predicts() && (a.Number != nil || b.Number != nil) {
 		return differentKinds(a, b)
@@ -36,7 +50,7 @@ func otherTask(a, b *Profile) string {
 	if !shareLabel(a, b) && (x == "" || y == "" || ml.AreNumbers(a.Labels) != ml.AreNumbers(b.Labels)) {
 		return fmt.Sprintf("its labels are %s, and this node's are %s. Use the same words in both files", question.ListNames(b.Labels), question.ListNames(a.Labels))
 	}
-	return otherColumns(a, b)
+	return ""
 }
 
 // differentKinds says why a member that predicts a number cannot vote with one that predicts labels.

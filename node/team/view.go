@@ -91,6 +91,9 @@ func Build(f Facts) *View {
 		}
 		m.Factors = f.Trust.Factors(m, m.Doubt, v.Members)
 		if m.OtherTask != "" {
+			if m.Copy != nil && m.Copy.Mailed {
+				v.Notes = append(v.Notes, "the file of "+m.Name+" does not vote: "+m.OtherTask)
+			}
 			continue
 		}
 		v.Voters, v.timeout = append(v.Voters, m), max(v.timeout, m.timeout)

@@ -45,6 +45,9 @@ func (h *Host) openLending(ctx context.Context, d *draft, settings configs.Model
 		if err != nil {
 			return err
 		}
+		if err := file.checkTarget(d.Model.Card()); err != nil {
+			return err
+		}
 		if d.Mailed = append(d.Mailed, file.Members...); len(d.Mailed) > lend.MaxCopies {
 			return fmt.Errorf("the files have more than %d models. Leave out %s", lend.MaxCopies, filepath.Base(path))
 		}

@@ -8,10 +8,12 @@ import (
 	"strings"
 
 	"caucus/configs"
+	"caucus/ml"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
+	"caucus/node/team"
 )
 
 // A Mail is a file that --with takes.
@@ -68,4 +70,14 @@ func (m Mail) Note() string {
 		return fmt.Sprintf(trained, m.Name, "the rows of its owner")
 	}
 	return fmt.Sprintf(trained, m.Name, "a fingerprint of each row of its owner, and exact extremes")
+}
+
+// checkTarget refuses a file whose models predict something else than the model with the card own.
+func (m Mail) checkTarget(own ml.Card) error {
+	for _, member := range m.Members {
+		if why := team.OtherTarget(own, member.Card); why != "" && own.Predicts() {
+			return fmt.Errorf("%s does not fit: %s. Or leave this file out of --with", m.Name, why)
+		}
+	}
+	return nil
 }
