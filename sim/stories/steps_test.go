@@ -23,7 +23,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	"tunnels":    (*story).openTunnel,
 
 	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
-	// join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
+	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
 	"types":      (*story).typeCommand,          // stops the node, and types "caucus serve" with some settings
 	"clicks":     whileRunning((*story).click),  // changes settings on the page
 	"renames":    whileRunning((*story).rename), // takes another name on the page, and then the old one
@@ -57,7 +57,7 @@ var grammar = regexp.MustCompile(strings.NewReplacer(
 ).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?)|PERSON (
 	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|asks( here)?|(crashes-at|moves-to) \d+|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
-	(types|clicks)( yes| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
+	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|here|members-only|hand-out)=(true|false))*))$`))
 
 func whileRunning(do func(*story, *person, []string)) func(*story, *person, []string) {

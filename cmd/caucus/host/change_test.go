@@ -213,9 +213,7 @@ func testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *sim.T) {
 	teacher.want(400, "none is left to hand out", "PATCH /settings", `{"test":"ship.csv"}`)
 
 	ana.want(200, `"taken":""`, "PATCH /settings", joining(teacher, "ana"))
-	ana.want(200, "", "PATCH /settings", `{"data":""}`) // she leaves nobody behind
-	ana.until("the table", func() bool { return ana.members().NewTable != "" })
-	ana.want(200, "It predicts Survived", "PATCH /settings", `{}`)
+	ana.want(200, `"taken":"pat-knn"`, "PATCH /settings", `{"data":""}`) // she leaves nobody behind
 }
 
 func TestTheOldTeamGetsNothingThatIsMeantForTheNewOne(t *testing.T) {

@@ -17,6 +17,9 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	teacher.learnPassengers("Survived")
 	teacher.see("#model-about", "leave that out under “Choose columns”") // the column Boat
 	teacher.press("#team-hand-out input", " ")
+	teacher.wait(hasFocus("#team-hand-out-invite"))
+	teacher.press("#team-name-field", "teacher"+kb.Enter)
+	teacher.see("#node", "teacher")
 	teacher.copyInvitation("#team-hand-out-invite")
 
 	ana.learnPassengers("Embarked")
