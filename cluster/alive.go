@@ -51,6 +51,9 @@ func (c *Cluster) memberlistConfig() *memberlist.Config {
 	m.PushPullInterval = 240 * c.config.Pace
 	m.UDPBufferSize = gossip.MaxPacket - 100 // sessions can carry large packets, and fewer packets mean fewer wake-ups
 	m.TCPTimeout = 5 * time.Second
+	if c.config.Metered {
+		m.ProbeInterval, m.PushPullInterval, m.RetransmitMult = 12*c.config.Pace, 0, 1
+	}
 	return m
 }
 

@@ -69,6 +69,9 @@ type Config struct {
 	// Pace is the interval between liveness probes. Most other intervals are derived from it. The default is 2.5 s, with
 	// which a killed node is noticed within 12 s. Tests use a shorter one.
 	Pace time.Duration
+	// Metered says that all traffic of this node probably passes another member's tunnel, which has a quota. The node then
+	// probes and gossips rarely, and leaves it to that member to notice who is gone.
+	Metered bool
 }
 
 // Cluster is this node's view of the cluster.

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
@@ -60,6 +61,15 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 // keepsTest reports whether the node has a hidden test, or an earlier one that it may use again.
 func (c Config) keepsTest() bool {
 	return c.HiddenTest.Test != nil || hiddentest.HasKeptATest(c.Folder.Path(hiddentest.Dir))
+}
+
+// isRemoteStudent reports whether the node was trained on a handed-out table, and reaches its class through a tunnel.
+func (c Config) isRemoteStudent() bool {
+	urls := cluster.MemberURLs(c.Folder)
+	for _, link := range c.Join {
+		urls = append(urls, link.URL)
+	}
+	return c.HiddenTest.Taken != nil && slices.ContainsFunc(urls, func(url string) bool { return strings.HasPrefix(url, "https://") })
 }
 
 func (c Config) examConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {

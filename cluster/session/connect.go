@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http/httptrace"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,6 +29,7 @@ func (m *Manager) dial(ctx context.Context, url string, s *session) (identity.ID
 	if err != nil {
 		return "", 0, err
 	}
+	s.compresses = strings.HasPrefix(url, "https://") // a tunnel
 	number, err := m.start(ctx, conn, s)
 	if err != nil {
 		err = fmt.Errorf("no session with the node at %s: %w", url, err)
@@ -117,7 +119,7 @@ func (m *Manager) connectVia(peer identity.ID) bool {
 			continue
 		}
 		stream.Write([]byte(peer))
-		if _, err := m.start(m.ctx, stream, &session{peer: peer, via: relay, dialled: true}); err == nil {
+		if _, err := m.start(m.ctx, stream, &session{peer: peer, via: relay, dialled: true, compresses: true}); err == nil {
 			return true
 		}
 	}

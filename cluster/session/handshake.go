@@ -37,9 +37,10 @@ var ErrOtherTeam = fmt.Errorf("%w", ErrToken)
 // format must add a new name, and keep the old one as long as that is easy. Incompatible nodes fall back to caucus-hello,
 // which only lets them read each other's name and version in the certificates, and say who must update.
 const (
-	protocol     = "caucus-1"
-	hello        = "caucus-hello"
-	firstRelease = "0.1.0" // assumed for a peer whose certificate has no version
+	protocol        = "caucus-1"
+	protocolDeflate = "caucus-1-deflate" // since 0.7.0; a caller offers it through a tunnel or a relay, where bytes are dear
+	hello           = "caucus-hello"
+	firstRelease    = "0.1.0" // assumed for a peer whose certificate has no version
 )
 
 // A VersionError reports that two nodes have no protocol in common.
@@ -182,7 +183,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 		ClientAuth:             tls.RequireAnyClientCert,
 		InsecureSkipVerify:     true, // VerifyConnection checks the certificate instead
 		SessionTicketsDisabled: true,
-		NextProtos:             []string{protocol, hello},
+		NextProtos:             s.protocols(),
 		VerifyConnection: func(state tls.ConnectionState) error {
 			peer, process, err := identity.OfCertificate(state.PeerCertificates[0], s.token)
 			switch {
@@ -218,7 +219,16 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 	if err == nil && conn.ConnectionState().NegotiatedProtocol == hello {
 		return nil, VersionError{s.name, s.program}
 	}
+	s.compresses = conn.ConnectionState().NegotiatedProtocol == protocolDeflate
 	return conn, err
+}
+
+// protocols returns the protocol names that this side offers, the preferred one first.
+func (s *session) protocols() []string {
+	if s.dialled && !s.compresses {
+		return []string{protocol, hello}
+	}
+	return []string{protocolDeflate, protocol, hello}
 }
 
 // runsTwice reports whether another process with the same key as s.peer is already connected. It pings the existing
@@ -232,8 +242,8 @@ func (m *Manager) runsTwice(s *session) bool {
 func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err error) {
 	config := yamux.DefaultConfig()
 	config.LogOutput = io.Discard
-	config.MeasureRTTInterval = time.Hour // rarely, to avoid idle traffic
-	config.EnableKeepAlive = s.dialled    // only the dialling side sends pings
+	config.MeasureRTTInterval = time.Hour             // rarely, to avoid idle traffic
+	config.EnableKeepAlive = s.dialled && s.via == "" // one side pings; a relayed session ends with the two that carry it
 	config.KeepAliveInterval = 50 * time.Second
 	config.MaxIncomingStreams = MaxSessions + 16 // enough to relay to everybody
 	config.MaxStreamWindowSize = config.InitialStreamWindowSize

@@ -158,14 +158,24 @@ func (t *rpcStream) send(kind byte, id uint64, topic string, body []byte) error 
 	if kind == question {
 		topic += "\n"
 	}
+	if len(body) > maxBody {
+		return errBusy
+	}
+	length := len(topic) + len(body)
+	if t.session.compresses && length >= minDeflated {
+		if tap := t.manager.config.Tap; tap != nil {
+			tap().Write(body)
+		}
+		kind, topic, body = kind|deflated, "", deflate(topic, body)
+	}
 	head := binary.AppendUvarint(append(make([]byte, 0, 64), kind), id)
-	head = append(binary.AppendUvarint(head, uint64(len(topic)+len(body))), topic...)
+	head = append(binary.AppendUvarint(head, uint64(length)), topic...)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
 	case t.asked == nil:
 		return net.ErrClosed
-	case len(body) > maxBody || !t.session.unsent.TryAcquire(int64(len(head)+len(body))):
+	case !t.session.unsent.TryAcquire(int64(len(head) + len(body))):
 		return errBusy
 	case t.out == nil:
 		t.due <- struct{}{}
@@ -216,6 +226,13 @@ func (t *rpcStream) read(in *bufio.Reader) error {
 	if err != nil || length > maxBody {
 		return net.ErrClosed
 	}
+	if kind&deflated != 0 {
+		return inflate(in, func(plain io.Reader) error { return t.readBody(plain, kind&^deflated, id, length) })
+	}
+	return t.readBody(in, kind, id, length)
+}
+
+func (t *rpcStream) readBody(in io.Reader, kind byte, id, length uint64) error {
 	switch kind {
 	case question:
 		if t.session.answering.TryAcquire(int64(length) + overhead) {
@@ -236,11 +253,11 @@ func (t *rpcStream) read(in *bufio.Reader) error {
 			return err
 		}
 	}
-	_, err = in.Discard(int(length))
+	_, err := io.CopyN(io.Discard, in, int64(length))
 	return err
 }
 
-func (t *rpcStream) readQuestion(in *bufio.Reader, id, length uint64) error {
+func (t *rpcStream) readQuestion(in io.Reader, id, length uint64) error {
 	ctx, message := t.ctx, make([]byte, length)
 	if _, err := io.ReadFull(in, message); err != nil {
 		t.session.answering.Release(int64(length) + overhead)

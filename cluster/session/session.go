@@ -100,6 +100,8 @@ type session struct {
 	rpc     *rpcStream // the first stream, which carries questions and answers
 	conn    *watchedConn
 
+	compresses bool // long messages are compressed; before the handshake, this side wants that
+
 	answering, unsent *semaphore.Weighted // memory limits for the peer's questions in progress, and for unsent messages
 }
 

@@ -62,12 +62,19 @@ type Card struct {
 	For     string `json:"for,omitempty"`    // default for Options.For: me or anyone
 	Here    bool   `json:"here,omitempty"`   // no question leaves the machine of this node
 	Choice  bool   `json:"choice,omitempty"` // answers depend on Options.For, so clients should offer the choice
+	Role    string `json:"role,omitempty"`   // since 0.7.0: Teacher or Student, if a member hands out a table
 	ml.Card
 	Classes []string `json:"classes"` // all members' labels; the "prediction" of a joint answer is an index into this list
 	// Others lists columns that only teammates' models use. This node's table has them as constants, or else they are
 	// marked Empty.
 	Others []ml.Column `json:"others,omitempty"`
 }
+
+// Values of Card.Role.
+const (
+	Teacher = "teacher"
+	Student = "student"
+)
 
 // Removed is the reply of POST /members/{name}/remove.
 type Removed struct {

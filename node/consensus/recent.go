@@ -102,6 +102,9 @@ func (r *Recent) Record(round *Round) {
 	}
 }
 
+// IsUnlisted reports whether no person has asked for the round, as with the example that the page shows at its start.
+func (r *Round) IsUnlisted() bool { return r.options.Unlisted }
+
 // receive stores a round that another member announced.
 func (r *Recent) receive(_ context.Context, _ identity.ID, message []byte) ([]byte, error) {
 	var n announcement

@@ -97,8 +97,10 @@ func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) err
 	s.CountSent(c, api.SentVotes, r.Rows.Len())
 	s.metrics.round(r)
 	s.Recent.Record(r)
-	for _, notify := range s.OnRound {
-		notify()
+	if !r.IsUnlisted() {
+		for _, notify := range s.OnRound {
+			notify()
+		}
 	}
 	if quorum == 0 || r.Counted() >= quorum {
 		return nil

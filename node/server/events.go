@@ -1,8 +1,7 @@
 package server
 
 import (
-	"bytes"
-	"encoding/json"
+	"context"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -26,44 +25,40 @@ func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o con
 
 // sendEvent writes one server-sent event.
 func sendEvent(c *gin.Context, name string, body any) {
-	c.Header("Cache-Control", "no-store")
-	c.Header("X-Accel-Buffering", "no") // turn off nginx's buffering
+	setStreamHeaders(c)
 	c.SSEvent(name, body)
 	c.Writer.Flush()
 }
 
-// events streams the members, the weights and the recent rounds to the page. It checks for changes once a second.
+// events streams the members, the weights, the recent rounds and the feeds of the add-ons to the page. It checks for changes
+// once a second.
 func (s *Server) events(c *gin.Context) (any, error) {
-	c.Header("Content-Type", "text/event-stream")
-	c.Header("Cache-Control", "no-store")
-	c.Header("X-Accel-Buffering", "no") // turn off nginx's buffering
-	last := map[string][]byte{}
-	sendIfChanged := func(name string, body any) {
-		text, err := json.Marshal(body)
-		if err == nil && !bytes.Equal(text, last[name]) {
-			last[name] = text
-			sendEvent(c, name, body)
-		}
-	}
-	tick := time.Tick(time.Second)
-	for quiet := 0; ; quiet++ {
-		if quiet%15 == 0 { // keep-alive: proxies close idle connections
-			if _, err := c.Writer.WriteString(": still here\n\n"); err != nil {
-				return nil, nil
+	core := func(ctx context.Context, send func(string, any) bool) {
+		for tick := time.Tick(time.Second); ctx.Err() == nil; {
+			send("members", s.Members(ctx))
+			send("weights", s.weightsForPage(c))
+			if rounds := s.Recent.List(s.Team.Now()); len(rounds) > 0 {
+				send("rounds", rounds[:min(20, len(rounds))])
 			}
-			c.Writer.Flush()
-		}
-		members, _ := s.members(c)
-		sendIfChanged("members", members)
-		weights, _ := s.weights(c)
-		sendIfChanged("weights", weights)
-		if rounds := s.Recent.List(s.Team.Now()); len(rounds) > 0 {
-			sendIfChanged("rounds", rounds[:min(20, len(rounds))])
-		}
-		select {
-		case <-c.Request.Context().Done():
-			return nil, nil
-		case <-tick:
+			select {
+			case <-ctx.Done():
+			case <-tick:
+			}
 		}
 	}
+	return nil, s.ServeFeeds(c, append([]Feed{core}, s.Feeds...)...)
+}
+
+// weightsForPage is like GET /weights, except that an open page hurries no exam in a class.
+func (s *Server) weightsForPage(c *gin.Context) any {
+	v := s.Team.Now()
+	if v.Role == "" {
+		weights, _ := s.weights(c)
+		return weights
+	}
+	weights := v.Weights
+	if weights.Worth = v.Worth(); !v.Measured && v.Role == api.Student {
+		weights.Worth.Text = "In a class, your node measures the others only when you ask a question, or open the scoreboard."
+	}
+	return weights
 }

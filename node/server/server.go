@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 
 	"github.com/gin-gonic/gin"
 
@@ -43,13 +44,15 @@ type Server struct {
 
 	routes       []*Route
 	metrics      *metrics
+	guestStreams atomic.Int32  // see MaxGuestStreams
 	publicSlots  chan struct{} // semaphore for large requests from clients without the password
 	pictureSlots chan struct{} // semaphore for picture uploads from clients with the password
 }
 
 // Hooks let add-ons take part in the core routes. An add-on appends its functions when it starts.
 type Hooks struct {
-	OnRound      []func()                             // called after each joint answer
+	OnRound      []func()                             // called after each joint answer that somebody has asked for
+	Feeds        []Feed                               // add events to /events
 	OnAwait      []func() (done func())               // called when a request begins to wait for the team; done is called when the wait ends
 	OnRemove     []func(nameOrID string) (found bool) // called to forget a removed member
 	OnLeave      []func(context.Context)              // called before this node leaves its team, while the members can still be reached

@@ -43,6 +43,7 @@ type View struct {
 	Weights     api.Weights
 	OwnExam     OwnExam
 	For         string
+	Role        string                   // this node's role in a class, or ""
 	Measured    bool                     // OwnExam, the evaluation on this node's rows, is up to date
 	Fingerprint uint64                   // changes with the voters, their models and the labelled rows
 	Similarity  func() *similarity.Index // finds the available voters whose data resembles a row; built lazily, as it is often unused
@@ -72,7 +73,7 @@ type Packed interface {
 // Build computes a view from the facts. It uses no network and no clock.
 func Build(f Facts) *View {
 	f.Cards = f.cardsWithCopies()
-	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnExam: f.OwnExam, For: f.For}
+	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnExam: f.OwnExam, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {

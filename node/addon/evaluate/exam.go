@@ -112,7 +112,7 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 // debounce delays an evaluation until the team has stopped changing, a minute has passed, or a caller needs the result. It
 // returns the newest view. Every member evaluates every other, so a hundred nodes that join at once would otherwise be busy
 // with outdated evaluations. A class of students waits longer: some join while others are still training, and the hidden
-// test's leaderboard has priority.
+// test's leaderboard has priority. A student waits until a caller needs the result, since her requests would pass the teacher's tunnel.
 func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	e.isDelayed.Store(true)
 	defer e.isDelayed.Store(false)
@@ -129,11 +129,11 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 		next := e.team.Await(calm, func(next *team.View) bool { return next.Fingerprint != v.Fingerprint || isNeeded() })
 		cancel()
 		if next.Fingerprint == v.Fingerprint && size() <= n {
-			return next
+			break
 		}
 		v = next
 	}
-	return v
+	return e.team.Await(ctx, func(v *team.View) bool { return v.Role != api.Student || e.Credits || isNeeded() })
 }
 
 // StartNow starts an evaluation that debounce is delaying. Call it when a user asks the team a question.

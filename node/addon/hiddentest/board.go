@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
@@ -30,26 +29,6 @@ const (
 	Guests  Audience = "guests"
 	archive Audience = "archive" // like Owner, but the leaderboard includes removed members
 )
-
-// Board returns the leaderboard of this node's hidden test, or else fetches that of a teammate's. It returns nil if none is
-// available, or if the audience may not see it.
-func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
-	var board *api.Board
-	if c.keeper != nil {
-		board = c.keeper.board(to)
-	} else if m := c.keeperOf(c.team.Now()); m != nil {
-		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-		defer cancel()
-		answer, err := c.team.Cluster.Ask(ctx, m.ID, topicBoard, []byte(to))
-		if err != nil || json.Unmarshal(answer, &board) != nil {
-			return nil
-		}
-	}
-	for i := 0; board != nil && i < len(board.Entries); i++ {
-		board.Entries[i].Own = board.Entries[i].Node == string(c.team.Folder.Key().ID()) && to != Guests
-	}
-	return board
-}
 
 // HasBoard reports whether there is a leaderboard, that is, whether this node or a teammate owns a hidden test.
 func (c *Contest) HasBoard() bool { return c.keeper != nil || c.keeperOf(c.team.Now()) != nil }

@@ -94,6 +94,7 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	}
 	routes{s, c}.add()
 	t.Cluster.Handle(topicBoard, c.handleBoard)
+	t.Cluster.Handle(topicNextBoard, c.handleNextBoard)
 	t.Cluster.HandleFetch(topicTable, func(_ []byte, w io.Writer) error { return c.send(w) })
 	t.Watch(func(_ context.Context, v *team.View) { c.keeperOf(v) })
 	if c.Takes {

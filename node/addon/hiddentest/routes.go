@@ -1,6 +1,7 @@
 package hiddentest
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"path"
@@ -26,9 +27,11 @@ type routes struct {
 func (s routes) add() {
 	s.OnRemove = append(s.OnRemove, s.test.Forget)
 	s.WeightsReady = append(s.WeightsReady, s.test.IsReady)
+	s.Feeds = append(s.Feeds, s.memberFeed)
 	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
 	s.Route("GET /board", server.Public, s.board).Doc(nil, api.Board{},
 		"How good each member is on the test that one of them keeps. It is null if nobody does.")
+	s.Route("POST /board/events", server.Public, s.guestEvents) // Cloudflare's quick tunnels hold back the events of a GET
 	s.Route("GET /marks", server.Owner, s.marks).Doc(nil, []api.Marks{},
 		"The board of each test that this node has kept, the oldest first.")
 	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(nil, "",
@@ -45,6 +48,22 @@ func (s routes) board(c *gin.Context) (any, error) {
 		s.CountSent(c, api.SentBoards, 1)
 	}
 	return board, nil
+}
+
+// memberFeed adds the leaderboard to /events.
+func (s routes) memberFeed(ctx context.Context, send func(string, any) bool) {
+	s.test.follow(ctx, Members, func(board *api.Board) { send("board", board) })
+}
+
+// guestEvents streams the leaderboard to a page without the password.
+func (s routes) guestEvents(c *gin.Context) (any, error) {
+	return nil, s.ServeFeeds(c, func(ctx context.Context, send func(string, any) bool) {
+		s.test.follow(ctx, Guests, func(board *api.Board) {
+			if send("board", board) && board != nil {
+				s.CountSent(c, api.SentBoards, 1)
+			}
+		})
+	})
 }
 
 // marks lists the leaderboards of this node's hidden tests, past and present.

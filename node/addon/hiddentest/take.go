@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"time"
@@ -73,15 +74,18 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 		return nil, fmt.Errorf("no node answers at %s: %s", link.URL, reach.NetworkProblem(err))
 	}
 	defer reply.Body.Close()
-	switch reply.StatusCode {
-	case http.StatusOK:
+	if reply.StatusCode == http.StatusOK {
 		return unseal(reply.Body, *link.Token)
+	}
+	body, _ := io.ReadAll(io.LimitReader(reply.Body, 4<<10))
+	if problem := reach.TunnelProblem(reply.Header, body); problem != "" {
+		return nil, fmt.Errorf("no node answers at %s: %s", link.URL, problem)
+	}
+	switch reply.StatusCode {
 	case http.StatusForbidden:
 		return nil, errors.New(`this link is not valid any more. Ask a teammate for a new link: "caucus invite" prints it`)
 	case http.StatusNotFound, http.StatusUnauthorized:
-		if reach.TunnelProblem(reply.Header, nil) == "" {
-			return nil, errNoRoute
-		}
+		return nil, errNoRoute
 	}
 	return nil, fmt.Errorf("the node at %s cannot give the table now (HTTP status %d). Try again in a moment", link.URL, reply.StatusCode)
 }

@@ -99,7 +99,7 @@ func TestWithoutABoardTheScoreboardIsSaved(t *testing.T) {
 	p.clean()
 }
 
-// pretendBoard lets GET /board reply with these entries, which get their ranks in this order.
+// pretendBoard shows a board with these entries, which get their ranks in this order.
 func (p *page) pretendBoard(entries []api.Entry) {
 	p.t.Helper()
 	for i := range entries {
@@ -114,7 +114,8 @@ func (p *page) pretendBoard(entries []api.Entry) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	p.eval(fmt.Sprintf(`(window.realFetch ??= fetch, window.fetch = async (path, how) => path === "/board" ? new Response(%q) : realFetch(path, how))`, board))
+	p.wait(`document.getElementById("scores-title").textContent`) // the real board has come
+	p.eval(fmt.Sprintf(pageModule+`.then(({ setBoard }) => setBoard(%s))`, board))
 }
 
 func thirtyEntries() (entries []api.Entry) {

@@ -89,7 +89,7 @@ func TestNewsWaitForTheMapThatIsUnderWay(t *testing.T) {
 		window.maps = 0;
 		window.fetch = (path, how) => (maps += path === "/consensus", held.then(() => real(path, how)));
 	})(fetch)`)
-	p.eval(`void import("./map.js").then(({ showMap }) => { for (let trust = 0; trust < 20; trust++) showMap({ trust }); })`)
+	p.eval(pageModule + `.then(({ showMap }) => { for (let trust = 0; trust < 20; trust++) showMap({ trust }); })`)
 	p.wait("maps > 0")
 	p.eval("release()")
 	p.ready()

@@ -7,8 +7,7 @@ import (
 	"io/fs"
 	"net/http"
 	"path"
-
-	"caucus"
+	"regexp"
 )
 
 //go:embed assets
@@ -25,23 +24,39 @@ func Has(name string) bool {
 
 // Handler serves the page and its files.
 func Handler() http.Handler {
-	assets, err := fs.Sub(files, "assets")
-	if err != nil {
-		panic(err) // the folder is part of the program
-	}
-	server := http.FileServerFS(assets)
+	server := http.FileServerFS(must(fs.Sub(files, "assets")))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("Content-Security-Policy", "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'")
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Referrer-Policy", "no-referrer") // the link has a password
 		h.Set("Cache-Control", "no-cache")
-		if r.URL.Path == "/" {
-			h.Set("Content-Type", "text/html; charset=utf-8")
-			w.WriteHeader(http.StatusOK)              // override the 404 that the router sets for paths without a route
-			_ = page.Execute(w, caucus.InstallLine()) // ignore the error: the browser has disconnected
+		if found, ok := resources()[r.URL.Path]; ok {
+			found.serve(w, r)
 			return
 		}
 		server.ServeHTTP(w, r)
 	})
+}
+
+func (f resource) serve(w http.ResponseWriter, r *http.Request) {
+	h, body := w.Header(), f.plain
+	h.Set("Content-Type", f.contentType)
+	h.Add("Vary", "Accept-Encoding")
+	if r.URL.Query().Get("v") == f.version {
+		h.Set("Cache-Control", "max-age=31536000, immutable")
+	}
+	if AcceptsGzip(r) {
+		h.Set("Content-Encoding", "gzip")
+		body = f.gzipped
+	}
+	w.WriteHeader(http.StatusOK) // override the 404 that the router sets for paths without a route
+	_, _ = w.Write(body)         // ignore the error: the browser has disconnected
+}
+
+var gzipCoding = regexp.MustCompile(`\bgzip\s*(,|$)`)
+
+// AcceptsGzip reports whether a client names gzip among its encodings, and without a weight, as browsers do.
+func AcceptsGzip(r *http.Request) bool {
+	return gzipCoding.MatchString(r.Header.Get("Accept-Encoding"))
 }

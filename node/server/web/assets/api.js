@@ -32,14 +32,15 @@ const refusal = (status, problem) => Object.assign(new Error(problem?.error ?? `
  * @param {string} path
  * @param {object | undefined} body a form, a file, or what becomes JSON
  * @param {string} accept
+ * @param {AbortSignal} [signal]
  */
-async function request(method, path, body, accept) {
+async function request(method, path, body, accept, signal) {
   const headers = new Headers({ Accept: accept, ...authorization() });
   const isForm = body instanceof FormData;
   if (body && !isForm) headers.set("Content-Type", "application/json");
   let reply;
   try {
-    reply = await fetch(path, { headers, method, body: isForm || body instanceof Blob ? body : body && JSON.stringify(body) });
+    reply = await fetch(path, { headers, method, signal, body: isForm || body instanceof Blob ? body : body && JSON.stringify(body) });
   } catch {
     throw new Error(noAnswer);
   }
@@ -100,7 +101,34 @@ const silence = 40_000; // ms; the node sends something every 15 s
 
 /** stream yields server-sent events as [name, data]. EventSource can send neither a body nor a password. */
 export async function* stream(path, body) {
-  const reply = await ask(path, body, "text/event-stream");
+  yield* eventsOf(await ask(path, body, "text/event-stream"));
+}
+
+/**
+ * listen yields the events of a lasting stream, and ends when the tab is hidden: a browser has only six connections to a node.
+ * @param {string} path
+ * @returns {AsyncGenerator<[string, any]>}
+ */
+export async function* listen(path) {
+  if (document.hidden) return;
+  const stop = new AbortController();
+  document.addEventListener("visibilitychange", () => stop.abort(), { signal: stop.signal });
+  try {
+    yield* eventsOf(await request("POST", path, undefined, "text/event-stream", stop.signal));
+  } catch (problem) {
+    if (!stop.signal.aborted) throw problem;
+  } finally {
+    stop.abort();
+  }
+}
+
+/** untilVisible waits while the tab is hidden. */
+export async function untilVisible() {
+  while (document.hidden) await new Promise((done) => document.addEventListener("visibilitychange", done, { once: true }));
+}
+
+/** @param {Response} reply */
+async function* eventsOf(reply) {
   const reader = reply.body.pipeThrough(new TextDecoderStream()).getReader();
   let text = "";
   for (;;) {

@@ -1,6 +1,7 @@
 // The page: asks the node what it is, shows the parts, and listens for news.
 import { ask as askAll } from "./answer.js";
-import { call, forgetPassword, hasPassword, stream } from "./api.js";
+import { call, forgetPassword, hasPassword, listen, untilVisible } from "./api.js";
+import { followAsGuest, setBoard } from "./board.js";
 import { showMembers, showRounds, showWeights } from "./cluster.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
@@ -38,6 +39,7 @@ const show = {
     know(card);
     showMap({ online: news.members.filter((m) => m.state === "online").map((m) => m.id) });
   },
+  board: setBoard,
   rounds: showRounds,
   async weights(news) {
     if (news.worth?.state !== "measuring") showOwnScoreboard();
@@ -111,39 +113,53 @@ addEventListener("hashchange", () => location.reload()); // another link was ope
 const grace = 5000; // ms; a node with new settings is back sooner
 
 // When the connection is lost, all begins again, but for what is already on the page.
-for (let fields, lostAt; ;) {
-  try {
-    await changeEnded(); // a reload would cut off its reply
-    const card = await call("/card?told");
-    const now = JSON.stringify([card.target, card.labels, card.columns.map(({ name, text }) => [name, text])]);
-    if (fields && fields !== now) { // the node has other data
-      location.reload();
-      break;
+async function follow() {
+  for (let fields, lostAt, lastCard; ;) {
+    try {
+      await changeEnded(); // a reload would cut off its reply
+      const card = await call("/card?told");
+      const now = JSON.stringify([card.target, card.labels, card.columns.map(({ name, text }) => [name, text])]);
+      if (fields && fields !== now) { // the node has other data
+        location.reload();
+        break;
+      }
+      showNode(card);
+      if (!fields) start(card);
+      else if (lostAt || lastCard !== JSON.stringify(card)) { // else the tab was only hidden
+        dispatchEvent(new Event("restarted"));
+        if (row().some((value) => value !== null)) askRow(true); // it may have another model
+      }
+      lastCard = JSON.stringify(card);
+      fields = now;
+      trouble("");
+      if (!hasPassword()) {
+        followAsGuest();
+        break;
+      }
+      for await (const [name, data] of listen("/events")) {
+        await show[name](data);
+        lostAt = undefined;
+      }
+    } catch (problem) {
+      if (problem.status === 401 && !hasPassword()) {
+        showLocked();
+        break;
+      }
+      console.error(problem);
+      if (problem.status === 401) {
+        forgetPassword(); // it is of another node
+        location.reload();
+      }
     }
-    showNode(card);
-    if (fields) dispatchEvent(new Event("restarted"));
-    if (!fields) start(card);
-    else if (row().some((value) => value !== null)) askRow(true); // it may have another model
-    fields = now;
-    trouble("");
-    if (!hasPassword()) break;
-    for await (const [name, data] of stream("/events", {})) {
-      await show[name](data);
-      lostAt = undefined;
+    if (document.hidden) {
+      await untilVisible();
+      continue;
     }
-  } catch (problem) {
-    if (problem.status === 401 && !hasPassword()) {
-      showLocked();
-      break;
-    }
-    console.error(problem);
-    if (problem.status === 401) {
-      forgetPassword(); // it is of another node
-      location.reload();
-    }
+    lostAt ??= Date.now();
+    const isAway = Date.now() - lostAt > grace;
+    if (isAway) trouble("There is no connection to this node. What you see may be old. Trying again\u2026");
+    await new Promise((done) => setTimeout(done, isAway ? 2000 : 250));
   }
-  lostAt ??= Date.now();
-  const isAway = Date.now() - lostAt > grace;
-  if (isAway) trouble("There is no connection to this node. What you see may be old. Trying again\u2026");
-  await new Promise((done) => setTimeout(done, isAway ? 2000 : 250));
 }
+
+follow();

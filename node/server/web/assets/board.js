@@ -1,5 +1,5 @@
 // The board: how good each member is on a test that one of them keeps.
-import { call } from "./api.js";
+import { call, listen, untilVisible } from "./api.js";
 
 /**
  * An Entry is one member on a board, as in node/api/board.go.
@@ -21,7 +21,9 @@ import { call } from "./api.js";
 /** @typedef {{name: string, figure: number, text: string, models?: number, answer?: string}} Reference */
 /** @typedef {(board: Board | null) => void} Watcher */
 
-const pause = 2000; // ms between two requests
+// A tunnel counts each request, so a guest without a stream tries ever more rarely.
+const firstPause = 1000; // ms
+const longestPause = 120_000;
 
 /** @type {Watcher[]} */
 const watchers = [];
@@ -34,21 +36,36 @@ let current; // undefined until the first reply
  */
 export function watchBoard(callback) {
   watchers.push(callback);
-  if (watchers.length === 1) poll();
-  else if (current !== undefined) callback(current);
+  if (current !== undefined) callback(current);
 }
 
 /**
- * afterFailure returns the last board while the node is away, and none if it is for members only by now.
- * @param {{status?: number}} problem
+ * setBoard takes a board that the node has sent.
+ * @param {Board | null} board
  */
-const afterFailure = (problem) => (problem.status === 401 ? null : current);
-
-async function poll() {
-  /** @type {Board | null} */
-  const board = document.hidden && current !== undefined ? current : await call("/board").catch(afterFailure);
-  setTimeout(poll, pause);
+export function setBoard(board) {
   if (JSON.stringify(board) === JSON.stringify(current)) return;
   current = board;
   for (const watcher of watchers) watcher(board);
+}
+
+/** followAsGuest keeps the board up to date on a page without the password. The last one stays while the node is away. */
+export async function followAsGuest() {
+  for (let pause = firstPause; ; pause = Math.min(2 * pause, longestPause)) {
+    await untilVisible();
+    try {
+      for await (const [, board] of listen("/board/events")) {
+        setBoard(board);
+        pause = firstPause;
+      }
+    } catch (problem) {
+      const { status } = /** @type {{status?: number}} */ (problem);
+      if (status === 401) setBoard(null); // the node is for members only by now
+      if (status === 429) { // too many guests have a stream
+        await call("/board").then(setBoard, console.error);
+        pause = longestPause;
+      }
+    }
+    if (!document.hidden) await new Promise((done) => setTimeout(done, pause));
+  }
 }

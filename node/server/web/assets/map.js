@@ -26,18 +26,27 @@ for (const field of [...selects, rest]) {
     const other = selects.find((select) => select !== field && select.value === field.value);
     if (other) other.value = drawn.axes?.[selects.indexOf(field)].column ?? other.value; // they change places
     chosen = true;
-    showMap();
+    drawMap();
   };
 }
+byId("map-draw").onclick = drawMap;
 
 /**
  * showMap marks a row on the map. It draws a new one if the row, or news of the team, make that necessary.
- * Only one map is asked for at a time: on a busy machine, news come faster than maps.
+ * In a class it does not: all pages would ask all students about thousands of rows, whenever one of them tries a model.
  */
-export async function showMap(news = {}, row = asked) {
+export function showMap(news = {}, row = asked) {
   Object.assign(known, news);
   asked = row && columns.map((_, i) => row[i] ?? null); // who comes may use more columns
   if (!asked || !offer()) return;
+  byId("map-offer").hidden = !task.role;
+  if (!task.role) drawMap();
+  else if (drawn.axes) mark(...drawn.axes.map((axis) => axis.place(asked[axis.column])));
+}
+
+/** drawMap asks for only one map at a time: on a busy machine, news come faster than maps. */
+async function drawMap() {
+  if (!asked) return;
   isOutdated = true;
   if (isDrawing) return;
   isDrawing = true;

@@ -1,7 +1,7 @@
 // The board on the page: a ranking for a projector, which moves as members change their models.
 import { hasPassword } from "./api.js";
 import { watchBoard } from "./board.js";
-import { bar, byId, el, fill, groupBy, rowCount, sentence, whole } from "./dom.js";
+import { bar, byId, el, fill, groupBy, rowCount, sentence, task, whole } from "./dom.js";
 import { showTab } from "./tabs.js";
 
 /** @typedef {import("./board.js").Board} Board */
@@ -43,12 +43,12 @@ export function makeRanking(ownName) {
 
 /**
  * showScoresHeading names the scoreboard below the board. That of the keeper tells more of the test than the
- * class may see, so it begins folded.
+ * class may see, so it begins folded. So does a student's, because it measures the whole class.
  * @param {boolean} isKeeper
  */
 function showScoresHeading(isKeeper) {
   const heading = isKeeper ? "Exact figures of your test (only for you)" : "On your own table";
-  if (section.hidden || byId("scores-title")?.textContent !== heading) scores.open = !isKeeper;
+  if (section.hidden || byId("scores-title")?.textContent !== heading) scores.open = !isKeeper && (section.hidden || task.role !== "student");
   fill("scores-title", heading);
 }
 

@@ -1,6 +1,6 @@
 // The scoreboard: how good each member is, and all together.
 import { call } from "./api.js";
-import { banner, bar, byId, count, el, fill, line, prose, sentence, table, warnings, whole } from "./dom.js";
+import { banner, bar, byId, count, el, fill, line, prose, sentence, table, task, warnings, whole } from "./dom.js";
 
 /** @typedef {{kind: string, name: string, model?: string, text: Record<string, string>, bar: number[], optional?: boolean}} CellLine */
 /** @typedef {{columns: {title: string, optional?: boolean}[], lines: CellLine[]}} Cells */
@@ -10,9 +10,11 @@ const COLOURS = { joint: "accent all", anyone: "accent all", member: "accent", b
 
 let last = 0; // request; the reply to an older one is no longer shown
 
-/** showOwnScoreboard shows it for the rows of this node, if its tab is open. */
+byId("scores").ontoggle = () => task.role === "student" && showOwnScoreboard();
+
+/** showOwnScoreboard shows it for the rows of this node, if its tab is open. A student must unfold it, too. */
 export async function showOwnScoreboard() {
-  if (byId("test-tab").hidden) return;
+  if (byId("test-tab").hidden || (task.role === "student" && !byId("scores").open)) return;
   const mine = ++last;
   if (!byId("scoreboard").firstChild) fill("scoreboard", el("p", { class: "muted" }, "Measuring\u2026"));
   try {

@@ -1,0 +1,145 @@
+package hiddentest
+
+import (
+	"bytes"
+	"compress/zlib"
+	"context"
+	"encoding/json"
+	"io"
+	"strings"
+	"time"
+
+	"caucus"
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// topicNextBoard is topicBoard as a long poll, since 0.7.0. It sends an Audience, a space, and the digest of the JSON that
+// the caller has. The reply comes once the leaderboard differs from that. It is compressed by zlib with the caller's JSON as
+// the dictionary, so little more than the change travels.
+var topicNextBoard = cluster.Topic{Name: "next-board", Question: topicBoard.Question, Answer: topicBoard.Answer}
+
+const (
+	checkInterval = time.Second     // how often the test's owner looks for a change, while somebody watches
+	pollInterval  = 2 * time.Second // how often an owner without topicNextBoard is asked
+	maxBoardBytes = 4 << 20
+)
+
+// Board returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if the audience
+// may not see it.
+func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
+	switch owner := c.boardOwner(c.team.Now()); {
+	case owner == c.team.Now().Self.ID, owner == "" && to == Owner && c.keeper != nil:
+		return c.markOwn(c.keeper.board(to), to)
+	case owner != "":
+		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+		defer cancel()
+		text, _ := c.team.Cluster.Ask(ctx, owner, topicBoard, []byte(to)) // after an error there is no text, and so no board
+		return c.markOwn(parseBoard(text), to)
+	}
+	return nil
+}
+
+// boardOwner returns whose leaderboard this node shows, or "" if that member is offline or there is none. A node with a hidden
+// test shows its own, unless it was trained on a table that a teammate hands out.
+func (c *Contest) boardOwner(v *team.View) identity.ID {
+	m := c.keeperOf(v)
+	isStudent := c.Taken != nil || m != nil && m.HandsOut != "" && m.Match >= team.SameOrder
+	switch {
+	case c.keeper != nil && (c.Offered != nil || !isStudent):
+		return v.Self.ID
+	case m != nil:
+		return m.ID
+	}
+	return ""
+}
+
+func parseBoard(text []byte) (board *api.Board) {
+	if json.Unmarshal(text, &board) != nil {
+		return nil
+	}
+	return board
+}
+
+func (c *Contest) markOwn(board *api.Board, to Audience) *api.Board {
+	self := string(c.team.Now().Self.ID)
+	for i := 0; board != nil && i < len(board.Entries); i++ {
+		board.Entries[i].Own = board.Entries[i].Node == self && to != Guests
+	}
+	return board
+}
+
+// follow calls show with the result of Board, now and after each change, until ctx ends. It may repeat a leaderboard.
+func (c *Contest) follow(ctx context.Context, to Audience, show func(*api.Board)) {
+	for ctx.Err() == nil {
+		v, pause := c.team.Now(), checkInterval
+		if owner := c.boardOwner(v); owner != "" && owner != v.Self.ID {
+			pause = pollInterval
+			if caucus.CompareVersions(c.team.Cluster.Program(owner), "0.7.0") >= 0 {
+				c.followMember(ctx, owner, to, show)
+			}
+		}
+		if ctx.Err() == nil {
+			show(c.Board(ctx, to))
+			sleep(ctx, pause)
+		}
+	}
+}
+
+// followMember shows each new leaderboard of owner, until a request fails or boardOwner changes.
+func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audience, show func(*api.Board)) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		c.team.Await(ctx, func(v *team.View) bool { return c.boardOwner(v) != owner })
+		cancel()
+	}()
+	var text []byte
+	for {
+		reply, err := c.team.Cluster.Ask(ctx, owner, topicNextBoard, []byte(string(to)+" "+digest(text)))
+		if err != nil {
+			return
+		}
+		z, err := zlib.NewReaderDict(bytes.NewReader(reply), text)
+		if err != nil {
+			return
+		}
+		if text, err = io.ReadAll(io.LimitReader(z, maxBoardBytes)); err != nil {
+			return
+		}
+		show(c.markOwn(parseBoard(text), to))
+	}
+}
+
+func (c *Contest) handleNextBoard(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
+	to, known, _ := strings.Cut(string(question), " ")
+	var dictionary []byte // stays empty if the caller has missed a change
+	for ; ctx.Err() == nil; sleep(ctx, checkInterval) {
+		text, err := c.handleBoard(ctx, from, []byte(to))
+		if err != nil {
+			return nil, err
+		}
+		if digest(text) != known {
+			return compress(text, dictionary), nil
+		}
+		dictionary = text
+	}
+	return nil, ctx.Err()
+}
+
+func compress(text, dictionary []byte) []byte {
+	var packed bytes.Buffer
+	z, _ := zlib.NewWriterLevelDict(&packed, zlib.BestCompression, dictionary) // cannot fail: the level is valid
+	_, _ = z.Write(text)                                                       // writing to a buffer cannot fail
+	_ = z.Close()
+	return packed.Bytes()
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}

@@ -1,0 +1,99 @@
+package server
+
+import (
+	"compress/gzip"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/server/web"
+)
+
+// A Feed produces server-sent events until ctx ends. send drops an event that equals the last one of its name, and reports
+// whether it was new.
+type Feed func(ctx context.Context, send func(name string, body any) bool)
+
+const (
+	// MaxGuestStreams limits the open streams of clients without the password. Each needs a compressor of about 1 MB.
+	MaxGuestStreams = 64
+	keepAlive       = 15 * time.Second // proxies close idle connections
+)
+
+// ServeFeeds sends the events of all feeds as one stream, until the client goes or stops reading.
+func (s *Server) ServeFeeds(c *gin.Context, feeds ...Feed) error {
+	if !s.HasPassword(c.Request) {
+		defer s.guestStreams.Add(-1)
+		if s.guestStreams.Add(1) > MaxGuestStreams {
+			return problem(http.StatusTooManyRequests, fmt.Sprintf("%d guests follow this node already: ask again in a minute", MaxGuestStreams))
+		}
+	}
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(c.Request.Context())
+	defer cancel()
+	events := make(chan string)
+	for _, feed := range feeds {
+		running.Go(func() { feed(ctx, sendChanges(ctx, events)) })
+	}
+	s.writeEvents(c, events)
+	return nil
+}
+
+// sendChanges returns the send function for one Feed.
+func sendChanges(ctx context.Context, events chan<- string) func(string, any) bool {
+	last := map[string]string{}
+	return func(name string, body any) bool {
+		text, err := json.Marshal(body)
+		if err != nil || string(text) == last[name] {
+			return false
+		}
+		last[name] = string(text)
+		select {
+		case events <- fmt.Sprintf("event:%s\ndata:%s\n\n", name, text):
+			return true
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// writeEvents writes the stream. For another machine it is one gzip stream, in which an event that resembles an earlier one
+// takes few bytes.
+func (s *Server) writeEvents(c *gin.Context, events <-chan string) {
+	setStreamHeaders(c)
+	out, flush := io.Writer(c.Writer), func() error { return nil }
+	if web.AcceptsGzip(c.Request) && !s.IsLocal(c.Request) {
+		c.Header("Content-Encoding", "gzip")
+		z := gzip.NewWriter(c.Writer)
+		defer z.Close()
+		out, flush = z, z.Flush
+	}
+	defer ClearReplyTimeout(c)
+	const comment = ": still here\n\n"
+	for event := comment; ; {
+		_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Now().Add(replyTimeout)) // only in-memory connections lack deadlines
+		if _, err := io.WriteString(out, event); err != nil || flush() != nil {
+			return
+		}
+		c.Writer.Flush()
+		select {
+		case <-c.Request.Context().Done():
+			return
+		case event = <-events:
+		case <-time.After(keepAlive):
+			event = comment
+		}
+	}
+}
+
+func setStreamHeaders(c *gin.Context) {
+	c.Header("Content-Type", "text/event-stream")
+	c.Header("Cache-Control", "no-store, no-transform")
+	c.Header("X-Accel-Buffering", "no") // turn off nginx's buffering
+}
