@@ -1,8 +1,10 @@
 package team
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"maps"
 	"os"
@@ -22,16 +24,32 @@ import (
 const cardsFile = "cards.json"
 
 var (
-	// topicCard requests a member's Card, as JSON.
+	// topicCard requests a member's Card, as a cardReply in JSON. Since 0.7.0 it sends the hash of the caller's Card.Groups.
 	topicCard = cluster.Topic{Name: "card", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
 	// topicMet asks a member how many online members' model cards it has. It replies, in JSON, once it has the caller's.
 	topicMet = cluster.Topic{Name: "met", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
 )
 
+// A cardReply omits the card's Groups if the caller has the same, as members with one table do. They are most of its bytes.
+type cardReply struct {
+	Card
+	SameGroups bool `json:"same_summary,omitempty"`
+}
+
+func encodeGroups(card Card) (text, hash []byte) {
+	text, _ = json.Marshal(card.Groups) // cannot fail: cards are sent as JSON
+	sum := sha256.Sum256(text)
+	return text, sum[:16]
+}
+
 // exchangeCards starts serving this node's card, fetching the other members' cards, and saving them to disk.
 func (t *Team) exchangeCards() {
-	t.Cluster.Handle(topicCard, func(ctx context.Context, from identity.ID, _ []byte) ([]byte, error) {
-		return json.Marshal(t.cardFor(ctx, from))
+	t.Cluster.Handle(topicCard, func(ctx context.Context, from identity.ID, groupsHash []byte) ([]byte, error) {
+		reply := cardReply{Card: t.cardFor(ctx, from)}
+		if _, hash := encodeGroups(reply.Card); bytes.Equal(hash, groupsHash) {
+			reply.Groups, reply.SameGroups = nil, true
+		}
+		return json.Marshal(reply)
 	})
 	t.Cluster.Handle(topicMet, func(ctx context.Context, from identity.ID, _ []byte) ([]byte, error) {
 		v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.withCurrentCards(), from) })
@@ -87,13 +105,17 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	answer, err := t.Cluster.Ask(ctx, m.ID, topicCard, nil)
+	ownGroups, hash := encodeGroups(t.Now().Self.Card)
+	answer, err := t.Cluster.Ask(ctx, m.ID, topicCard, hash)
 	if err != nil {
 		return err
 	}
-	var card Card
-	p := &Profile{version: m.Version}
-	if err := cmp.Or(json.Unmarshal(answer, &card), card.Check()); err != nil {
+	var reply cardReply
+	if err = json.Unmarshal(answer, &reply); err == nil && reply.SameGroups {
+		err = json.Unmarshal(ownGroups, &reply.Groups)
+	}
+	card, p := reply.Card, &Profile{version: m.Version}
+	if err := cmp.Or(err, card.Check()); err != nil {
 		t.Log.Debug("a card is refused", "member", m.Name, "error", err)
 	} else {
 		p = NewProfile(card, m.Version, &remote{cluster: t.Cluster, id: m.ID, card: card})
