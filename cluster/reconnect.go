@@ -107,6 +107,9 @@ func (c *Cluster) dialMissing() time.Duration {
 		if len(connected) == 0 || alive && !here { // retry sooner: this node's tunnel may be down, and then nobody can dial in
 			pause = min(max(2*c.config.Pace, away/60), 5*time.Minute)
 		}
+		if c.config.Metered { // a tunnel that stays open after the lesson counts each call
+			pause = max(pause, min(away/5, 5*time.Minute))
+		}
 		exchanges := here && (!alive || c.listsReceived < 2) // swap member lists twice: the first misses nodes joining at that moment
 		switch {
 		case exchanges:

@@ -3,10 +3,10 @@ package node
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/reach"
 	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/evaluate/heldout"
@@ -69,7 +69,7 @@ func (c Config) isRemoteStudent() bool {
 	for _, link := range c.Join {
 		urls = append(urls, link.URL)
 	}
-	return c.HiddenTest.Taken != nil && slices.ContainsFunc(urls, func(url string) bool { return strings.HasPrefix(url, "https://") })
+	return c.HiddenTest.Taken != nil && slices.ContainsFunc(urls, reach.IsTunnel)
 }
 
 func (c Config) examConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {

@@ -19,6 +19,9 @@ import (
 	"caucus/cluster/machine"
 )
 
+// IsTunnel reports whether a node's URL is that of a tunnel or a proxy. Nodes themselves serve only plain HTTP.
+func IsTunnel(url string) bool { return strings.HasPrefix(url, "https://") }
+
 var ngrokCode = regexp.MustCompile(`(?i)err_ngrok_\d{1,9}`)
 
 // TunnelProblem explains an error reply from ngrok itself. It returns "" for any other reply. The first few hundred bytes

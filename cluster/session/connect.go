@@ -7,12 +7,13 @@ import (
 	"io"
 	"net"
 	"net/http/httptrace"
-	"strings"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/reach"
 )
 
 // Accept starts a session on an incoming connection. It returns when the handshake has succeeded or failed.
@@ -29,7 +30,7 @@ func (m *Manager) dial(ctx context.Context, url string, s *session) (identity.ID
 	if err != nil {
 		return "", 0, err
 	}
-	s.compresses = strings.HasPrefix(url, "https://") // a tunnel
+	s.compresses = reach.IsTunnel(url)
 	number, err := m.start(ctx, conn, s)
 	if err != nil {
 		err = fmt.Errorf("no session with the node at %s: %w", url, err)
@@ -58,8 +59,11 @@ func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 // connect dials a peer directly. It also tries relays if that fails, if there is no TCP connection after 1 s, or no session
 // after 5 s. If the direct attempt succeeds later, it replaces the relayed session.
 func (m *Manager) connect(peer identity.ID) error {
-	m.dialSlots <- struct{}{}
-	free := sync.OnceFunc(func() { <-m.dialSlots })
+	free := func() {}
+	if !slices.ContainsFunc(m.config.URLs(peer), reach.IsTunnel) { // a peer with a tunnel may be the only relay, so it skips the queue
+		m.dialSlots <- struct{}{}
+		free = sync.OnceFunc(func() { <-m.dialSlots })
+	}
 	defer free()
 	if m.session(peer) != nil { // the peer has dialled this node meanwhile
 		return nil

@@ -58,7 +58,7 @@ func (s *Server) weightsForPage(c *gin.Context) any {
 	}
 	weights := v.Weights
 	if weights.Worth = v.Worth(); !v.Measured && v.Role == api.Student {
-		weights.Worth.Text = "In a class, your node measures the others only when you ask a question, or open the scoreboard."
+		weights.Worth.Text = `In a class, your node measures the others only when you ask a question, or open “On your own table”.`
 	}
 	return weights
 }

@@ -99,7 +99,9 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 		if !again.Swap(false) && v.Fingerprint == examined {
 			return
 		}
-		v = e.debounce(ctx, v)
+		if v = e.debounce(ctx, v); ctx.Err() != nil {
+			return
+		}
 		e.examine(ctx, v)
 		examined = v.Fingerprint
 		if wait := e.votes.RetryAfter(2 * time.Second); wait > 0 {

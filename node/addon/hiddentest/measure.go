@@ -94,7 +94,8 @@ func (k *keeper) open() {
 func (k *keeper) measureDue(_ context.Context, v *team.View) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil })
+	// Keep the reply of a member that restarts: it comes back with its old version for a moment.
+	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil && !k.team.Cluster.Knows(id) })
 	for _, m := range v.Members {
 		if k.isDue(v, m) && !k.busy[m.ID] {
 			k.busy[m.ID] = true
@@ -162,7 +163,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	}
 	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // failed, or m changed meanwhile
 		now.Predictions, r = nil, result{Reason: "it has not answered yet"}
-		time.AfterFunc(retryDelay, func() { k.forgetReply(m.ID) })
+		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
 	}
 	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
 	if !m.Lends {
@@ -182,9 +183,12 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	})
 }
 
-func (k *keeper) forgetReply(id identity.ID) {
+// forgetFailure makes a member due again, unless it has answered meanwhile.
+func (k *keeper) forgetFailure(id identity.ID) {
 	k.mu.Lock()
-	delete(k.replies, id)
+	if k.replies[id].Predictions == nil {
+		delete(k.replies, id)
+	}
 	k.mu.Unlock()
 	k.team.Changed()
 }
