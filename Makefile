@@ -61,6 +61,7 @@ owners: ## measure whether owners of rows are better off together than alone: ma
 
 bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 30m -v ./bench
+	go test -tags bench -count=1 -timeout 1h -run TestAWholeLesson -v ./sim/laptop
 	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./scenes | grep 'want\|FAIL'
 
 compose-scene: ## play docker-compose.yml as a user would (needs Docker with Compose v2)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"caucus/sim"
+	"caucus/sim/laptop"
 )
 
 // TestAWholeLesson holds a lesson of 90 minutes to about a tenth of what ngrok's free plan has for a month.
@@ -21,12 +22,25 @@ func TestAWholeLesson(t *testing.T) {
 			l.measure("five quiet minutes", func() { time.Sleep(5 * time.Minute) })
 			for try := 2; try <= 5; try++ {
 				l.measure(fmt.Sprint("try ", try), func() { l.allTry(try) })
+				l.checkDelay()
 			}
 			time.Sleep(time.Until(end))
 		})
 		if used.requests > 2000 || used.kilobytes > 120_000 {
 			t.Error("want at most 2,000 requests and 120 MB")
 		}
-		l.checkDelay()
+		l.measure("extra: a student's scoreboard", func() { l.pages[1].read("GET /evaluate", "") })
+		l.measure("extra: her map", l.drawMap)
 	})
+}
+
+// drawMap asks about a grid of two columns, as the page does.
+func (l *lesson) drawMap() {
+	const side = 48
+	var rows [][]any
+	for i := range side * side {
+		rows = append(rows, []any{40, 1500 + 60*(i%side), 4000 + 200*(i/side), 5, 24, 1, "office", "owned"})
+	}
+	_, err := laptop.Call[any](l.students[0], "POST /consensus", map[string]any{"instances": rows, "show": true})
+	l.check(err)
 }
