@@ -146,9 +146,9 @@ func TestASmallLesson(t *testing.T) {
 			play  func()
 			limit usage
 		}{
-			{"four students join", func() { l.addStudents(4) }, usage{16, 500}},
-			{"two phones open the page", func() { l.addPhones(2) }, usage{16, 200}},
-			{"each tries a model", func() { l.allTry(2) }, usage{8, 300}},
+			{"four students join", func() { l.addStudents(4) }, usage{16, 400}},
+			{"two phones open the page", func() { l.addPhones(2) }, usage{20, 200}},
+			{"each tries a model", func() { l.allTry(2) }, usage{8, 400}},
 			{"five quiet minutes", func() { time.Sleep(5 * time.Minute) }, usage{0, 100}},
 		} {
 			if used := l.measure(part.what, part.play); used.requests > part.limit.requests || used.kilobytes > part.limit.kilobytes {

@@ -44,6 +44,7 @@ func testMany(t *sim.T) {
 			t.Fatalf("%s: %s, %v", l.Name, answer.Summary, err)
 		}
 	}
+	time.Sleep(time.Millisecond) // the last one still tells the others of its answer
 	c.report("each asks one question, and gets all votes")
 
 	time.Sleep(time.Minute)

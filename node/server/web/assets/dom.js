@@ -52,7 +52,7 @@ export const addLabels = (more) => labels.push(...more.filter((label) => !labels
 
 /**
  * task has the column that the team predicts, whether that is a number, and whether this node knows only a part of its labels.
- * @type {{target?: string, isNumber?: boolean, partly?: boolean}}
+ * @type {{role?: string, target?: string, isNumber?: boolean, partly?: boolean}}
  */
 export const task = {};
 
