@@ -3,6 +3,7 @@
 package scenes
 
 import (
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -40,4 +41,26 @@ func TestLentModels(t *testing.T) {
 	answer(t, "ok 3/3", forest)
 	old.stop(syscall.SIGINT)
 	answer(t, "ok 2/2", forest)
+}
+
+// A release cannot sign its copy, so a latecomer gets only its name.
+func TestTheCopyOfAReleaseIsNotPassedOn(t *testing.T) {
+	t.Parallel()
+	bo := newMachine(t).serve("--name", "bo")
+	old := newMachine(t).serveRelease("0.6.0", "--name", "old", "--model", "tree", "--lend", "--join", bo.invite)
+	cy := newMachine(t).serve("--name", "cy", "--model", "svm", "--lend", "--join", bo.invite)
+	waitFor(t, "bo has both copies", func() bool {
+		c, err := bo.Consensus(t.Context(), flower, api.Options{Here: true, Wait: "all"})
+		return err == nil && c.Counted == 3
+	})
+	old.stop(syscall.SIGINT)
+	cy.stop(syscall.SIGINT)
+	ana := newMachine(t).serve("--name", "ana", "--join", bo.invite)
+	for range 2 {
+		waitFor(t, "cy votes, and old is missed", func() bool {
+			c, err := ana.Consensus(t.Context(), flower, api.Options{Wait: "all"})
+			return err == nil && c.Counted == 3 && slices.Equal(c.Missing, []string{"old"})
+		})
+		ana.restart("--name", "ana")
+	}
 }

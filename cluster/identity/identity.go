@@ -116,15 +116,27 @@ func (t Token) Digest(hash []byte) string {
 // Seal encrypts plain with a key derived from the token.
 func (t Token) Seal(plain []byte) []byte { return t.cipher().Seal(nil, nil, plain, nil) }
 
+// SealStable is like Seal, but gives equal output for equal input, since its nonce is a keyed hash of plain.
+func (t Token) SealStable(plain []byte) []byte {
+	gcm, _ := cipher.NewGCM(t.block()) // cannot fail for an AES block
+	sum := sha256.Sum256(plain)
+	nonce := derive(t[:], "caucus nonce "+string(sum[:]), gcm.NonceSize())
+	return gcm.Seal(nonce, nonce, plain, nil)
+}
+
 // Open decrypts the output of Seal. It fails if a byte is missing or changed. sealed is overwritten.
 func (t Token) Open(sealed []byte) ([]byte, error) {
 	return t.cipher().Open(sealed[:0], nil, sealed, nil)
 }
 
 func (t Token) cipher() cipher.AEAD {
-	block, _ := aes.NewCipher(derive(t[:], "caucus seal", 32)) // cannot fail: 32 bytes is a valid key size
-	gcm, _ := cipher.NewGCMWithRandomNonce(block)              // cannot fail for an AES block
+	gcm, _ := cipher.NewGCMWithRandomNonce(t.block()) // cannot fail for an AES block
 	return gcm
+}
+
+func (t Token) block() cipher.Block {
+	block, _ := aes.NewCipher(derive(t[:], "caucus seal", 32)) // cannot fail: 32 bytes is a valid key size
+	return block
 }
 
 // derive derives a key for one purpose from a secret, with HKDF. The key does not reveal the secret.

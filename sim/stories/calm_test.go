@@ -22,6 +22,7 @@ type meeting struct {
 
 // forget is for a person who leaves a team, or may have.
 func (s *story) forget(p *person) {
+	p.deadUntil = nil
 	maps.DeleteFunc(s.meetings, func(pair [2]*person, _ meeting) bool { return pair[0] == p || pair[1] == p })
 }
 
@@ -70,6 +71,7 @@ func (s *story) calm(*person, []string) {
 		s.checkTaught(p, teams[p])
 		s.checkVersions(p, teams[p])
 		s.checkCopies(p, teams[p])
+		s.checkPassedOn(p, teams)
 		s.checkStranger(p, teams[p])
 		for _, m := range teams[p].Members[1:] {
 			if m.State != api.Offline {
@@ -169,8 +171,6 @@ func (s *story) checkCopies(p *person, team api.Members) {
 		}
 	}
 }
-
-func (p *person) lends() bool { return p.settings.isOn("lend") && p.settings["model"] != "knn" }
 
 // checkStranger asks a node without its password. Who is for members only must not answer, here or at a teammate's.
 func (s *story) checkStranger(p *person, team api.Members) {

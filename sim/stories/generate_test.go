@@ -20,6 +20,7 @@ type theme func(w *writer, who string)
 var themes = []theme{
 	(*writer).restart, (*writer).changeModel, (*writer).changeSwitch, (*writer).changeTable, (*writer).changeTeam,
 	(*writer).useTeam, (*writer).spoilNetwork, (*writer).spoilDisk, (*writer).keepTest, (*writer).hurry,
+	(*writer).takeTurns, (*writer).mail,
 }
 
 // generate returns the story of a seed.
@@ -178,6 +179,22 @@ func (w *writer) hurry(who string) {
 		w.step("all wait", w.pick("100ms", "300ms", "500ms", "700ms"))
 	}
 	w.step("all calm")
+}
+
+// takeTurns lets a lender change its mind while somebody sleeps, and then go away. The news must travel through others.
+func (w *writer) takeTurns(who string) {
+	sleeper := w.anybody()
+	w.step(sleeper, "stops")
+	w.step(who, "types", w.pick("lend=false", "lend=true "+w.model(), "lend=true answers=asked", "answers=none", "allow-guessing=true"))
+	w.step(w.pick("all calm", "all wait 100ms", "all wait 1s", "all wait 3s"))
+	w.step(who, w.pick("stops", "stops", "is-killed", "leaves"))
+	w.step(sleeper, "types")
+}
+
+func (w *writer) mail(who string) {
+	sender := w.anybody()
+	w.step(sender, "exports")
+	w.step(who, "types", "with="+w.pick(sender, sender, "none"))
 }
 
 func (w *writer) spoilNetwork(who string) {

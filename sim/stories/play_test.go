@@ -43,6 +43,7 @@ type story struct {
 	meetings map[[2]*person]meeting // keyed by the two people who met
 	weights  map[*person]weights    // weights at the last "calm" step; nil after a step that may change them
 	cutSince time.Time              // zero while all lines work
+	hasMoved bool                   // somebody has gone to another team, where the copies of the old one are not passed on
 	planted  int                    // counts the values that were planted in questions and labelled rows
 }
 
@@ -57,16 +58,18 @@ type person struct {
 	isFull   bool // the disk
 	mayCrash bool // a crash is planned for one of the next writes
 
-	link      string   // the join link that the node showed last
-	isJoining bool     // the node keeps trying a link, so its team may change at any time
-	settings  settings // the last confirmed settings; nil before the first start
-	unsure    settings // were asked for, and the program was killed or could not write them down
-	read      []row    // training and test rows, as they were at the last start
-	isEdited  bool     // a file has changed since then
-	labelled  []int    // how many labelled rows it has; several counts if it was killed while they changed
-	undone    []int    // the value of labelled before the last rows were added
-	neverSent []string // values that were planted in questions with --here
-	contest   contestModel
+	link        string   // the join link that the node showed last
+	isJoining   bool     // the node keeps trying a link, so its team may change at any time
+	settings    settings // the last confirmed settings; nil before the first start
+	unsure      settings // were asked for, and the program was killed or could not write them down
+	read        []row    // training and test rows, as they were at the last start
+	isEdited    bool     // a file has changed since then
+	labelled    []int    // how many labelled rows it has; several counts if it was killed while they changed
+	undone      []int    // the value of labelled before the last rows were added
+	neverSent   []string // values that were planted in questions with --here
+	contest     contestModel
+	mayHaveLent bool
+	deadUntil   map[*person]time.Time // the node has heard that an owner's copies from before this time are void
 }
 
 // play plays a story, and fails the test at the first rule that is broken. It ends each story with a calm minute.
@@ -89,6 +92,7 @@ func play(t *testing.T, text string) {
 			verbs[step.verb](s, s.person(step.who), step.words)
 			for _, p := range s.people {
 				s.checkSent(p, p.settings)
+				s.checkNoCopyIsBack(p)
 			}
 		}
 		t.Logf("the story:\n%s", strings.Join(s.log, "\n"))

@@ -34,8 +34,8 @@ func (s *story) secrets(p *person, now settings) (all []secret) {
 	if now.isOn("here") && isSure("here") {
 		all = append(all, secret{"a labelled row with --here", labelledMarkOf(p)})
 	}
-	if !now.isOn("lend") && isSure("lend") {
-		all = append(all, secret{"a copy that is not lent", gzipStart})
+	if !now.isOn("lend") && isSure("lend") && !slices.ContainsFunc(s.people, func(other *person) bool { return other != p && other.mayHaveLent }) {
+		all = append(all, secret{"a copy that is not lent", gzipStart}) // with other lenders, it could be one that is passed on
 	}
 	if p.unsure != nil {
 		return all

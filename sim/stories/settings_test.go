@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/cluster/state"
 	"caucus/node/api"
 	"caucus/sim/laptop"
 )
@@ -19,6 +20,12 @@ import (
 type settings map[string]string
 
 func (s settings) isOn(name string) bool { return s[name] == "true" }
+
+func (s settings) deleteAll(names []string) {
+	for _, name := range names {
+		delete(s, name)
+	}
+}
 
 func (p *person) hasTable() bool { return p.settings["label"] == "result" }
 
@@ -39,6 +46,13 @@ func (s *story) wish(p *person, words []string) (asked settings, saysYes bool) {
 	if !p.hasTable() {
 		delete(asked, "ignore")
 	}
+	if name := asked["with"]; name != "" && name != "none" && !state.Exists(s.person(name).mailPath()) {
+		delete(asked, "with")
+	}
+	if p.isFull || asked["data"]+p.settings["data"] == "" {
+		asked.deleteAll(fileSettings)
+	}
+	p.mayHaveLent = p.mayHaveLent || asked.isOn("lend")
 	p.contest.hasKeptATest = p.contest.hasKeptATest || asked.isOn("hand-out") || asked["test"] != ""
 	switch name := asked["join"]; name {
 	case "":
@@ -53,6 +67,7 @@ func (s *story) wish(p *person, words []string) (asked settings, saysYes bool) {
 			delete(asked, "join")
 		} else if inviter.token() != p.token() || inviter.token() != p.storedToken() {
 			s.forget(p)
+			s.hasMoved = s.hasMoved || p.settings != nil
 			p.contest.board = nil
 		}
 	}
@@ -115,6 +130,10 @@ func (s *story) commandLine(p *person, asked settings) []string {
 			value = ""
 		case name == "drop":
 			value = secretColumns
+		case name == "answers":
+			value = s.askedPath(p)
+		case name == "with":
+			value = s.person(value).mailPath()
 		case name == "data" || name == "test":
 			s.file(p, value)
 			value = p.path(value)
@@ -132,6 +151,7 @@ func (s *story) click(p *person, words []string) {
 	token := p.token()
 	asked, saysYes := s.wish(p, words)
 	delete(asked, "labels-from") // the page does not have it
+	asked.deleteAll(fileSettings)
 	body, request, mustWork := s.pageBody(p, asked), "PATCH /settings", s.mustWork(p, asked, saysYes)
 	_, err := laptop.Call[api.Setup](p.Laptop, request, body)
 	for tries := 0; statusOf(err) == http.StatusConflict && saysYes && tries < 3; tries++ {
@@ -199,12 +219,12 @@ func (s *story) settingsOf(p *person) (settings, bool) {
 		return nil, false
 	}
 	now, text := setup.Settings, strconv.FormatBool
-	return settings{
+	return p.addFileSettings(settings{
 		"data": *now.Data, "test": *now.Test, "label": *now.Label, "model": *now.Model, "drop": text(len(*now.Drop) > 0),
 		"lend": text(*now.Lend), "here": text(*now.Here), "members-only": text(*now.MembersOnly), "hand-out": text(*now.HandOut),
 		"ignore":      strings.Join(*now.Ignore, ","),
 		"labels-from": labels.From[strings.LastIndex(labels.From, " ")+1:],
-	}, true
+	}), true
 }
 
 // confirm takes the settings of a node that has started. They must be those that were asked for, and else the old ones.
@@ -223,6 +243,7 @@ func (s *story) confirm(p *person, asked settings, mustWork bool) {
 		case isAsked && fileName(now[name]) != fileName(strings.TrimSuffix(want, "none")):
 			s.broken("a setting is not as it was asked for", "%s has %s=%s, and asked for %s", p.Name, name, now[name], want)
 		case isAsked || isUnsure || p.settings == nil || otherTable && goesWithTable:
+		case name == "allow-guessing" && asked["answers"]+p.unsure["answers"] != "":
 		case now[name] != p.settings[name]:
 			s.broken("a setting is lost", "%s has %s=%s, and had %s", p.Name, name, now[name], p.settings[name])
 		}

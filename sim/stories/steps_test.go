@@ -24,6 +24,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 
 	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
 	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
+	// In the terminal there are also answers=asked|none, allow-guessing=true, and with=PERSON|none for an exported file.
 	"types":      (*story).typeCommand,          // stops the node, and types "caucus serve" with some settings
 	"clicks":     whileRunning((*story).click),  // changes settings on the page
 	"renames":    whileRunning((*story).rename), // takes another name on the page, and then the old one
@@ -36,9 +37,11 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	// The team.
 	"leaves":  whileRunning((*story).leave),
 	"removes": whileRunning((*story).remove), // ana removes bo
-	"asks":    whileRunning((*story).ask),    // ana asks [here]
-	"labels":  whileRunning((*story).label),  // ana labels 5|undo|clear
-	"edits":   (*story).edit,                 // ana edits sort|shuffle|delete|add|answers|ages|undo
+	"exports": whileRunning((*story).export),
+	"has":     whileRunning((*story).expectCopies), // ana has bo cy; only in written stories
+	"asks":    whileRunning((*story).ask),          // ana asks [here]
+	"labels":  whileRunning((*story).label),        // ana labels 5|undo|clear
+	"edits":   (*story).edit,                       // ana edits sort|shuffle|delete|add|answers|ages|undo
 
 	// The network. A calm mends single cuts. Islands and delays stay.
 	"cuts":     func(s *story, p *person, words []string) { s.cut(p, words[0], s.t.Cut) },
@@ -55,10 +58,11 @@ var verbs = map[string]func(s *story, p *person, words []string){
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?)|PERSON (
-	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|asks( here)?|(crashes-at|moves-to) \d+|
+	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|exports|has( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
-	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|here|members-only|hand-out)=(true|false))*))$`))
+	 answers=(asked|none)| with=(none|PERSON)|
+	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|allow-guessing|here|members-only|hand-out)=(true|false))*))$`))
 
 func whileRunning(do func(*story, *person, []string)) func(*story, *person, []string) {
 	return func(s *story, p *person, words []string) {
@@ -160,7 +164,7 @@ func (s *story) leave(p *person, _ []string) {
 	_, err := laptop.Call[api.Members](p.Laptop, "POST /leave", nil)
 	s.forget(p)
 	p.contest.board = nil
-	if team, ok := s.members(p); ok && err == nil && (p.token() == before || len(team.Members) > 1) {
+	if team, ok := s.members(p); ok && err == nil && (p.token() == before || slices.ContainsFunc(team.Members[1:], p.isTeammate)) {
 		s.broken("who has left is still in the team", "%s lists %v", p.Name, team.Members)
 	}
 }
@@ -178,9 +182,12 @@ func (s *story) remove(p *person, words []string) {
 	if !ok || err != nil || p.isFull {
 		return
 	}
-	isListed := slices.ContainsFunc(team.Members, func(m api.Member) bool { return m.Name == other.Name })
+	isListed := slices.ContainsFunc(team.Members, func(m api.Member) bool { return m.Name == other.Name && p.isTeammate(m) })
 	if wasInTeam && (isListed || p.token() == before) {
 		s.broken("who was removed is still in the team", "%s lists %v", p.Name, team.Members)
+	}
+	if p.token() != before {
+		p.hearEnd(other, time.Now())
 	}
 	for pair, m := range s.meetings { // the team goes on with its new token
 		if m.token == before && !pair[0].isFull && !slices.Contains(removed.Unconfirmed, pair[0].Name) {

@@ -20,7 +20,7 @@ import (
 // Each owner has a file in these subfolders of the state folder.
 const (
 	lentFolder     = "lent"      // its copy
-	manifestFolder = "manifests" // its newest manifest, which changes more often, and outlives a withdrawn copy; since format 7
+	manifestFolder = "manifests" // its newest manifests, which change more often, and outlive a withdrawn copy; since format 7
 )
 
 const (
@@ -68,7 +68,7 @@ func Open(folder *state.Folder, log *slog.Logger, table *heldout.Votes) (*Copies
 	if err := c.loadEach(lentFolder, c.loadCopy); err != nil {
 		return nil, err
 	}
-	return c, c.loadEach(manifestFolder, c.loadManifest)
+	return c, c.loadEach(manifestFolder, c.loadManifests)
 }
 
 func (c *Copies) loadEach(subfolder string, load func(identity.ID, []byte) error) error {
@@ -120,16 +120,21 @@ func (c *Copies) loadCopy(id identity.ID, text []byte) error {
 	return nil
 }
 
-func (c *Copies) loadManifest(id identity.ID, signed []byte) error {
-	m, err := parseManifest(signed)
-	if err != nil {
+func (c *Copies) loadManifests(id identity.ID, text []byte) error {
+	var saved [][]byte
+	if err := json.Unmarshal(text, &saved); err != nil {
 		return err
 	}
-	if m.owner != id {
-		return errHalfWritten
-	}
-	if m.edition().After(c.loans[id].newest.edition()) {
-		c.apply(m)
+	for _, signed := range saved {
+		m, err := parseManifest(signed)
+		switch {
+		case err != nil:
+			return err
+		case m.owner != id:
+			return errHalfWritten
+		case m.edition().After(c.loans[id].newest.edition()):
+			c.apply(m)
+		}
 	}
 	return nil
 }
@@ -164,7 +169,12 @@ func (c *Copies) setManifest(m *manifest) error {
 	case !isKnown && len(c.loans) >= maxOwners, !m.isWithdrawal() && !hasRoom(c.loans, m.owner):
 		return errNoRoom
 	}
-	c.write(manifestFolder, m.owner, m.signed)
+	saved := [][]byte{m.signed}
+	if l.parcel != nil && !m.isWithdrawal() && !m.hasPartsOf(l.parcel.manifest) { // the old copy votes until the new one is here
+		saved = [][]byte{l.parcel.signed, m.signed}
+	}
+	text, _ := json.Marshal(saved) // cannot fail for bytes
+	c.write(manifestFolder, m.owner, text)
 	c.apply(m)
 	return nil
 }

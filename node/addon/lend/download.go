@@ -95,7 +95,10 @@ func (c *Copies) fetchParts(m *manifest, askModel, askVotes source) (err error) 
 	if old.copy != nil {
 		p.file = old.copy.File
 	}
-	if p.votes, err = new(download).part(m.VotesSum, nil, askVotes); err != nil {
+	if old.parcel != nil {
+		p.votes = old.parcel.votes
+	}
+	if p.votes, err = new(download).part(m.VotesSum, p.votes, askVotes); err != nil {
 		return err
 	}
 	if p.file, err = modelDownload.part(m.ModelSum, p.file, askModel); err != nil {

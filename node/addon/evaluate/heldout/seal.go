@@ -38,12 +38,12 @@ func (h *Votes) Seal(owner identity.ID) []byte {
 		rows = h.Rows()
 		rows = rows[:min(len(rows), maxSealed(len(h.Table.Labels)))]
 	}
-	s := sealed{ByCells: keyOf(h.hashes.Cells, owner).Seal(h.encode(rows, table.Pick(h.positions().of, rows)))}
+	s := sealed{ByCells: keyOf(h.hashes.Cells, owner).SealStable(h.encode(rows, table.Pick(h.positions().of, rows)))}
 	if h.hashes.Order != nil {
 		slices.Sort(rows) // their order by hash depends on columns that the reader may not have
 		s.Columns = h.modelColumns
 		s.Order = keyOf(h.hashes.Order, owner).Digest(nil)
-		s.ByOrder = keyOf(h.hashOfColumns(s.Columns), owner).Seal(h.encode(rows, rows))
+		s.ByOrder = keyOf(h.hashOfColumns(s.Columns), owner).SealStable(h.encode(rows, rows))
 	}
 	text, _ := json.Marshal(s) // cannot fail: s has only bytes and strings
 	return text

@@ -1,0 +1,90 @@
+package lend_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"strings"
+	"testing"
+
+	"caucus/cluster/identity"
+	"caucus/node/addon/lend"
+	"caucus/node/team"
+)
+
+// fileParts is the content of a mailed file. Teammates pass on the same parts, and check them in the same way.
+type fileParts struct {
+	Version         int
+	Manifest, Model []byte
+	Votes           []byte
+}
+
+func mailed(t testing.TB) (parts fileParts) {
+	t.Helper()
+	m := fitted(t, "tree")
+	card := team.Card{Card: m.Card().Redacted(0), Lends: true, MembersOnly: true, Credit: map[identity.ID]team.Credit{"teammate": {}}}
+	file, err := lend.WriteFile(identity.Generate(), "north", card, pack(t, m), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	z, err := gzip.NewReader(bytes.NewReader(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.NewDecoder(z).Decode(&parts); err != nil {
+		t.Fatal(err)
+	}
+	return parts
+}
+
+func (p fileParts) read() (*lend.Parcel, error) {
+	var file bytes.Buffer
+	z := gzip.NewWriter(&file)
+	if err := errors.Join(json.NewEncoder(z).Encode(p), z.Close()); err != nil {
+		return nil, err
+	}
+	return lend.ReadFile(file.Bytes())
+}
+
+func TestNobodyCanAlterASignedCopy(t *testing.T) {
+	good := mailed(t)
+	if p, err := good.read(); err != nil || p.Name != "north" || bytes.Contains(good.Manifest, []byte("teammate")) {
+		t.Fatalf("%q: %v", good.Manifest, err)
+	}
+	replace := func(old, with string) func(*fileParts) {
+		return func(p *fileParts) { p.Manifest = bytes.Replace(p.Manifest, []byte(old), []byte(with), 1) }
+	}
+	for name, c := range map[string]struct {
+		alter func(*fileParts)
+		want  string
+	}{
+		"the name":     {replace("north", "south"), "changed"},
+		"members only": {replace(`"members_only":true`, `"members_only":false`), "changed"},
+		"the model":    {func(p *fileParts) { p.Model = pack(t, fitted(t, "bayes")) }, "changed"},
+		"the votes":    {func(p *fileParts) { p.Votes = []byte("{}") }, "changed"},
+		"no manifest":  {func(p *fileParts) { p.Manifest = nil }, "no signature"},
+		"the format":   {func(p *fileParts) { p.Version++ }, "update caucus"},
+	} {
+		parts := good
+		c.alter(&parts)
+		if _, err := parts.read(); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// Anybody can sign a manifest, so its content must not crash a node.
+func FuzzManifest(f *testing.F) {
+	good, key := mailed(f), identity.Generate()
+	_, text, _ := identity.Verify(good.Manifest)
+	f.Add(text)
+	f.Add([]byte("null"))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		parts := good
+		parts.Manifest = key.Sign(text)
+		if p, err := parts.read(); err == nil && !team.Fits(p.Model(), p.Card.Card) {
+			t.Error("the model does not fit its card")
+		}
+	})
+}

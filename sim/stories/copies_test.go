@@ -1,0 +1,229 @@
+package stories
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/configs"
+	"caucus/node/api"
+	"caucus/sim/laptop"
+)
+
+// export saves what a node lends, so that others can start with=PERSON.
+func (s *story) export(p *person, _ []string) {
+	exported, err := laptop.Call[api.Export](p.Laptop, "GET /export", nil)
+	if p.Runs() && (err == nil) != p.lends() {
+		s.broken("a copy is saved or refused against the settings", "%s: %v", p.Name, err)
+	}
+	if err == nil && p.hasTable() {
+		if err := os.WriteFile(p.mailPath(), exported.File, 0o600); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+func (p *person) mailPath() string { return filepath.Join(p.folder, p.Name+".caucus") }
+
+// isTeammate reports whether a listed member is more than the person's mailed file.
+func (p *person) isTeammate(m api.Member) bool {
+	return m.Name != p.settings["with"] || m.State != api.Offline
+}
+
+// askedPath returns a file with the row that a calm asks about.
+func (s *story) askedPath(p *person) string {
+	if err := os.WriteFile(p.path("asked"), []byte("size,age,colour\n48,44,red\n50,30,blue\n"), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	return p.path("asked")
+}
+
+// fileSettings are typed only with a working disk, since the story reads them back from the state folder.
+var fileSettings = []string{"answers", "allow-guessing", "with"}
+
+// addFileSettings adds the settings that a node has saved, and that the page does not show.
+func (p *person) addFileSettings(now settings) settings {
+	saved := configs.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
+	for _, name := range fileSettings {
+		now[name], _, _ = strings.Cut(filepath.Base(saved[name]), ".")
+	}
+	return now
+}
+
+// lends reports whether teammates get a copy of the person's model or answers.
+func (p *person) lends() bool {
+	if p.settings["answers"] == "" {
+		return p.settings.isOn("lend") && p.settings["model"] != "knn"
+	}
+	isClosed := p.settings.isOn("here") || p.settings.isOn("members-only")
+	return p.settings.isOn("lend") && (!isClosed || p.settings.isOn("allow-guessing"))
+}
+
+// hearEnd notes that a node has heard that the copies which an owner signed before a time are void.
+func (p *person) hearEnd(owner *person, until time.Time) {
+	if p.deadUntil == nil {
+		p.deadUntil = map[*person]time.Time{}
+	}
+	if until = until.Truncate(time.Second); until.After(p.deadUntil[owner]) && !p.isFull && !p.mayCrash {
+		p.deadUntil[owner] = until
+	}
+}
+
+// checkNoCopyIsBack checks, after each step, that a node has no copy that it knows to be taken back or replaced.
+func (s *story) checkNoCopyIsBack(p *person) {
+	if !p.Runs() || len(p.deadUntil) == 0 {
+		return
+	}
+	team, _ := get[api.Members](s, p, "/members")
+	for owner, until := range p.deadUntil {
+		if lent := copyOf(team, owner); !lent.IsZero() && lent.Before(until) && p.settings["with"] != owner.Name {
+			s.broken("a copy has come back", "%s has that of %s from %v, and knows of %v", p.Name, owner.Name, lent, until)
+		}
+	}
+}
+
+// copyOf returns when an owner signed the copy that votes in a team, or the zero time.
+func copyOf(team api.Members, owner *person) time.Time {
+	if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.Name == owner.Name }); i >= 0 {
+		return team.Members[i].Copy
+	}
+	return time.Time{}
+}
+
+// checkPassedOn checks, after a calm minute, that a node has the copies of absent owners that its teammates have, or names
+// these owners as missing. It also notes what the node has heard by now.
+func (s *story) checkPassedOn(p *person, teams map[*person]api.Members) {
+	together := online(teams[p])
+	for _, owner := range s.people {
+		own := copyOf(teams[p], owner)
+		switch {
+		case owner == p || p.settings["with"] == owner.Name:
+			continue
+		case slices.Contains(together, owner.Name) && !owner.lends():
+			p.hearEnd(owner, time.Now())
+		default:
+			p.hearEnd(owner, own)
+		}
+		for _, name := range together {
+			mate := s.person(name)
+			theirs := copyOf(teams[mate], owner)
+			if slices.Contains(together, owner.Name) || mate.settings["with"] == owner.Name || s.hasMoved || !theirs.After(own) {
+				continue
+			}
+			if answer, ok := s.consensus(p, "red", false); ok && own.IsZero() && !p.settings.isOn("here") && !slices.Contains(answer.Missing, owner.Name) {
+				s.broken("a copy is not passed on, and nobody says so", "%s has that of %s, and %s answers %+v", name, owner.Name, p.Name, answer)
+			}
+		}
+	}
+}
+
+// expectCopies is the step "ana has bo cy": exactly these absent members vote on her node.
+func (s *story) expectCopies(p *person, names []string) {
+	answer, _ := s.consensus(p, "red", false)
+	team, _ := s.members(p)
+	var got []string
+	for _, vote := range answer.Votes {
+		if vote.Outcome == api.OK && !slices.Contains(online(team), vote.Name) {
+			got = append(got, vote.Name)
+		}
+	}
+	if !slices.Equal(got, names) {
+		s.broken("other copies vote than the story says", "%s has %v, and not %v: %+v", p.Name, got, names, answer)
+	}
+}
+
+// Cy lends to Bo and Di, and Di goes to sleep with that copy. Each of the other stories goes on from here.
+const cyHasLent = `
+	bo types data=shared model=tree
+	cy types data=shared model=linear lend=true join=bo
+	di types data=shared model=tree join=bo
+	all calm
+	di stops
+`
+
+func TestTheLastWordOfALenderWinsInAnyOrder(t *testing.T) {
+	for name, c := range map[string]struct{ change, votes string }{
+		"nothing new":      {"", "cy"},
+		"a newer copy":     {"cy types model=tree", "cy"},
+		"answers":          {"cy types model=knn answers=asked", "cy"},
+		"no consent":       {"cy types answers=asked here=true", ""},
+		"consent":          {"cy types answers=asked here=true allow-guessing=true", "cy"},
+		"an end":           {"cy types lend=false", ""},
+		"an end, and anew": {"cy types lend=false\nall calm\ncy types lend=true", "cy"},
+		"leaving":          {"cy leaves", ""},
+		"a removal":        {"bo removes cy", ""},
+	} {
+		start := cyHasLent + c.change + "\nall calm\ncy stops\n"
+		fill := strings.NewReplacer("VOTES", c.votes).Replace
+		t.Run(name+" comes first", func(t *testing.T) {
+			play(t, start+fill(`
+				ana types data=shared model=tree join=bo
+				all calm
+				bo stops
+				ana types
+				di types join=ana
+				all calm
+				ana has VOTES
+				di has VOTES`))
+		})
+		t.Run(name+" comes last", func(t *testing.T) {
+			play(t, start+fill(`
+				bo stops
+				di types
+				ana types data=shared model=tree join=di
+				all calm
+				ana has cy
+				di stops
+				bo types
+				ana types join=bo
+				all calm
+				ana has VOTES`))
+		})
+	}
+}
+
+func TestACopyOutlivesTheRemovalOfAnotherMember(t *testing.T) {
+	play(t, cyHasLent+`
+		cy stops
+		bo removes di
+		bo types
+		ana types data=shared model=tree join=bo
+		all calm
+		ana has cy
+		ana removes cy
+		all calm
+		bo has`)
+}
+
+func TestACopyStaysInItsTeam(t *testing.T) {
+	play(t, cyHasLent+`
+		cy stops
+		ana types data=shared model=tree
+		di types join=ana
+		bo types join=ana
+		all calm
+		ana has`)
+}
+
+func TestAFileCountsOnceAndIsNotPassedOn(t *testing.T) {
+	play(t, `
+		cy types data=own model=tree lend=true
+		cy exports
+		cy stops
+		ana types data=own model=tree with=cy lend=true
+		bo types data=own model=tree join=ana
+		all calm
+		ana has cy
+		bo has
+		cy types join=ana lend=false
+		all calm
+		ana has
+		cy stops
+		ana types
+		ana has cy
+		ana types with=none
+		ana has`)
+}
