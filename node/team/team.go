@@ -108,7 +108,10 @@ func (t *Team) Refresh() *View {
 	t.facts.Self = t.Cluster.Self()
 	t.facts.Others, t.facts.Away = t.Cluster.MembersAndAway()
 	maps.DeleteFunc(t.facts.Cards, func(id identity.ID, _ *Profile) bool { return id != t.facts.Self.ID && !t.Cluster.Knows(id) })
-	v := Build(t.facts)
+	facts := t.facts
+	facts.Copies = maps.Clone(facts.Copies) // a copy stops voting as soon as its owner is out, even if it is deleted later
+	maps.DeleteFunc(facts.Copies, func(id identity.ID, c *Copy) bool { return !c.Mailed && !t.Cluster.Knows(id) })
+	v := Build(facts)
 	if old := t.view.Swap(v); old != nil {
 		close(old.replaced)
 	}
