@@ -22,7 +22,7 @@ func TestDocsCanBeTried(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.Close()
-	ctx, cancel := chromedp.NewExecAllocator(t.Context(), headless.Options(t)...)
+	ctx, cancel := headless.StartChromium(t)
 	defer cancel()
 	ctx, cancel = chromedp.NewContext(ctx)
 	defer cancel()

@@ -7,10 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/chromedp/cdproto/dom"
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/input"
-	cdppage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 )
@@ -28,8 +25,6 @@ func (p *page) keepInFront() {
 	}
 }
 
-func (p *page) keys(keys string) { p.t.Helper(); p.do(chromedp.KeyEvent(keys)) }
-
 // repeat presses a key until a condition in JavaScript holds.
 func (p *page) repeat(key, condition string) {
 	p.t.Helper()
@@ -45,6 +40,11 @@ func (p *page) repeat(key, condition string) {
 func (p *page) press(element, keys string) {
 	p.t.Helper()
 	p.wait(fmt.Sprintf(`document.querySelector(%q)?.checkVisibility()`, element))
+	// After the last element, Firefox goes on to its toolbar. So what lies before the focus is reached with Shift+Tab.
+	isBefore := fmt.Sprintf(`!%s && Boolean(document.activeElement.compareDocumentPosition(document.querySelector(%q)) & Node.DOCUMENT_POSITION_PRECEDING)`, hasFocus(element), element)
+	for presses := 0; presses < 100 && p.eval(isBefore) == "true"; presses++ {
+		p.tabBack()
+	}
 	p.repeat(kb.Tab, hasFocus(element))
 	p.keys(keys)
 }
@@ -63,37 +63,10 @@ func (p *page) openTab(tab string) {
 	p.repeat(kb.ArrowRight, hasFocus(tab))
 }
 
-// pasteHere is Ctrl+V.
-func (p *page) pasteHere() {
-	p.t.Helper()
-	if _, err := chromedp.Call(p.ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Commands: []string{"paste"}}); err != nil {
-		p.t.Fatal(err)
-	}
-}
-
 // pressAndChoose presses a button, and chooses a file or a folder in the window that it opens.
 func (p *page) pressAndChoose(button, path string) {
 	p.t.Helper()
-	opened := make(chan *cdppage.EventFileChooserOpened, 1)
-	if err := chromedp.Listen(p.ctx, func(event any) {
-		if e, ok := event.(*cdppage.EventFileChooserOpened); ok && len(opened) == 0 {
-			opened <- e
-		}
-	}); err != nil {
-		p.t.Fatal(err)
-	}
-	if _, err := chromedp.Call(p.ctx, cdppage.SetInterceptFileChooserDialog, cdppage.SetInterceptFileChooserDialogParams{Enabled: true}); err != nil {
-		p.t.Fatal(err)
-	}
-	p.press(button, kb.Enter)
-	select {
-	case e := <-opened:
-		if _, err := chromedp.Call(p.ctx, dom.SetFileInputFiles, dom.SetFileInputFilesParams{Files: []string{path}, BackendNodeID: e.BackendNodeID}); err != nil {
-			p.t.Fatal(err)
-		}
-	case <-p.ctx.Done():
-		p.t.Fatalf("%s opens no window to choose a file", button)
-	}
+	p.chooseFile(func() { p.press(button, kb.Enter) }, path)
 }
 
 // look checks that a step fits the width of a laptop and of a phone. If CAUCUS_SCREENSHOTS names a folder, it
@@ -102,15 +75,15 @@ func (p *page) look(step string) {
 	p.t.Helper()
 	p.seeNoFlag()
 	for _, size := range [][2]int64{{390, 844}, {1280, 720}} {
-		p.do(chromedp.EmulateViewport(size[0], size[1]))
+		p.resize(size[0], size[1])
 		p.wait(`document.documentElement.scrollWidth <= innerWidth`)
 		folder := os.Getenv("CAUCUS_SCREENSHOTS")
 		if folder == "" {
 			continue
 		}
-		picture, err := chromedp.Run(p.ctx, chromedp.FullScreenshot(100))
+		suffix, picture, err := p.screenshot()
 		if err == nil {
-			err = os.WriteFile(filepath.Join(folder, fmt.Sprintf("%s-%d.png", step, size[0])), picture, 0o600)
+			err = os.WriteFile(filepath.Join(folder, fmt.Sprintf("%s-%d%s", step, size[0], suffix)), picture, 0o600)
 		}
 		if err != nil {
 			p.t.Fatal(err)

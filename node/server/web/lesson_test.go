@@ -14,7 +14,11 @@ import (
 )
 
 func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
-	teacher, ana, bo := newPerson(t), newPerson(t), newPerson(t)
+	playTableLesson(t, newPerson(t), newPerson(t), newPerson(t))
+}
+
+// playTableLesson also runs in Firefox, so its steps need no more than a driver has.
+func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	teacher.ready()
 	teacher.look("table-1-welcome")
 	teacher.press("#welcome-data", kb.Enter)

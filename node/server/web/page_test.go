@@ -27,6 +27,7 @@ const patience = 3 * time.Minute // a map of eleven nodes takes over one, on a b
 
 // A page is open in a tab of its own.
 type page struct {
+	driver
 	t   *testing.T
 	ctx context.Context
 
@@ -48,11 +49,7 @@ func TestMain(m *testing.M) {
 
 func startBrowser(t *testing.T) {
 	t.Helper()
-	chromium, stopBrowser = chromedp.NewExecAllocator(context.Background(), headless.Options(t)...)
-	chromium, _ = chromedp.NewContext(chromium)
-	if err := chromedp.Do(chromium); err != nil {
-		t.Fatal(err)
-	}
+	chromium, stopBrowser = headless.StartChromium(t)
 	// A browser with a window lets a page copy after a click. The headless shell has to be told.
 	if _, err := chromedp.Call(chromium, browser.SetPermission, browser.SetPermissionParams{
 		Permission: &browser.PermissionDescriptor{Name: "clipboard-write"}, Setting: browser.PermissionSettingGranted,
@@ -69,6 +66,7 @@ func open(t *testing.T, url string) *page {
 	ctx, cancel := chromedp.NewContext(chromium)
 	t.Cleanup(cancel)
 	p := &page{t: t, ctx: ctx}
+	p.driver = chromiumTab{p}
 	p.do() // opens the tab, which has no limit
 	p.ctx, cancel = context.WithTimeout(ctx, 2*patience)
 	t.Cleanup(cancel)
@@ -215,7 +213,7 @@ func (p *page) savedBy(step func(), name string) string {
 
 func (p *page) eval(js string) string {
 	p.t.Helper()
-	text, err := chromedp.Run(p.ctx, chromedp.Evaluate[string](`String(`+js+`)`))
+	text, err := p.evaluate(js)
 	if err != nil {
 		p.t.Fatal(js, err)
 	}
@@ -262,7 +260,7 @@ func (p *page) see(element, text string) {
 func (p *page) wait(condition string) {
 	p.t.Helper()
 	check := "(() => { try { return Boolean(" + condition + "); } catch { return false; } })()"
-	if _, err := chromedp.Run(p.ctx, chromedp.Poll[any](check, chromedp.WithPollingInterval(25*time.Millisecond), chromedp.WithPollingTimeout(patience))); err != nil {
+	if err := p.poll(check); err != nil {
 		p.t.Fatalf("%s: %v; the page says: %s", condition, err, p.eval("document.body.innerText"))
 	}
 }

@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/chromedp"
-
 	"caucus/tests/program"
 )
 
@@ -37,6 +35,7 @@ type person struct {
 	home string
 	port string // teammates look for it at the same one the next day
 	stop func()
+	open func(t *testing.T, url string) *page
 }
 
 func newPerson(t *testing.T) *person {
@@ -44,8 +43,15 @@ func newPerson(t *testing.T) *person {
 	if chromium == nil {
 		startBrowser(t)
 	}
-	p := &person{home: t.TempDir(), port: "0"}
+	p := &person{home: t.TempDir(), port: "0", open: openInFront}
 	p.serve(t)
+	return p
+}
+
+func openInFront(t *testing.T, url string) *page {
+	t.Helper()
+	p := open(t, url)
+	p.keepInFront()
 	return p
 }
 
@@ -92,8 +98,7 @@ func (p *person) serve(t *testing.T) {
 	t.Cleanup(p.stop)
 	select {
 	case link := <-links:
-		p.page, p.port = open(t, link), pageLink.FindStringSubmatch(link)[1]
-		p.keepInFront()
+		p.page, p.port = p.open(t, link), pageLink.FindStringSubmatch(link)[1]
 	case <-ended:
 		t.Fatal("the node has ended")
 	case <-time.After(patience):
@@ -108,7 +113,7 @@ func nextDay(t *testing.T, people ...*person) {
 	t.Helper()
 	for _, p := range people {
 		p.clean("net::ERR_") // each change has cut the connection
-		p.do(chromedp.Navigate("about:blank"))
+		p.navigate("about:blank")
 		p.stop()
 	}
 	for _, p := range people {
@@ -121,7 +126,7 @@ func (p *person) seeAfterReload(text string) {
 	p.t.Helper()
 	condition := fmt.Sprintf(`document.getElementById("node")?.textContent.includes(%q)`, text)
 	for end := time.Now().Add(patience); time.Now().Before(end); { // each try fails while the page loads
-		if _, err := chromedp.Run(p.ctx, chromedp.Poll[any](condition, chromedp.WithPollingTimeout(patience))); err == nil {
+		if p.poll(condition) == nil {
 			return
 		}
 	}
