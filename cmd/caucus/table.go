@@ -18,7 +18,7 @@ import (
 
 func tableCommand() *cobra.Command {
 	var save string
-	var plain bool
+	var plain, child bool
 	cmd := &cobra.Command{
 		Use:   "table LINK",
 		Short: "Get the table that a teammate hands out",
@@ -41,7 +41,7 @@ It needs no node. A node that joins without a table of its own gets it by itself
 			}
 			t, err := hiddentest.Take(cmd.Context(), thisHost.Machine, *link)
 			if err == nil && plain {
-				t.CSV, err = t.Plain()
+				err = makePlain(t, child)
 			}
 			if err != nil {
 				return err
@@ -59,7 +59,19 @@ It needs no node. A node that joins without a table of its own gets it by itself
 	}
 	cmd.Flags().StringVar(&save, "save", "", "write it to this `FILE.csv`, which must be new (default: print it)")
 	cmd.Flags().BoolVar(&plain, "plain", false, "write numbers without units, and unknown values as empty cells")
+	cmd.Flags().BoolVar(&child, "child", false, "with --plain, for programs: a first line has the indices of the text columns, as JSON")
+	_ = cmd.Flags().MarkHidden("child") // cannot fail: the flag is declared above
 	return cmd
+}
+
+// makePlain rewrites the table for other programs. For a parent program, it prints which columns are text.
+func makePlain(t *hiddentest.HandOut, child bool) error {
+	rows, textColumns, err := t.Plain()
+	t.CSV = rows
+	if err != nil || !child {
+		return err
+	}
+	return printJSON(textColumns)
 }
 
 // saveTable writes the table for a spreadsheet, but without a byte order mark if plain is set. It refuses to overwrite a

@@ -27,13 +27,17 @@ class Lesson(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        ALL.to_csv("all.csv", index=False)
-        command = [program(), "serve", "all.csv", "--label", "state", "--hand-out", "--name", "teacher"]
+        cls.link = cls.hand_out(ALL, "teacher")
+
+    @classmethod
+    def hand_out(cls, table: Any, name: str) -> str:
+        table.to_csv(name + ".csv", index=False)
+        command = [program(), "serve", name + ".csv", "--label", "state", "--hand-out", "--name", name]
         teacher = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
         cls.addClassCleanup(teacher.communicate)
         cls.addClassCleanup(teacher.terminate)
         assert teacher.stdout
-        cls.link = next(line for line in teacher.stdout if "#join=" in line)
+        return next(line for line in teacher.stdout if "#join=" in line)
 
     def entry(self, name: str, model: Any, X: Any, y: Any, **more: Any) -> dict[str, Any]:
         with contextlib.redirect_stdout(io.StringIO()), warnings.catch_warnings():
@@ -75,6 +79,14 @@ class Lesson(unittest.TestCase):
         leaky = X.assign(hint=(y == "ill").astype(float))
         entry = self.entry("leaky", DecisionTreeClassifier().fit(leaky, y), leaky, y)
         self.assertLess(entry["figure"], 0.6)
+
+    def test_labels_keep_their_spelling(self) -> None:
+        for name, labels in {"versions": ["01", "02", "1.1", "1.10"], "digits": [0, 1, 2, 3]}.items():
+            table = ALL[:120].assign(state=labels * 30, paid=[True, False] * 60)
+            with contextlib.redirect_stdout(io.StringIO()):
+                train = caucus.table(self.hand_out(table, name))
+            self.assertEqual(dict(train.dtypes), dict(table.dtypes))
+            self.assertEqual(set(train.state), set(labels))
 
     def test_a_wrong_link_says_what_to_do(self) -> None:
         with self.assertRaisesRegex(RuntimeError, "not valid any more"):

@@ -136,11 +136,11 @@ func (s *sheet) forms(separator rune) ([]table.Form, error) {
 }
 
 // Plain returns the rows as CSV that other programs parse to the same values as a node: numbers have no units, and missing
-// values are empty. Labels and dates are unchanged.
-func (t *HandOut) Plain() ([]byte, error) {
+// values are empty. Labels and dates are unchanged. textColumns has the indices of the columns that are not numbers.
+func (t *HandOut) Plain() (rows []byte, textColumns []int, err error) {
 	lines, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil || len(lines) == 0 {
-		return t.CSV, err
+		return t.CSV, nil, err
 	}
 	s := newSheet(lines[0], lines[0])
 	for _, cells := range lines[1:] {
@@ -148,15 +148,19 @@ func (t *HandOut) Plain() ([]byte, error) {
 	}
 	forms, err := s.forms(',')
 	if err != nil || len(forms) != len(s.header) {
-		return t.CSV, err
+		return t.CSV, nil, err
 	}
 	for j, form := range forms {
-		if s.header[j] == t.Target && t.As == dataset.AsLabels {
+		hasLabels := s.header[j] == t.Target && t.As == dataset.AsLabels
+		if hasLabels || form.Text || form.Date != "" {
+			textColumns = append(textColumns, j)
+		}
+		if hasLabels {
 			continue
 		}
 		s.rewrite(j, func(_ int, cell string) string { return plainCell(form, cell) })
 	}
-	return s.text(','), nil
+	return s.text(','), textColumns, nil
 }
 
 func plainCell(form table.Form, cell string) string {

@@ -283,7 +283,7 @@ func TestAProgramGetsTheCellsAsANodeReadsThem(t *testing.T) {
 	}
 	handed, want = handed+"1,-,?,about 5,NA,?,00\n", want+"1,,,,,,00\n"
 	table := hiddentest.HandOut{Offer: hiddentest.Offer{Target: "state", As: dataset.AsLabels}, CSV: []byte(handed)}
-	if got, err := table.Plain(); err != nil || string(got) != want {
+	if got, _, err := table.Plain(); err != nil || string(got) != want {
 		t.Errorf("%v\n%s", err, got)
 	}
 }
