@@ -35,7 +35,7 @@ function lacksMember(node, checker) {
     const entry = classes[declaration.parent.name?.text?.replace(/Constructor$/, "")]?.[name] ?? classes[type]?.[name];
     return declaration.getSourceFile().isDeclarationFile && entry && !isSupported(entry);
   }
-  if (/(Constructor|Iterator)$/.test(type)) return true;
+  if (/(Constructor|Iterator)$/.test(type) || Object.hasOwn(mdn.api, node.expression.getText())) return true;
   const isCalled = ts.isCallExpression(node.parent) && node.parent.expression === node;
   return isCalled && !ownNames.has(name) && !Object.values(classes).some((entry) => isSupported(entry[name]));
 }
