@@ -18,6 +18,8 @@ func TestTheWindowsProgramUnderWine(t *testing.T) {
 	if said := w.run("wine", "caucus.exe"); !strings.Contains(said, "Usage:") {
 		t.Errorf("a script gets no help: %s", said)
 	}
+	w.run("wine", "chrome.exe", "cmd", "/c", "caucus.exe && echo ended>terminal") // typed in a shell, it starts no node
+	w.shows("ended")
 	w.click("chrome.exe")
 	w.want(200, "setosa", "GET /consensus?features=5.1,3.5,1.4,0.2", "")
 

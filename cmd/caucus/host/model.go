@@ -140,6 +140,9 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 	if (d.File == "YOUR.csv" || d.File == "YOUR-PICTURES/") && err != nil {
 		return nil, errors.New("write the name of your own file in place of " + d.File)
 	}
+	if errors.Is(err, fs.ErrNotExist) && h.OpenPage != nil {
+		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the icon of the program", d.File)
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("there is no file %s. Say where it is with --data, or take the flowers: --data iris", d.File)
 	}
