@@ -8,7 +8,7 @@ const ts = require("typescript");
 const oldestSafari = 16; // on an iPhone; docs/first-steps.md promises it
 
 const allowed = new Set([
-  "toSorted", "toReversed", "with", "read", "cancel", "anywhere", // Safari 16.0 has them, but MDN noted that later
+  "toSorted", "toReversed", "with", "read", "cancel", "anywhere", // Safari 16.0 has them, though this data says no
   "dataTransfer", "onmousemove", // only for a mouse
   "fullscreenEnabled", "fullscreenElement", "requestFullscreen", "exitFullscreen", // used only if the first is true
   "scrollbar-gutter", "forced-color-adjust", // the page works without them
