@@ -39,7 +39,9 @@ caucus() {
 	case $* in
 	serve) stop ;; # this is how one starts the next day
 	serve*--hand-out*) stop ;; # and this, another lesson
+	serve*--with=) stop ;; # and this, a lab without its files
 	up* | serve*) ;;
+	export* | privacy*.caucus) command caucus "$@"; return ;; # these need no node
 	*)
 		if [ "$nodes" = 0 ]; then caucus up; fi
 		command caucus "$@"
@@ -61,6 +63,15 @@ caucus() {
 curl() { command curl --fail --silent --show-error "$@"; }
 go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built already
 `
+
+// beforeCommands has what other people have done before the reader of a document begins.
+var beforeCommands = map[string]string{"lab.md": `
+head -n 100 new-patients.csv >south.csv
+sed 2,100d new-patients.csv >west.csv
+for clinic in south west; do
+	caucus export $clinic.csv --label diagnosis --drop birthday --groups 20 --members-only --model linear --save $clinic.caucus
+done
+`}
 
 func TestCommandsInTheHandbook(t *testing.T) {
 	for _, tool := range []string{"bash", "curl"} {
@@ -103,7 +114,7 @@ func TestCommandsInTheHandbook(t *testing.T) {
 			files := t.TempDir()
 			writeFiles(t, files)
 			drawFlowers(t, files)
-			script := aroundCommands + commands.String()
+			script := aroundCommands + beforeCommands[filepath.Base(document)] + commands.String()
 			run := exec.Command("bash", "-c", script)
 			if hasNamespaces {
 				run = exec.Command("unshare", "-rn", "bash", "-c", "ip link set lo up\n"+script)

@@ -96,19 +96,21 @@ class Contest(unittest.TestCase):
         TRAIN.assign(Ticket=TRAIN.PassengerId // 5).to_csv("train.csv", index=False)
         TEST.drop(columns="Survived").assign(Ticket=1).to_csv("test.csv", index=False)
         page = (pathlib.Path(__file__).parents[2] / "docs" / "contest.md").read_text("utf-8")
-        *cells, last, mended = re.findall("```python\n(.*?)```", page, re.S)
-        notebook: dict[str, Any] = {}
-        for cell in cells:
-            exec(cell, notebook)
-        for node in caucus._node.shared:
-            self.addCleanup(node.close)
-        wait_for(lambda: [m["state"] for m in notebook["node"].members] == ["online"] * 3)
-        exec(last, notebook)
+        start, bo, cy, ana, link, mended = re.findall("```python\n(.*?)```", page, re.S)
+        for cell in bo, cy, ana + link:
+            notebook: dict[str, Any] = {}
+            exec(start + cell, notebook)
+            self.addCleanup(notebook["node"].close)
+            if cell in (bo, cy):
+                notebook["node"].close()
+        rows = pandas.read_csv("test.csv").dropna().to_dict("records")
+        votes = notebook["node"].ask("/consensus", {"instances": rows})
+        self.assertEqual([vote["outcome"] for vote in votes["votes"]], ["ok"] * 3)
         submission = pandas.read_csv("submission.csv")
         self.assertEqual(submission.PassengerId.tolist(), TEST.PassengerId.tolist())
         self.assertEqual(submission.Survived.tolist(), (TEST.Sex == "female").astype(int).tolist())
         exec(mended, notebook)
-        self.addCleanup(caucus._node.shared[-1].close)
+        caucus._node.shared[-1].close()
         wait_for(lambda: [bool(m.get("rank")) for m in notebook["node"].evaluate()["members"]] == [True] * 4)
 
     def test_a_row_gets_the_same_answer_alone_and_in_a_file(self) -> None:
