@@ -32,7 +32,7 @@ func TunnelProblem(header http.Header, body []byte) string {
 	case "":
 		return ""
 	case "err_ngrok_725", "err_ngrok_727": // the limits on bytes and on requests
-		return "the ngrok account is used up for this month; its owner can open another tunnel with --tunnel, and send the new link"
+		return "the ngrok account is used up for this month; its owner can open another kind of tunnel, and send the new link"
 	case "err_ngrok_3200":
 		return "the ngrok tunnel is offline; its owner must start ngrok again, and may get a new URL"
 	case "err_ngrok_4018":
