@@ -18,7 +18,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-KINDS = ["tree", "linear", "bayes", "knn", "boost", "randforest"]
+KINDS = ["tree", "linear", "knn", "boost", "randforest"]
 program, table, label = sys.argv[1:4]
 size, students, splits = map(int, sys.argv[4:7])
 
@@ -57,9 +57,9 @@ def lesson(folder: Path, seed: int, nodes: list[Any]) -> dict[str, float]:
         model = [KINDS[i]] if 0 < i < len(KINDS) else ["tree", "--params", f"max_depth={i + 1}"]
         start(nodes, f"s{i}", "--join", link, "--model", *model)
         delays.append(delay(link.split("/#")[0], i + 2))
-        if students > len(KINDS):  # one machine has no room for a whole class
+        if students > 10:  # one machine has no room for a whole class
             nodes[-1].terminate()
-    if students > len(KINDS):
+    if students > 10:
         return {"seconds for the last five": statistics.mean(delays[-5:]), "at most": max(delays)}
     board = json.loads(run("evaluate", "--json"))["board"]
     joint = json.loads(run("evaluate", str(folder / "new.csv"), "--for", "anyone", "--json"))["joint"]
