@@ -55,7 +55,7 @@ var rules = map[string]map[string]rule{
 	},
 	"team.Edition":   {"Run": setting, "Change": setting},
 	"team.LeakCheck": {"Leak": setting, "Cells": digest}, // see also TestWhatChangesTheDigestOfColumns
-	"api.Card":       {"Name": name, "Version": setting, "For": setting, "Classes": label},
+	"api.Card":       {"Name": name, "Version": setting, "For": setting, "Role": setting, "Classes": label},
 	"ml.Card": {
 		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,
 		"Target": name, "LeftOut": name, "Labels": label,
