@@ -58,7 +58,7 @@ assert wheel.oldest_macos(struct.pack("<16xI12x 2I64x 4I8x", 2, 0x19, 72, 0x32, 
 			"PYTHONPATH="+startup, "OMP_NUM_THREADS=1", "OPENBLAS_NUM_THREADS=1") // threads that wait take CPU time, too
 		return cmd
 	}
-	for _, file := range []string{"estimators.py", "contest.py", "cells.py", "held_out.py", "clones.py", "leaks.py", "missing.py", "hand_out.py", "pictures.py"} {
+	for _, file := range []string{"estimators.py", "contest.py", "mail.py", "cells.py", "held_out.py", "clones.py", "leaks.py", "missing.py", "hand_out.py", "pictures.py"} {
 		t.Run(file, func(t *testing.T) {
 			if out, err := play(t, file).CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)

@@ -46,7 +46,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "answers": answers, "eventually": eventually, "keep": keep, "ctrl-c": ctrlC, "numbered": numbered,
-			"made-up": madeUp,
+			"made-up": madeUp, "truncate": truncate,
 		},
 	})
 }
@@ -106,6 +106,13 @@ func numbered(ts *testscript.TestScript, _ bool, args []string) {
 		text = fmt.Appendf(text, args[2]+"\n", i+1)
 	}
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), text, 0o600))
+}
+
+// truncate FILE SIZE: keep only the first bytes of a file.
+func truncate(ts *testscript.TestScript, _ bool, args []string) {
+	size, err := strconv.ParseInt(args[1], 10, 64)
+	ts.Check(err)
+	ts.Check(os.Truncate(ts.MkAbs(args[0]), size))
 }
 
 // flask answers as the old apps do.

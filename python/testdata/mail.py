@@ -1,0 +1,94 @@
+"""A team that is never online together: lent answers, and files."""
+
+import os
+import pathlib
+import tempfile
+import unittest
+from typing import Any
+from unittest import mock
+
+import numpy
+import pandas
+from sklearn.linear_model import LogisticRegression
+
+import caucus
+
+ROWS = pandas.DataFrame(numpy.random.default_rng(1).normal(size=(130, 3)), columns=["a", "b", "c"])
+TRAIN, TEST, OTHER = ROWS[:100], ROWS[100:120], ROWS[120:]
+Y = (TRAIN.a + TRAIN.b > 0).astype(int)
+
+
+class Mail(unittest.TestCase):
+    def setUp(self) -> None:
+        state = mock.patch.dict(os.environ, CAUCUS_STATE_DIR=tempfile.mkdtemp(dir=os.getcwd()))
+        state.start()
+        self.addCleanup(state.stop)
+
+    def share(self, name: Any, X: Any = TRAIN, C: float = 1, **settings: Any) -> Any:
+        node = caucus.share(LogisticRegression(C=C).fit(X, Y), X, Y, name=name, held_out=False, **settings)
+        self.addCleanup(node.close)
+        return node
+
+    def assert_bo_votes(self, node: Any, X: Any, rows: Any) -> None:
+        """Check that Bo's model, which is far less sure than Ana's, has a part in the answer to each row."""
+        ana, bo = (LogisticRegression(C=C).fit(X, Y).predict_proba(rows)[:, 1] for C in (1, 0.01))
+        share = (caucus.Classifier(node, for_="anyone").predict_proba(rows)[:, 1] - ana) / (bo - ana)
+        self.assertGreater(share.min(), 0.1, share)
+
+    def test_a_file_answers_the_lent_rows_in_each_form(self) -> None:
+        for form, (X, lent, asked) in {
+            "numpy": (TRAIN.to_numpy(), TEST.to_numpy(), TEST.to_numpy()),
+            "reordered": (TRAIN, TEST[["c", "a", "b"]].assign(extra=1), TEST[::-1]),
+            "float32 lent": (TRAIN, TEST.astype("float32"), TEST),
+            "float32 asked": (TRAIN, TEST, TEST.astype("float32")),
+        }.items():
+            with self.subTest(form):
+                with self.share("bo", X, C=0.01, lend=lent) as bo:
+                    bo.save("bo.caucus")
+                with self.share("ana", X, with_="bo.caucus") as ana:
+                    self.assert_bo_votes(ana, X, asked)
+
+    def test_a_row_that_was_not_lent_needs_its_owner(self) -> None:
+        ana = self.share("ana")
+        with self.share("bo", C=0.01, lend=TEST, join=ana.join_link):
+            self.assert_bo_votes(ana, TRAIN, OTHER)
+        cy = self.share("cy", join=ana.join_link)
+        ana.close()
+        self.assert_bo_votes(cy, TRAIN, TEST)
+        for rows in OTHER, ROWS[100:]:
+            with self.assertWarnsRegex(UserWarning, r"\bbo\b"):
+                caucus.Classifier(cy).predict(rows)
+
+    def test_a_closed_node_lends_answers_only_with_consent(self) -> None:
+        for switch in "here", "members_only":
+            closed: dict[str, Any] = {switch: True}
+            with self.assertWarnsRegex(UserWarning, "allow_guessing=True"):
+                node = self.share(switch, lend=TEST, **closed)
+            self.assertRaisesRegex(RuntimeError, "lends nothing", node.save, "closed.caucus")
+            self.assertFalse(os.path.exists("closed.caucus"))
+        self.share("bo", C=0.01, lend=TEST, members_only=True, allow_guessing=True).save("closed.caucus")
+        self.assert_bo_votes(self.share("ana", with_=["closed.caucus"]), TRAIN, TEST)
+
+    def test_a_file_names_its_member_and_votes_until_it_is_left_out(self) -> None:
+        path = pathlib.Path("mail, new", "bo.caucus")
+        path.parent.mkdir()
+        with self.share(None, C=0.01, lend=TEST) as bo:
+            self.assertRaisesRegex(ValueError, '"bo.caucus"', bo.save, "bo.csv")
+            bo.save(path)
+        for files, names in ([path, path], ["ana", "bo"]), (None, ["ana"]):
+            self.assertEqual([m["name"] for m in self.share("ana", with_=files).members], names)
+
+    def test_mistakes_are_refused_in_words(self) -> None:
+        for lend, words in [
+            ("test.csv", "read_csv"),
+            (TEST[:0], "no rows"),
+            (TEST[["a", "b"]], "no column c"),
+            (TEST.to_numpy()[:, :2], "2 columns, but X has 3"),
+        ]:
+            self.assertRaisesRegex(ValueError, words, self.share, "bo", lend=lend)
+        TEST.to_csv("table.caucus")
+        for file, words in ("lost.caucus", "no file .*lost.caucus.*with_="), ("table.caucus", "no file of Caucus"):
+            self.assertRaisesRegex(RuntimeError, words, self.share, "ana", with_=[file])
+
+
+unittest.main(buffer=True)
