@@ -30,7 +30,7 @@ var (
 		`^node/(addon/(batch|pack|upstream)/|config\.go|listen\.go)`,
 		`^ml/onnx/`,
 		`with --child|--node starts|a notebook cannot|To agree, add|To keep that here|To send no groups|whether it was closed`,
-		`other labels than --label-names|Nobody else was found|caucus invite --password`,
+		`other labels than --label-names|Nobody else was found|caucus invite --password|caucus export|as a file for --with`,
 	}, "|"))
 )
 
