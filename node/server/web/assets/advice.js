@@ -66,7 +66,6 @@ export const catalogue = [
   [/needs a tunnel, such as --tunnel srv\.us/, "needs “Open a tunnel to the Internet”, under “Privacy”"],
   [/ To vote with a Flask app, use --upstream in place of --join\./, ""],
   [/Start with --tunnel=$/, "Switch off “Open a tunnel to the Internet”."],
-  [/another tunnel with --tunnel/, "another tunnel under “Privacy”"],
   [/know --members-only/, "know “Answer members only”"],
   [/own --groups (\S+ stays: .+)\. To change it, .+/, "own group size $1."],
 
