@@ -65,6 +65,9 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a contest table's file name is just a hash: omit it
 		f.File = filepath.Base(c.File)
 	}
+	for _, member := range c.Mailed {
+		f.Mailed = append(f.Mailed, member.Name)
+	}
 	if c.HiddenTest.Test != nil {
 		f.Tested = c.HiddenTest.Test.Len()
 	}
@@ -92,6 +95,12 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	f.Public, f.Labelled = cmp.Or(n.public.URL(), f.Public), n.addOns.labels().Given[n.Name()]
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
+	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.Knows(m.ID) })
+	for _, m := range f.Members {
+		if m.Lent != nil && !m.Lent.Mailed {
+			f.Borrowed = append(f.Borrowed, m.Name)
+		}
+	}
 	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
 	return f.Sheet()
 }

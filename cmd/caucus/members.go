@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cmd/caucus/describe"
+	"caucus/ml"
 	"caucus/node/api"
 )
 
@@ -44,11 +45,16 @@ func showMembers(team api.Members) {
 			accuracy += "; later dates: " + describe.LaterFigure(m.Later)
 		}
 		switch {
-		case m.State != api.Offline:
+		case m.Mailed:
+			state = "from a file"
+		case m.State != api.Offline || m.LentAnswers > 0:
 		case !m.Copy.IsZero():
 			state = "offline, its copy votes"
 		case !m.Since.IsZero():
 			state += " since " + m.Since.Local().Format("15:04")
+		}
+		if m.LentAnswers > 0 {
+			state += ", has lent its answers to " + ml.CountRows(m.LentAnswers)
 		}
 		if m.ID == team.Self {
 			state += " (this node)"

@@ -26,8 +26,9 @@ func privacyCommand() *cobra.Command {
 		Long: `See what leaves your machine, with the real values, what has left so far, and how to stop it.
 
 With a table or a model file, it shows what would leave, and starts no node. Then it takes the
-settings of "caucus serve".`,
+settings of "caucus serve". With a .caucus file, it shows what is in that file.`,
 		Example: `  caucus privacy
+  caucus privacy north.caucus
   caucus privacy lab.csv --label diagnosis --groups 20 --save sheet.html`,
 		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -21,6 +21,7 @@ type Settings struct {
 	Name        *string            `json:"name,omitempty"`   // the node's name; before 0.7.0, it changes only together with Join
 
 	Ignore     *[]string `json:"ignore,omitempty"`      // since 0.7.0
+	With       *[]string `json:"with,omitempty"`        // since 0.7.0; all files that vote: uploads, or names from GET /settings
 	NewContest *bool     `json:"new-contest,omitempty"` // since 0.7.0; only in PATCH requests
 }
 
@@ -37,6 +38,8 @@ type Setup struct {
 	Kinds    []ModelKind       `json:"kinds"`              // the choices for Settings.Model
 	Switches map[string]string `json:"switches"`           // for each on/off setting, a sentence on what the node shares when it is on
 	Progress *Progress         `json:"progress,omitempty"` // set while a change is being prepared
+
+	LendsAnswers bool `json:"lends_answers,omitempty"` // Settings.Lend is about answers (--answers), not the model; since 0.7.0
 }
 
 // A ModelKind is a kind of model that Caucus can fit.

@@ -53,6 +53,10 @@ type Member struct {
 	Measured int       `json:"measured,omitempty"`       // how many members have measured its model on their rows
 	Notes    []string  `json:"notes,omitempty"`
 	MS       float64   `json:"ms,omitempty"` // how long its last vote took
+
+	// Since 0.7.0.
+	Mailed      bool `json:"mailed,omitempty"`       // it votes from a file (--with); State is Offline then
+	LentAnswers int  `json:"lent_answers,omitempty"` // it lends no model, but its answers to this many rows
 }
 
 // Card is the reply of GET /card: the node's input columns, target and labels.

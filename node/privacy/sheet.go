@@ -29,6 +29,8 @@ type Facts struct {
 	Nearby        bool
 	Public        string // the node's Internet address, or its tunnel
 	Members       []*team.Member
+	Borrowed      []string // the teammates whose copies this node keeps
+	Mailed        []string // the members from files (--with)
 	Least         int      // minimum size of a cluster of training rows whose mean is shared (--groups)
 	Drop          []string // columns excluded with --drop
 	Labelled      int      // number of labelled rows
@@ -44,6 +46,9 @@ type Facts struct {
 
 // With returns the command that starts the node with a new setting.
 func (f Facts) With(setting, value string) string { return oneLine(f.Again(setting, value)) }
+
+// Lends reports whether members get a copy of the model, or of its answers.
+func (f Facts) Lends() bool { return f.Card.IsLender() }
 
 // StayHere returns the command that keeps all rows on this machine.
 func (f Facts) StayHere() string {
@@ -79,14 +84,16 @@ var oneLine = strings.NewReplacer("\n", " ").Replace
 var (
 	//go:embed sheet.txt
 	sheetText string
-	sentences = template.Must(template.New("").Funcs(template.FuncMap{
-		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "honours": team.HonoursMembersOnly,
+	//go:embed file.txt
+	fileText  string
+	sentences = template.Must(template.New("node").Funcs(template.FuncMap{
+		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "inAnswers": InAnswers, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
 		"today":   func() string { return time.Now().Format("2 January 2006") },
 		"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 		"numbers": func(n ml.NumberCard) string {
 			return formatRange(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
 		},
-	}).Parse(sheetText))
+	}).Parse(sheetText + fileText))
 
 	//go:embed page.html
 	pageText string
@@ -96,31 +103,36 @@ var (
 
 // Sheet renders the privacy sheet, which lists all data that leaves the node.
 func (f Facts) Sheet() api.Sheet {
-	sheet := api.Sheet{Title: "What leaves " + f.Name}
+	sheet := api.Sheet{Title: "What leaves " + f.Name, Sections: render("node", f, f.table)}
+	if f.Left != nil {
+		sheet.Sent = f.Left.Sent
+	}
+	return sheet
+}
+
+// render executes the named template, and parses its lines. table returns the tables that they name.
+func render(name string, facts any, table func(name string) [][]string) (sections []api.SheetSection) {
 	var all strings.Builder
-	if err := sentences.Execute(&all, f); err != nil {
-		panic(err) // sheet.txt is embedded, so this is a programming error
+	if err := sentences.ExecuteTemplate(&all, name, facts); err != nil {
+		panic(err) // the templates are embedded, so this is a programming error
 	}
 	var section *api.SheetSection
 	var last *api.SheetLine
 	for line := range strings.Lines(all.String()) {
 		switch kind, text, _ := strings.Cut(strings.TrimSpace(line), " "); kind {
 		case "#":
-			sheet.Sections = append(sheet.Sections, api.SheetSection{Title: text})
-			section = &sheet.Sections[len(sheet.Sections)-1]
+			sections = append(sections, api.SheetSection{Title: text})
+			section = &sections[len(sections)-1]
 		case "-":
 			section.Lines = append(section.Lines, api.SheetLine{Text: text})
 			last = &section.Lines[len(section.Lines)-1]
 		case ">":
 			last.Stop = text
 		case "|":
-			last.Table, last.Long = f.table(text), text == "means"
+			last.Table, last.Long = table(text), text == "means"
 		}
 	}
-	if f.Left != nil {
-		sheet.Sent = f.Left.Sent
-	}
-	return sheet
+	return sections
 }
 
 func (f Facts) table(name string) [][]string {

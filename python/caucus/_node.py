@@ -250,5 +250,8 @@ class Members(list):
             accuracy = f"{m['accuracy']:.0%}" if "accuracy" in m else ""
             if "accuracy_range" in m:
                 accuracy += ", likely {:.0%} to {:.0%}".format(*m["accuracy_range"])
-            rows.append([m["name"], m["model"], accuracy, m["state"], in_python(m.get("reason", ""))])
+            state = "from a file" if m.get("mailed") else m["state"]
+            if "lent_answers" in m:
+                state += f", has lent {m['lent_answers']:,} of its answers"
+            rows.append([m["name"], m["model"], accuracy, state, in_python(m.get("reason", ""))])
         return "<table><tr>" + "<tr>".join("".join(f"<td>{escape(x)}" for x in row) for row in rows) + "</table>"

@@ -146,7 +146,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		return nil, err
 	}
 	typed, last := configs.Given(flags), h.plan.next.AsLast(h.selected.Folder)
-	h.files.Use(append(h.plan.files(), typed["data"], typed["test"])...)
+	h.files.Use(slices.Concat(h.plan.files(), s.model.With, []string{typed["data"], typed["test"]})...)
 	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
 	request := configs.Request{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
 	if data, isTyped := typed["data"]; isTyped && data == "" && h.node.CanTakeTable() {

@@ -22,7 +22,7 @@ import (
 
 // switches has the page's explanation of each switch: which data leaves the machine when it is on.
 var switches = map[string]string{
-	"lend":         "Each teammate gets a copy of your model, which votes while you are away, and they may keep it.",
+	"lend":         "Each teammate gets a copy of your model, which votes while you are away, and they may keep it. They pass it on to later members.",
 	"here":         "No question and no labelled row leaves this machine: only your model and lent copies answer you.",
 	"members-only": "Only members of your team get answers from your model, and no guest or phone without the password.",
 	"hand-out":     "Everybody with your link gets your table with its answers, except the rows of a hidden test and the columns that you have ticked.",
@@ -60,6 +60,12 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	}
 	if to.Ignore != nil {
 		typed["ignore"] = withCommas(*to.Ignore)
+	}
+	if to.With != nil {
+		var err error
+		if typed["with"], err = h.withFlag(*to.With); err != nil {
+			return err
+		}
 	}
 	if to.Params != nil {
 		var pairs []string
@@ -148,14 +154,15 @@ func (h *runner) setPlan(p *plan) {
 	if len(c.Join) > 0 {
 		command["join"] = c.Join[0].String()
 	}
+	_, mailed := p.mailed()
 	shown := &api.Setup{
 		Settings: api.Settings{
 			Data: name(p.files()[0]), Test: name(p.files()[1]), Label: new(cmp.Or(p.label, card.Target)),
 			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name, Tunnel: new(c.Tunnel != ""),
-			Ignore: new(p.ignored()),
+			Ignore: new(p.ignored()), With: &mailed,
 		},
 		Flowers: p.hasFlowers(), Command: resume.Restart(h.selected.Name, command),
-		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: describe.Kinds(), Switches: switches,
+		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: describe.Kinds(), Switches: p.switchTexts(), LendsAnswers: m.Answers != "",
 	}
 	for name, field := range pageFields(&shown.Settings) { // the remaining fields show the values of their flags
 		value := p.flags.Lookup(name).Value.String()

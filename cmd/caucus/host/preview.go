@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"crypto/sha256"
 	"maps"
 	"os"
 	"path/filepath"
@@ -11,10 +12,13 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/ml/onnx"
 	"caucus/node/api"
+	"caucus/node/privacy"
 )
 
 // Preview returns the report of what a node with these settings would share. It starts no node and sends nothing.
+// For a .caucus file, the report begins with what is in it. A copy cannot be served, so its report ends there.
 func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (sheet api.Sheet, err error) {
 	if err := configs.Load(flags); err != nil {
 		return sheet, terminal.WithCode(terminal.ExitUsage, err)
@@ -28,6 +32,15 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	config, err := h.configure(&s.node)
 	if err != nil {
 		return sheet, err
+	}
+	if kind, _ := onnx.Kind(configs.StartOf(s.model.File, 100)); kind == "caucus" {
+		file, err := inspect(s.model.File, config.Version)
+		if err != nil {
+			return sheet, err
+		}
+		if sheet = file.Sheet(); file.IsCopy() {
+			return sheet, refuseSettings(flags, file.Name)
+		}
 	}
 	dir, err := os.MkdirTemp("", "caucus-")
 	if err != nil {
@@ -51,5 +64,32 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	if s.model.HandOut {
 		facts.File = filepath.Base(s.model.Data.File) // name the user's file, not the training split made from it for students
 	}
-	return facts.Sheet(), nil
+	ofNode := facts.Sheet()
+	ofNode.Sections = append(sheet.Sections, ofNode.Sections...)
+	return ofNode, nil
+}
+
+// inspect reads a .caucus file for its privacy sheet.
+func inspect(path, version string) (privacy.File, error) {
+	mail, err := ReadMail(path)
+	if err != nil {
+		return privacy.File{}, err
+	}
+	content, err := readModelFile(path)
+	sum := sha256.Sum256(content)
+	file := privacy.File{Name: mail.Name, Version: version, Bytes: len(content), Sum: sum[:], IsPack: mail.IsPack, Trained: mail.Trained}
+	for _, p := range mail.Members {
+		file.Members = append(file.Members, privacy.FileMember{Name: p.Name, Saved: p.Time, Card: p.Card, Model: p.Model(), SealedBytes: p.SealedBytes()})
+	}
+	return file, err
+}
+
+// refuseSettings keeps users from believing that a privacy setting changes a saved copy.
+func refuseSettings(flags *pflag.FlagSet, file string) error {
+	for _, name := range []string{"drop", "groups", "members-only"} {
+		if flags.Changed(name) {
+			return terminal.UsageError(`--%s cannot change %s: type it behind "caucus export" in a terminal, and save the file again`, name, file)
+		}
+	}
+	return nil
 }

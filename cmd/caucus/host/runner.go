@@ -59,7 +59,10 @@ func (p *plan) hasFlowers() bool {
 }
 
 // files returns the paths of --data and --test.
-func (p *plan) files() []string { return []string{p.next.Effective["data"], p.next.Effective["test"]} }
+func (p *plan) files() []string {
+	mailed, _ := p.mailed()
+	return append([]string{p.next.Effective["data"], p.next.Effective["test"]}, mailed...)
+}
 
 // makePlan loads or trains the model, and prepares the node's configuration. The given argument has only the settings that
 // the user passed this time, without those saved from the last run.

@@ -18,6 +18,7 @@ import (
 	"caucus/node/addon/lend/answers"
 	"caucus/node/addon/uploads"
 	"caucus/node/privacy"
+	"caucus/node/question"
 )
 
 // A Command has the settings of "caucus serve".
@@ -148,6 +149,13 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 		h.Terminal.Say("%s", config.InCopy())
 	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
+	}
+	var names []string
+	for _, member := range config.Mailed {
+		names = append(names, member.Name)
+	}
+	if names != nil {
+		h.Terminal.Say("Members from files: %s.", question.ListNames(names))
 	}
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)

@@ -16,6 +16,9 @@ const loading = [];
  */
 export const holdDropsUntil = (loaded) => loading.push(loaded);
 
+/** @param {string} name of a file */
+export const isMail = (name) => /\.caucus$/i.test(name);
+
 /** pageShown is fulfilled when app.js shows the page. */
 export const pageShown = new Promise((done) => {
   const check = () => document.body.classList.contains("loading") || done(undefined);
@@ -25,7 +28,7 @@ export const pageShown = new Promise((done) => {
 
 /**
  * watchDrops offers each drop to the parts of the page, as the event "dropped". A part takes it by calling
- * preventDefault. If none does, the fallback gets the files.
+ * preventDefault. If none does, the fallback gets the files. A .caucus file is first offered as "dropped-mail".
  * @param {(files: FileList) => void} fallback
  */
 export function watchDrops(fallback) {
@@ -37,6 +40,8 @@ export function watchDrops(fallback) {
     const drop = copyOf(event.dataTransfer);
     await pageShown;
     await Promise.allSettled(loading);
+    const hasMail = [...drop.files].some(({ name }) => isMail(name));
+    if (hasMail && !dispatchEvent(new CustomEvent("dropped-mail", { cancelable: true, detail: drop.files }))) return;
     if (dispatchEvent(new CustomEvent("dropped", { cancelable: true, detail: drop }))) fallback(drop.files);
   });
 }

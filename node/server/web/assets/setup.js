@@ -4,6 +4,7 @@ import { bringData, dataPart, offerData } from "./data.js";
 import { byId, el, fill, prose, sentence } from "./dom.js";
 import { holdDropsUntil, pageShown } from "./drop.js";
 import { offerJoining, teamPart } from "./join.js";
+import { bringMail, mailPart } from "./mail.js";
 import { modelPart } from "./model.js";
 import { askAboveBoard } from "./name.js";
 import { offerNewTables } from "./newtable.js";
@@ -43,6 +44,15 @@ function takeDrops() {
   });
 }
 
+/** takeMail takes teammates' files on any tab, before another part can read them as a table. */
+function takeMail() {
+  addEventListener("dropped-mail", (event) => {
+    event.preventDefault();
+    for (const part of document.querySelectorAll(".dropping")) part.classList.remove("dropping");
+    bringMail([.../** @type {CustomEvent<FileList>} */ (event).detail]);
+  });
+}
+
 async function start() {
   const { fixed } = await call("/settings");
   if (fixed) {
@@ -50,7 +60,7 @@ async function start() {
     return;
   }
   fill("welcome", welcome());
-  fill("setup-tab", previewPart(), dataPart(), modelPart(), triesPart(), teamPart(), testPart(), uploadsPart());
+  fill("setup-tab", previewPart(), dataPart(), modelPart(), triesPart(), teamPart(), mailPart(), testPart(), uploadsPart());
   fill("switches", switchesPart());
   watchSetup(({ flowers }) => {
     byId("welcome").hidden = !flowers;
@@ -60,6 +70,7 @@ async function start() {
   offerNewTables();
   await refresh();
   takeDrops();
+  takeMail();
   for (const tab of ["setup-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them
   addEventListener("restarted", () => refresh().catch(console.error));
   await pageShown; // before that, nothing can have the focus

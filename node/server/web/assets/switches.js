@@ -36,6 +36,7 @@ export const switchesPart = () => [
 export function switchFor(name, place) {
   const id = `${place}-${name}`, about = el("p", { id: `${id}-about`, class: "muted small" });
   const box = el("input", { type: "checkbox", role: "switch", "aria-describedby": about.id, onclick: flip });
+  const title = document.createTextNode(titles[name]);
   const invite = name === "hand-out" && el("button", { id: `${id}-invite`, class: "primary", "aria-haspopup": "dialog", onclick: () => byId("invite").click() }, "Invite your class");
 
   /** @param {Event} event */
@@ -43,13 +44,14 @@ export function switchFor(name, place) {
     event.preventDefault();
     const on = box.checked; // until the event ends
     change({ [name]: on }, `${id}-outcome`, () =>
-      ({ outcome: `${id}-outcome`, text: `\u201c${titles[name]}\u201d is switched ${on ? "on" : "off"}.`, focus: on && invite ? invite.id : undefined }));
+      ({ outcome: `${id}-outcome`, text: `\u201c${title.data}\u201d is switched ${on ? "on" : "off"}.`, focus: on && invite ? invite.id : undefined }));
   }
 
-  watchSetup(({ settings, switches }) => {
+  watchSetup(({ settings, switches, lends_answers: lendsAnswers }) => {
+    title.data = name === "lend" && lendsAnswers ? "Lend my answers" : titles[name];
     box.checked = Boolean(settings[name]);
     about.textContent = sentence(switches[name]);
     if (invite) invite.hidden = !box.checked;
   });
-  return el("div", { id, class: "switch stack" }, el("div", null, el("label", null, box, titles[name]), about), invite, name === "tunnel" && closed, outcome(`${id}-outcome`));
+  return el("div", { id, class: "switch stack" }, el("div", null, el("label", null, box, title), about), invite, name === "tunnel" && closed, outcome(`${id}-outcome`));
 }

@@ -1,6 +1,8 @@
 // The test of the node, and the list of all that was uploaded.
 import { remove } from "./api.js";
 import { byId, el, fill, number } from "./dom.js";
+import { isMail } from "./drop.js";
+import { addMail } from "./mail.js";
 import { outcome, showProblem } from "./outcome.js";
 import { openPreview } from "./preview.js";
 import { change, refresh, watchSetup } from "./settings.js";
@@ -45,7 +47,7 @@ export function uploadsPart() {
       el("span", { class: "whole", title: name }, name),
       el("span", { class: "figure muted" }, size(bytes)),
       el("span", { class: "actions" }, isInUse ? el("span", { class: "muted small" }, "In use") : [
-        el("button", { class: "chip", "aria-label": `Use ${name}`, onclick: () => openPreview(name, settings) }, "Use"),
+        el("button", { class: "chip", "aria-label": `Use ${name}`, onclick: () => isMail(name) ? addMail([name]) : openPreview(name, settings) }, "Use"),
         el("button", { class: "chip", "aria-label": `Delete ${name}`, onclick: () => deleteUpload(name) }, "Delete")]))));
   });
   return el("section", { id: "my-uploads", class: "stack" },

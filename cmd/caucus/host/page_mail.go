@@ -1,0 +1,51 @@
+package host
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+)
+
+// mailed returns the absolute paths of --with, and a unique name for each. Files in different folders may have one base name.
+func (p *plan) mailed() (paths, names []string) {
+	names = []string{}
+	for _, path := range p.model.With {
+		absolute, _ := filepath.Abs(path) // fails only without a working directory
+		name := filepath.Base(path)
+		for n := 2; slices.Contains(names, name); n++ {
+			name = fmt.Sprintf("%s (%d)", filepath.Base(path), n)
+		}
+		paths, names = append(paths, cmp.Or(absolute, path)), append(names, name)
+	}
+	return paths, names
+}
+
+// withFlag returns the value of --with for names from the page. Each is an upload, or a file that votes already.
+func (h *runner) withFlag(names []string) (_ string, err error) {
+	usedPaths, usedNames := h.plan.mailed()
+	paths := make([]string, len(names))
+	for i, name := range names {
+		if used := slices.Index(usedNames, name); used >= 0 {
+			paths[i] = usedPaths[used]
+		} else if paths[i], err = h.files.Path(name); err != nil {
+			return "", err
+		}
+	}
+	return withCommas(paths), nil
+}
+
+// switchTexts returns the page's explanation of each switch. With --answers, the switch for lending lends no model.
+func (p *plan) switchTexts() map[string]string {
+	if p.model.Answers == "" {
+		return switches
+	}
+	texts := maps.Clone(switches)
+	texts["lend"] = fmt.Sprintf("Each teammate gets your model's answers to the rows of %s, but not the model, and may keep them. "+
+		"Whoever guesses a row can confirm it, and read its answer.", filepath.Base(p.model.Answers))
+	if (p.config.Here || p.config.MembersOnly) && !p.model.AllowGuessing {
+		texts["lend"] = "Nothing is lent: " + errNeedsConsent.Error()
+	}
+	return texts
+}

@@ -1,0 +1,68 @@
+package privacy
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/train"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// A File is the input of file.txt, which says what is in a .caucus file.
+type File struct {
+	Name, Version string // Version is the release that reads the file
+	Bytes         int
+	Sum           []byte // SHA-256
+	Members       []FileMember
+	IsPack        bool
+	Trained       *train.Model // set for a file of "caucus train"
+}
+
+// A FileMember is one model in a File, or its answers.
+type FileMember struct {
+	Name        string
+	Saved       time.Time
+	Card        team.Card
+	Model       ml.Model
+	SealedBytes int // size of the encrypted held-out votes
+}
+
+// IsCopy reports whether the file is one of "caucus export" or node.save.
+func (f File) IsCopy() bool { return !f.IsPack && f.Trained == nil }
+
+// Sheet returns the whole sheet of a copy. For a pack or a file of "caucus train", it has one section.
+func (f File) Sheet() api.Sheet {
+	return api.Sheet{Title: "What is in " + f.Name, Sections: render("file", f, f.table)}
+}
+
+func (f File) table(name string) [][]string {
+	if name == "words" {
+		return f.RareWords()
+	}
+	return Facts{Card: f.Members[0].Card}.table(name)
+}
+
+// RareWords returns a table of the categories that the models have and their cards hide, or nil if there are none.
+func (f File) RareWords() (rows [][]string) {
+	for _, m := range f.Members {
+		shown := map[[2]string]bool{}
+		for _, c := range m.Card.Columns {
+			for _, word := range slices.Concat(c.Values, c.Unknown) {
+				shown[[2]string{c.Name, word}] = true
+			}
+		}
+		for _, c := range m.Model.Card().Columns {
+			isShown := func(word string) bool { return shown[[2]string{c.Name, word}] }
+			if rare := slices.DeleteFunc(slices.Concat(c.Values, c.Unknown), isShown); len(rare) > 0 {
+				rows = append(rows, []string{m.Name, c.Name, strings.Join(rare, ", ")})
+			}
+		}
+	}
+	if rows == nil {
+		return nil
+	}
+	return slices.Insert(rows, 0, []string{"model of", "column", "rare words"})
+}
