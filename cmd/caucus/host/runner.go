@@ -58,7 +58,7 @@ func (p *plan) hasFlowers() bool {
 	return p.next.Effective.HasFlowers() && p.config.HiddenTest.Taken == nil
 }
 
-// files returns the paths of --data and --test.
+// files returns the paths of --data and --test, and then those of --with.
 func (p *plan) files() []string {
 	mailed, _ := p.mailed()
 	return append([]string{p.next.Effective["data"], p.next.Effective["test"]}, mailed...)

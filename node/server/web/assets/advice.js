@@ -34,12 +34,19 @@ export const catalogue = [
   [/press Ctrl-C and add --model (\w+)/, "choose $1 under “Kind”."],
   [/such as --model (\w+)/, "such as $1"],
   [/: caucus consensus FILE --probabilities/, "."],
-  [/To stop lending: --lend=false/, `To stop, switch off ${lend} under “Privacy”.`],
-  [/stop lending with --lend=false/, `switch off ${lend}.`],
   [/Start it with --lend/, `Switch on ${lend} under “Privacy”.`],
+  [/To stop lending: --lend=false/, "To stop, switch off lending under “Privacy”."],
+  [/To lend them, add --lend/, "To lend them, switch on “Lend my answers”."],
   [/With --lend,/, `With ${lend} under “Privacy”,`],
   [/add --lend/, `switch on ${lend}`],
   [/--(\S+) (was for another table.*, so it is off now)\. Type it/, "The setting $1 $2. Choose it"],
+
+  // Lent answers, and members from files
+  [/to some rows with (--answers)/, "to some rows in a terminal, with $1"],
+  [/Name another one with --answers, .+/, "Put it back, or switch off “Lend my answers”."],
+  [/Name the files of your teammates with --with, .+/, "Press “Take out” beside it, under “Members from files”."],
+  [/Or leave this file out of --with/, "Or do without this file: if it is under “Members from files”, press “Take out”."],
+  [/Start your node without that file in --with/, "Press “Take out” beside that file, under “My node”."],
 
   // Contests
   [/Add --hand-out, or --test FILE/, `Switch on ${handOut}, or press “Choose a test file”.`],
@@ -70,9 +77,6 @@ export const catalogue = [
   [/own --groups (\S+ stays: .+)\. To change it, .+/, "own group size $1."],
 
   // What no button can do
-  [/(another one|some rows|your teammates) with (--answers|--with)/, "$1 in a terminal, with $2"],
-  [/Start your node (without that file in --with)/, "Start your node in a terminal, $1"],
-  [/Or (leave this file out of --with)/, "Or, in a terminal, $1"],
   [/Name its table with (--data)/, "Name its table in a terminal, with $1"],
   [/add (--labels-from|--allow-guessing)/, "start your node in a terminal with $1"],
   [/start with (--tunnel \w|--public-url)/, "start in a terminal with $1"],
