@@ -34,7 +34,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 		return sheet, err
 	}
 	if kind, _ := onnx.Kind(configs.StartOf(s.model.File, 100)); kind == "caucus" {
-		file, err := inspect(s.model.File, config.Version)
+		file, err := inspect(s.model.File, h.Version)
 		if err != nil {
 			return sheet, err
 		}
