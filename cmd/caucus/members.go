@@ -45,7 +45,7 @@ func showMembers(team api.Members) {
 			accuracy += "; later dates: " + describe.LaterFigure(m.Later)
 		}
 		switch {
-		case m.Mailed:
+		case m.FromFile:
 			state = "from a file"
 		case m.State != api.Offline || m.LentAnswers > 0:
 		case !m.Copy.IsZero():

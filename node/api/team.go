@@ -55,7 +55,7 @@ type Member struct {
 	MS       float64   `json:"ms,omitempty"` // how long its last vote took
 
 	// Since 0.7.0.
-	Mailed      bool `json:"mailed,omitempty"`       // it votes from a file (--with); State is Offline then
+	FromFile    bool `json:"from_file,omitempty"`    // it votes from a file (--with); State is Offline then
 	LentAnswers int  `json:"lent_answers,omitempty"` // it lends no model, but its answers to this many rows
 }
 

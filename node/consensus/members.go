@@ -14,7 +14,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 	list := make([]api.Member, len(all))
 	for i, m := range all {
 		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime}
-		out.Mailed = m.IsMailed()
+		out.FromFile = m.IsMailed()
 		if m.Profile != nil {
 			if i == 0 || m.Lent.IsAnswers() {
 				out.LentAnswers = m.LentAnswers

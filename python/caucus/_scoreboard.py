@@ -72,7 +72,7 @@ def _entries(board: dict[str, Any]) -> list[list[str]]:
     for e in board["entries"]:
         note = in_python(e.get("reason") or e.get("note") or ("away" if e.get("away") else ""))
         table.append([str(e.get("rank", "-")), e["name"], e["model"], e["text"] or "-", str(e["tries"]), note])
-    for line in (board[key] for key in ("together", "always") if board.get(key)):
+    for line in [board[key] for key in ("together", "always") if board.get(key)]:
         models = f"{line['models']} models" if "models" in line else "no model"
         table.append(["", line["name"], models, line["text"], "", ""])
     return table

@@ -32,7 +32,7 @@ func TestALessonWithMailedFiles(t *testing.T) {
 
 	p.dropPath(export(t, write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "ship.caucus"))
 	p.see("#mail-outcome", "does not fit")
-	p.seeNoFlag()
+	p.clean("net::ERR_", "status of 400")
 	p.look("files")
 
 	nextDay(t, p)

@@ -44,8 +44,8 @@ export const catalogue = [
   // Lent answers, and members from files
   [/to some rows with (--answers)/, "to some rows in a terminal, with $1"],
   [/Name another one with --answers, .+/, "Put it back, or switch off “Lend my answers”."],
-  [/Name the files of your teammates with --with, .+/, "Press “Take out” beside it, under “Members from files”."],
-  [/Or leave this file out of --with/, "Or do without this file: if it is under “Members from files”, press “Take out”."],
+  [/Name the files of your teammates with --with, .+/, "Press “Take out” beside it, under “Files of teammates”."],
+  [/Or leave this file out of --with/, "Or do without this file: if it is under “Files of teammates”, press “Take out”."],
   [/Start your node without that file in --with/, "Press “Take out” beside that file, under “My node”."],
 
   // Contests

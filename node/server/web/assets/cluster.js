@@ -10,9 +10,9 @@ export function showMembers({ self, members }) {
   fill("members", table("Members", ["Member", "Model", "State", task.isNumber ? "Error" : "Accuracy", el("span", { class: "visually-hidden" }, "Remove")], members.map((m) => [
     [whole(m.name), m.id === self && el("span", { class: "pill" }, "this node")],
     whole(m.model),
-    [el("span", { class: `state ${m.state === "online" || m.mailed ? "is-on" : ""}` }, m.mailed ? "from a file" : m.state), about(m).map((text) => el("small", { class: "muted" }, sentence(text)))],
+    [el("span", { class: `state ${m.state === "online" || m.from_file ? "is-on" : ""}` }, m.from_file ? "from a file" : m.state), about(m).map((text) => el("small", { class: "muted" }, sentence(text)))],
     [accuracy(m), limits(m).map((text) => el("small", { class: "muted" }, text))],
-    m.id !== self && !(m.mailed && !m.url) && el("button", { id: `remove-${m.id}`, type: "button", class: "chip", "aria-label": `Remove ${m.name}`, onclick: () => remove(m) }, "Remove"),
+    m.id !== self && !(m.from_file && !m.url) && el("button", { id: `remove-${m.id}`, type: "button", class: "chip", "aria-label": `Remove ${m.name}`, onclick: () => remove(m) }, "Remove"),
   ])));
 }
 
@@ -32,7 +32,7 @@ const limits = ({ accuracy_range: range, later, facts }) => [
 
 const about = (m) => [
   m.lent_answers && `has lent ${m.lent_answers.toLocaleString("en")} of its answers`,
-  m.state === "offline" && !m.mailed && !m.lent_answers && (m.copy ? "its copy votes" : new Date(m.since) > 0 && `since ${time(m.since)}`),
+  m.state === "offline" && !m.from_file && !m.lent_answers && (m.copy ? "its copy votes" : new Date(m.since) > 0 && `since ${time(m.since)}`),
   m.reason,
   m.via && `reached through ${m.via}`,
   m.asks && `sends the rows to ${m.asks}`,

@@ -23,7 +23,7 @@ export function mailPart() {
     if (files.length) bringMail(files);
   } });
   return el("section", { id: "my-mail", class: "stack" },
-    el("h2", null, "Members from files"),
+    el("h2", null, "Files of teammates"),
     el("p", { class: "muted" }, "Has a teammate sent you a .caucus file? Drop it on this page. Its model votes on your machine until you take it out."),
     el("ul", { id: "mail" }),
     el("div", { class: "actions" }, el("button", { id: "mail-add", type: "button", onclick: () => field.click() }, "Add a member from a file"), field),

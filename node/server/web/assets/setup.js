@@ -60,7 +60,7 @@ async function start() {
     return;
   }
   fill("welcome", welcome());
-  fill("setup-tab", previewPart(), dataPart(), modelPart(), triesPart(), teamPart(), mailPart(), testPart(), uploadsPart());
+  fill("setup-tab", previewPart(), dataPart(), modelPart(), triesPart(), teamPart(), testPart(), mailPart(), uploadsPart());
   fill("switches", switchesPart());
   watchSetup(({ flowers }) => {
     byId("welcome").hidden = !flowers;
