@@ -85,7 +85,7 @@ func TestTunnelProblem(t *testing.T) {
 	for _, c := range []struct{ header, body, want string }{
 		{"ERR_NGROK_3200", "", "offline"},
 		{"", "<html>... ERR_NGROK_8012 ...", "program behind it is not running"},
-		{"ERR_NGROK_727", "", "https://ngrok.com/docs/errors/err_ngrok_727"},
+		{"ERR_NGROK_702", "", "https://ngrok.com/docs/errors/err_ngrok_702"},
 		{"", `<a href="/docs/errors/err_ngrok_3200">`, "offline"},
 		{"", `{"prediction":0}`, ""},
 	} {
