@@ -38,7 +38,7 @@ func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
 func TestEachSettingOfThePageIsAFlag(t *testing.T) {
 	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 	new(Command).SettingFlags(flags)
-	convertedBySetFlags := []string{"drop", "ignore", "params", "tunnel", "join"}
+	convertedBySetFlags := []string{"drop", "ignore", "with", "params", "tunnel", "join"}
 	for name, field := range pageFields(new(api.Settings)) {
 		flag, kind := flags.Lookup(name), strings.TrimLeft(fmt.Sprintf("%T", field), "*")
 		isPlain := flag != nil && flag.Value.Type() == kind && (kind == "string" || kind == "bool")

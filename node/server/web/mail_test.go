@@ -30,11 +30,6 @@ func TestALessonWithMailedFiles(t *testing.T) {
 	p.see("#mail-outcome", "the votes of south.caucus")
 	p.holds(`!document.querySelector("#uploads button")`) // files in use cannot be deleted
 
-	p.dropPath(export(t, write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "ship.caucus"))
-	p.see("#mail-outcome", "does not fit")
-	p.clean("net::ERR_", "status of 400")
-	p.look("files")
-
 	nextDay(t, p)
 	p.openTab("#to-setup")
 	p.press(`[aria-label="Take out north.caucus"]`, "\r")
@@ -43,4 +38,9 @@ func TestALessonWithMailedFiles(t *testing.T) {
 	p.see("#members", "from a file")
 	p.wait(`!/north|offline|Remove south/.test(document.getElementById("members").innerHTML)`)
 	p.look("members")
+
+	p.dropPath(export(t, write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "ship.caucus"))
+	p.see("#mail-outcome", "does not fit")
+	p.clean("net::ERR_", "status of 400")
+	p.look("files")
 }
