@@ -48,6 +48,20 @@ class Mail(unittest.TestCase):
                 with self.share("ana", X, with_="bo.caucus") as ana:
                     self.assert_bo_votes(ana, X, asked)
 
+    def test_lent_rows_with_dates_are_found(self) -> None:
+        def prepare(rows: Any) -> Any:
+            return rows.assign(day=rows.day.dt.dayofweek)
+
+        X, test = (rows.assign(day=pandas.date_range("2024-01-01", periods=len(rows))) for rows in (TRAIN, TEST))
+        weak, strong = (LogisticRegression(C=C).fit(prepare(X), Y) for C in (0.01, 1))
+        with caucus.share(weak, X, Y, prepare=prepare, name="bo", held_out=False, lend=test) as bo:
+            bo.save("bo, dates.caucus")
+        with caucus.share(strong, X, Y, prepare=prepare, name="ana", held_out=False, with_="bo, dates.caucus") as ana:
+            joint = caucus.Classifier(ana, for_="anyone").predict_proba(test)
+            self.assertIn(f"from a file, has lent {len(test)} of its answers", ana.members._repr_html_())
+        own, lent = (model.predict_proba(prepare(test)) for model in (strong, weak))
+        self.assertGreater(((joint - own) / (lent - own)).min(), 0.1)
+
     def test_a_row_that_was_not_lent_needs_its_owner(self) -> None:
         ana = self.share("ana")
         with self.share("bo", C=0.01, lend=TEST, join=ana.join_link):
