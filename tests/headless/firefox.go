@@ -4,6 +4,7 @@ package headless
 
 import (
 	"bufio"
+	_ "embed"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -23,23 +24,9 @@ import (
 const firefoxTimeout = 3 * time.Minute
 
 // preferences send all requests but those for localhost to a proxy, and switch off what would go around it.
-const preferences = `
-user_pref("network.proxy.type", 1);
-user_pref("network.proxy.http", "127.0.0.1");
-user_pref("network.proxy.http_port", %[1]s);
-user_pref("network.proxy.ssl", "127.0.0.1");
-user_pref("network.proxy.ssl_port", %[1]s);
-user_pref("network.proxy.allow_bypass", false);
-user_pref("network.proxy.failover_direct", false);
-user_pref("network.dns.disabled", true);
-user_pref("network.trr.mode", 5);
-user_pref("network.captive-portal-service.enabled", false);
-user_pref("network.connectivity-service.enabled", false);
-// Few processes start sooner.
-user_pref("fission.autostart", false);
-user_pref("dom.ipc.processCount", 1);
-user_pref("dom.ipc.processPrelaunch.enabled", false);
-`
+//
+//go:embed user.js
+var preferences string
 
 // Firefox is a browser that one goroutine drives with WebDriver BiDi: https://www.w3.org/TR/webdriver-bidi/.
 type Firefox struct {
@@ -98,7 +85,7 @@ func newProfile(t testing.TB) string {
 	t.Cleanup(refusing.Close)
 	proxy, _ := url.Parse(refusing.URL) // httptest gives a valid one
 	profile := t.TempDir()
-	if err := os.WriteFile(filepath.Join(profile, "user.js"), fmt.Appendf(nil, preferences, proxy.Port()), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(profile, "user.js"), []byte(strings.ReplaceAll(preferences, "PROXY_PORT", proxy.Port())), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return profile
