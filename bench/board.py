@@ -48,7 +48,7 @@ def lesson(folder: Path, seed: int, nodes: list[Any]) -> dict[str, float]:
     if "chance" in sys.argv[7:]:
         for row, answer in zip(rows, generator.sample([row[column] for row in rows], len(rows))):
             row[column] = answer
-    for name, part in ("class.csv", rows[:size]), ("new.csv", rows[size : size + 10_000]):
+    for name, part in ("class.csv", rows[:size]), ("new.csv", rows[size:][:10_000]):
         with open(folder / name, "w", newline="") as file:
             csv.writer(file).writerows([header, *part])
     start(nodes, "teacher", str(folder / "class.csv"), "--label", label, "--model", "tree", "--hand-out")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
@@ -167,6 +168,9 @@ func (s *screen) showInvitation(ctx context.Context) {
 		}
 		if team.InvitationNote != "" {
 			s.Terminal.Say("Note: %s", team.InvitationNote)
+		}
+		if line := caucus.InstallLine(); line != "" && !strings.HasPrefix(link, "http://127.") {
+			s.Terminal.ShowLine("They need Caucus first:", line)
 		}
 		if note := s.LinkNote(); note != "" && s.before != nil {
 			s.Terminal.Say("Note: %s", note)
