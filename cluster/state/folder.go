@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"unicode"
 
 	"caucus/cluster/identity"
@@ -23,10 +24,11 @@ import (
 
 // Folder is the state folder of one node. Only one running node can use it.
 type Folder struct {
-	name, path string
-	disk       Disk
-	lock       *flock.Flock
-	key        *identity.Key
+	name atomic.Pointer[string] // not under mu, which is held while the disk is written
+	path string
+	disk Disk
+	lock *flock.Flock
+	key  *identity.Key
 
 	mu     sync.Mutex
 	secret secret
@@ -70,7 +72,8 @@ func (d Disk) OpenFolder(root, name string) (*Folder, error) {
 
 // OpenFree opens root/folder. It returns nil if a running node uses it.
 func (d Disk) OpenFree(root, folder string) (*Folder, error) {
-	f := &Folder{disk: d, name: folder, path: filepath.Join(root, folder), unwritten: map[string][]byte{}}
+	f := &Folder{disk: d, path: filepath.Join(root, folder), unwritten: map[string][]byte{}}
+	f.Rename(folder)
 	if err := os.MkdirAll(f.path, 0o700); err != nil {
 		return nil, CannotWrite(f.path, err)
 	}
@@ -142,10 +145,11 @@ func (f *Folder) read() error {
 }
 
 // Name returns the node's name. It has a suffix such as -2 if the requested name was in use.
-func (f *Folder) Name() string { return f.name }
+func (f *Folder) Name() string { return *f.name.Load() }
 
-// Rename gives the node another name. Its folder stays the same.
-func (f *Folder) Rename(name string) { f.name = name }
+// Rename gives the node another name. Its folder stays the same. It is safe while others use the folder, such as the last
+// calls of a node that has just been closed.
+func (f *Folder) Rename(name string) { f.name.Store(&name) }
 
 // Path returns the path of a file in the folder.
 func (f *Folder) Path(file string) string { return filepath.Join(f.path, file) }

@@ -49,3 +49,18 @@ func TestFolder(t *testing.T) {
 		}
 	}
 }
+
+// A new node renames the folder while a call of the old node may still read the name. This test needs -race.
+func TestRenameWhileInUse(t *testing.T) {
+	f, err := state.OpenFolder(t.TempDir(), "ana")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	read := make(chan string, 1)
+	go func() { read <- f.Name() }()
+	f.Rename("ben")
+	if during := <-read; during != "ana" && during != "ben" || f.Name() != "ben" {
+		t.Errorf("the name was %q, and is %q", during, f.Name())
+	}
+}
