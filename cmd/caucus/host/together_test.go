@@ -92,14 +92,27 @@ func TestOnlyTriesBuyNewJointFigures(t *testing.T) { sim.Run(t, testOnlyTriesBuy
 func testOnlyTriesBuyNewJointFigures(t *sim.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", "height", "--model", "linear", "--hand-out")
-	ana, last, changes := newPerson(t, "ana"), 0.0, ""
-	for _, kind := range strings.Fields("tree knn tree knn tree knn boost") {
-		ana.serve("--join", teacher.link().String(), "--model", kind)
-		teacher.eventually("GET /board", `"name":"ana","model":"`+kind+`","rank"`)
-		now := teacher.exactBoard(1).Together.Figure
-		changes, last = fmt.Sprint(changes, " ", now != last), now
+	ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
+	together := func(p *person, kind string) *api.Reference {
+		p.serve("--join", teacher.link().String(), "--model", kind)
+		teacher.eventually("GET /board", `"name":"`+p.name+`","model":"`+kind+`","rank"`)
+		return teacher.exactBoard(1).Together
 	}
-	teacher.has(changes, "true true true true false false true")
+	first := map[string]api.Reference{"tree": *together(ana, "tree"), "knn": *together(ana, "knn")}
+	for i, kind := range strings.Fields("tree knn tree knn tree knn") {
+		if now := together(ana, kind); now == nil || *now != first[kind] || first["tree"] == first["knn"] {
+			t.Fatalf("return %d, to %s: %+v, and at first %+v", i+1, kind, now, first)
+		}
+	}
+
+	together(bo, "tree")
+	if now := together(ana, "tree"); now != nil {
+		t.Errorf("no try has paid for these three models: %+v", now)
+	}
+	ana.want(200, "is hidden until", "GET /board", "")
+	if together(bo, "boost") == nil || replyOf[api.Board](ana, "GET /board", "").Note != "" {
+		t.Error("a try does not bring the figure back")
+	}
 }
 
 func TestTheTeacherChangesHerName(t *testing.T) { sim.Run(t, testTheTeacherChangesHerName) }

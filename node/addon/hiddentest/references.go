@@ -27,8 +27,17 @@ type references struct {
 	Answer   string // the answer of the constant baseline; empty if there is none
 	Always   float64
 
-	key uint64 // identifies the results that they were computed from: see keeper.contributors
+	key        jointKey // identifies the results that they belong to
+	isWithheld bool     // there is no joint score, since no try has paid for it: see countUpdates
 }
+
+// A jointKey has two hashes of a leaderboard's results. Neither is 0.
+type jointKey struct {
+	models uint64 // of the predictions that count for the joint score
+	paid   uint64 // changes whenever one more joint score may be revealed
+}
+
+const withheldNote = `"together" is hidden until somebody tries a new model: going back so often would tell too much about the test`
 
 func referencesFile(board string) string {
 	return filepath.Join(Dir, "references-"+strings.TrimSuffix(board, ".json")+".gob")
@@ -54,6 +63,9 @@ func (r references) addTo(board *api.Board, isExact bool) {
 	if r.Members != nil && !slices.ContainsFunc(r.Members, isMissing) {
 		board.Together = reference("together", r.Together, len(r.Members))
 	}
+	if r.isWithheld && !isExact { // the note of an exact board is copied into everybody's marks
+		board.Note = strings.TrimPrefix(board.Note+"; "+withheldNote, "; ")
+	}
 	if r.Answer == "" {
 		return
 	}
@@ -74,8 +86,8 @@ func countUpdates(old, now result) int {
 }
 
 // contributors returns the results that count for the joint score: the ranked members of the current team, unless they are
-// suspected of leakage. key is never 0, and changes when the score is due again. The caller holds k.mu.
-func (k *keeper) contributors() (counted results, key uint64) {
+// suspected of leakage. The caller holds k.mu.
+func (k *keeper) contributors() (counted results, key jointKey) {
 	counted = maps.Clone(k.results)
 	maps.DeleteFunc(counted, func(_ identity.ID, r result) bool {
 		isRanked := r.Reason == "" && k.test.lacks(r.Columns) == ""
@@ -83,15 +95,20 @@ func (k *keeper) contributors() (counted results, key uint64) {
 	})
 	for id, r := range k.results {
 		if r.Tries > 0 {
-			key += table.Hash(r.Order, fmt.Sprint(id, r.Updates, r.Asked, r.IsRemoved, r.Team == k.teams[0]))
+			key.paid += table.Hash(r.Order, fmt.Sprint(id, r.Updates, r.Asked, r.IsRemoved, r.Team == k.teams[0]))
 		}
 	}
-	return counted, key | 1
+	for id, r := range counted {
+		key.models += table.Hash(r.Answers, string(id))
+	}
+	return counted, jointKey{key.models | 1, key.paid | 1}
 }
 
 // updateReferences recomputes the references after the results have changed, until ctx ends. Entries don't wait for it,
-// and the changes that come during one run share the next.
+// and the changes that come during one run share the next. Showing an earlier score again reveals nothing, so that is free.
 func (k *keeper) updateReferences(ctx context.Context) {
+	measured := map[uint64]references{} // by jointKey.models
+	var spent uint64                    // jointKey.paid of the last measurement
 	for {
 		select {
 		case <-ctx.Done():
@@ -100,16 +117,26 @@ func (k *keeper) updateReferences(ctx context.Context) {
 		}
 		k.mu.Lock()
 		counted, key := k.contributors()
-		isCurrent := key == k.references.key
+		last := k.references
 		k.mu.Unlock()
-		if isCurrent {
+		if key == last.key {
 			continue
 		}
-		r := k.measureReferences(k.team.Now(), counted)
+		r, isKnown := measured[key.models]
+		switch {
+		case isKnown:
+		case key.paid == spent:
+			r = references{Answer: last.Answer, Always: last.Always, isWithheld: len(counted) > 1}
+		default:
+			r, spent = k.measureReferences(k.team.Now(), counted), key.paid
+		}
 		r.key = key
 		k.saveVotes(referencesFile(k.test.board), r)
 		k.mu.Lock()
 		k.references = r
+		if _, now := k.contributors(); now == key && r.Members != nil { // after a change, r may have newer papers than key
+			measured[key.models] = r
+		}
 		k.mu.Unlock()
 		k.team.Changed()
 	}
