@@ -28,8 +28,11 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	case q.Features == nil:
 		v = s.AwaitWeights(c, &o)
 	case c.GetHeader("Accept") == "text/event-stream":
+		v = s.awaitStudentsExam(c, v, &o)
 		s.stream(c, v, rows, o, q.Quorum)
 		return nil, nil
+	default:
+		v = s.awaitStudentsExam(c, v, &o)
 	}
 	r := consensus.Ask(c.Request.Context(), v, rows, o)
 	if err := s.finishRound(c, r, q.Quorum); err != nil {
@@ -48,17 +51,36 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 // AwaitWeights waits until the members' vote weights are learnt, if o needs them, and returns the team to ask. It is for
 // requests with many rows. The wait takes at most half of o.Timeout, and is subtracted from it.
 func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
-	start, wait := time.Now(), 20*time.Second
+	wait := 20 * time.Second
 	if o.Timeout > 0 {
-		wait = o.Timeout / 2
-		defer func() { o.Timeout -= min(wait, time.Since(start)) }()
+		wait = o.Timeout
 	}
 	if o.Here { // no teammate will be asked about these rows, so do not wait long for one that hangs
-		wait = min(wait, 3*time.Second)
+		wait = weightsTimeout
+	}
+	return s.awaitExam(c, o, wait, func(v *team.View) bool { return v.Measured })
+}
+
+// awaitStudentsExam is AwaitWeights for a single row. Only a student waits, since her node learns weights only on demand.
+// She does not wait for classmates who are still cross-validating: in a class, somebody always is.
+func (s *Server) awaitStudentsExam(c *gin.Context, v *team.View, o *consensus.Options) *team.View {
+	if s.Team.Now().Role != api.Student || o.Unlisted {
+		return v
+	}
+	return s.awaitExam(c, o, weightsTimeout, func(v *team.View) bool {
+		return v.Measured || v.OwnExam.Fingerprint == v.Fingerprint
+	})
+}
+
+func (s *Server) awaitExam(c *gin.Context, o *consensus.Options, wait time.Duration, isDone func(*team.View) bool) *team.View {
+	if o.Timeout > 0 {
+		start := time.Now()
+		wait = min(wait, o.Timeout/2)
+		defer func() { o.Timeout -= min(wait, time.Since(start)) }()
 	}
 	v := s.Await(c, wait, func(v *team.View) bool {
 		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0 && !v.SharesTable()
-		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
+		return isDone(v) || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
 	})
 	return s.viewFor(c, v).Asked
 }

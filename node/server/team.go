@@ -59,8 +59,8 @@ func (s *Server) rounds(*gin.Context) (any, error) { return s.Recent.List(s.Team
 
 func (s *Server) compare(*gin.Context) (any, error) { return s.Team.Now().Compare(), nil }
 
-// weightsTimeout is how long GET /weights waits for a running evaluation. After that, it replies that the node is still
-// measuring.
+// weightsTimeout is how long a request that should be quick waits for a running evaluation. After that, GET /weights
+// replies that the node is still measuring.
 const weightsTimeout = 3 * time.Second
 
 func (s *Server) weights(c *gin.Context) (any, error) {
