@@ -27,6 +27,7 @@ type Try struct {
 	Mark     *Mark    `json:"mark,omitempty"` // nil until the hidden test has measured the model
 
 	IsCurrent  bool `json:"is_current"`
+	IsOnBoard  bool `json:"is_on_board"` // the hidden test has measured this try last
 	IsOutdated bool `json:"is_outdated"` // the table or the test has changed since
 	IsBest     bool `json:"is_best"`     // it has the best mark and, among equal marks, the best Figure
 }

@@ -3,6 +3,7 @@ package host_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -116,6 +117,44 @@ func TestAFullListOfTriesKeepsTheBest(t *testing.T) {
 		ana.check(os.WriteFile(filepath.Join(ana.folder(), "tries.json"), []byte(`{"damaged`), 0o600))
 		if try := ana.serve().markedTry(); try.Number != 1 {
 			t.Errorf("after damage: %+v", try)
+		}
+	})
+}
+
+func TestTriesSayWhatTheBoardHas(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		ana.markedTry()
+		ana.train(`{"model": "tree"}`)
+		teacher.Stop()
+		ana.train(`{"model": "bayes"}`)
+		if all := ana.tries(); all[0].IsOnBoard || !all[1].IsOnBoard {
+			t.Errorf("while the teacher is off: %+v", all)
+		}
+		teacher.serve()
+		ana.until("try 1 on the board", func() bool { return ana.tries()[0].IsOnBoard })
+		if other := ana.tries()[1]; other.IsOnBoard || other.IsOutdated {
+			t.Errorf("when she is back: %+v", other)
+		}
+		teacher.serve("--drop", "+water")
+		ana.until("an outdated try", func() bool { return ana.tries()[1].IsOutdated })
+	})
+}
+
+func TestAStudentsFirstAnswerHasLearntWeights(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "tree", "--ignore", "height")
+		weights := func() map[string]float64 {
+			time.Sleep(time.Minute)
+			byName := map[string]float64{}
+			for _, v := range replyOf[api.Consensus](ana, "GET /consensus?height=8000&water=3&wait=all", "").Votes {
+				byName[v.Name] = v.Weight
+			}
+			return byName
+		}
+		if first, second := weights(), weights(); !maps.Equal(first, second) || first["bo"] >= first["ana"] {
+			t.Errorf("first %v, then %v", first, second)
 		}
 	})
 }

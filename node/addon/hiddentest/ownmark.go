@@ -58,7 +58,7 @@ func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
 	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id)}}
 	rank(board, "", false)
 	// The test's version is a hash of its answers. Without a secret in the digest, a member could check guesses against it.
-	test := digest(fmt.Appendln(nil, k.team.Folder.Key().Password(), k.test.board, k.test.version))
+	test := digest(fmt.Appendln(nil, k.team.Folder.Key().Password(), k.test.board, k.test.version, k.test.order))
 	return &api.Mark{Figure: board.Entries[0].Figure, Text: board.Entries[0].Text, Reason: r.Reason, Test: test}
 }
 

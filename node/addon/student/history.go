@@ -20,8 +20,9 @@ type task struct {
 // A history lists the tries at one task. It is the content of triesFile.
 type history struct {
 	task
-	Test  string    `json:"test"`  // the version of the test in the latest mark
-	Tries []api.Try `json:"tries"` // in the order of their last use, so the current one is last
+	Test    string    `json:"test"`     // the version of the test in the latest mark
+	OnBoard int       `json:"on_board"` // the number of the try with the latest mark
+	Tries   []api.Try `json:"tries"`    // in the order of their last use, so the current one is last
 }
 
 func (h *history) current() *api.Try { return &h.Tries[len(h.Tries)-1] }
@@ -80,6 +81,7 @@ func (h *history) list() []api.Try {
 	all, best := []api.Try{}, h.best()
 	for i, try := range h.Tries {
 		try.IsCurrent, try.IsOutdated, try.IsBest = i == len(h.Tries)-1, h.isOutdated(try), try.Number == best
+		try.IsOnBoard = try.Number == h.OnBoard && try.Mark != nil
 		all = append(all, try)
 	}
 	slices.SortFunc(all, func(a, b api.Try) int { return cmp.Compare(a.Number, b.Number) })

@@ -80,6 +80,7 @@ func (s *tries) fetchMark(ctx context.Context, keeper *team.Member) error {
 	}
 	s.mu.Lock()
 	s.history.current().Mark, s.history.Test, s.markedBy = mark, mark.Test, keeper
+	s.history.OnBoard = s.history.current().Number
 	s.mu.Unlock()
 	s.save()
 	return nil

@@ -16,6 +16,7 @@ import { change, watchSetup } from "./settings.js";
  * @property {number} figure on the student's own rows
  * @property {{figure: number, text: string, reason?: string}} [mark] on the hidden test
  * @property {boolean} is_current
+ * @property {boolean} is_on_board
  * @property {boolean} is_outdated
  * @property {boolean} is_best
  */
@@ -30,7 +31,7 @@ export function triesPart() {
     el("h2", null, "Your tries"),
     el("p", { id: "tries-hint", role: "status" }),
     el("div", { id: "tries" }),
-    el("p", { class: "muted small" }, "The board has the model that you use now. If you go back to an earlier one, you get its figure again."),
+    el("p", { class: "muted small" }, "The board has the model that was measured last. If you go back to an earlier one, you get its figure again."),
     outcome("tries-outcome"));
   const update = () => section.hidden || load().catch(console.error);
   watchSetup(({ taken }) => {
@@ -65,6 +66,8 @@ async function load() {
 function hint(tries) {
   const now = tries.find((one) => one.is_current), best = tries.find((one) => one.is_best);
   if (tries.length === 1) return "This is your start. Can another kind beat it? How few columns are enough? You can always come back.";
+  const onBoard = tries.find((one) => one.is_on_board);
+  if (onBoard && onBoard !== now) return `The board still has try ${onBoard.number}. It gets this model when your node and your teacher\u2019s both run.`;
   if (!now?.mark || !best?.mark) return "The test has given no figure for this model yet.";
   if (now === best) return "You use your best model so far.";
   if (now.mark.text === best.mark.text) return `On the test, this model is about as good as try ${best.number}.`;
