@@ -41,6 +41,10 @@ def delay(url: str, models: int) -> float:
     return time.time() - began
 
 
+def figure(score: dict[str, Any]) -> float:
+    return float(score["number"]["error"] if "number" in score else score["accuracy"])
+
+
 def lesson(folder: Path, seed: int, nodes: list[Any]) -> dict[str, float]:
     header, *rows = csv.reader(Path(table).read_text().splitlines())
     generator, column = random.Random(seed), header.index(label)
@@ -61,11 +65,13 @@ def lesson(folder: Path, seed: int, nodes: list[Any]) -> dict[str, float]:
             nodes[-1].terminate()
     if students > 10:
         return {"seconds for the last five": statistics.mean(delays[-5:]), "at most": max(delays)}
-    board = json.loads(run("evaluate", "--json"))["board"]
-    joint = json.loads(run("evaluate", str(folder / "new.csv"), "--for", "anyone", "--json"))["joint"]
+    truth = figure(json.loads(run("evaluate", str(folder / "new.csv"), "--json"))["joint"])
+    scoreboard = json.loads(run("evaluate", "--json"))
+    board = scoreboard["board"]
     return {
         "together": board["together"]["figure"],
-        "truth": joint["number"]["error"] if board["is_number"] else joint["accuracy"],
+        "scoreboard": figure(scoreboard["joint"]),
+        "truth": truth,
         "first place": board["entries"][0]["figure"],
         "always": board["always"]["figure"],
     }

@@ -50,6 +50,20 @@ func testTogetherOutlastsTheClass(t *sim.T, label string) {
 	}
 }
 
+func TestTheTeacherReadsOneJointFigure(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, withCopies := newPerson(t, "teacher"), append(plants(1), plants(1)[1:40]...)
+		teacher.serve("--data", teacher.write("plants.csv", withCopies), "--label", "height", "--drop", "id,grower", "--model", "linear", "--hand-out")
+		newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "tree")
+		newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "knn", "--ignore", "blooms")
+		teacher.eventually("GET /board", `"models":3`)
+		e := replyOf[api.Evaluation](teacher, "GET /evaluate", "")
+		if board, scoreboard := e.Board.Together.Figure, e.Joint.Number.Error; math.Abs(board-scoreboard) > 0.01 {
+			t.Errorf("the board has %v, and the scoreboard %v", board, scoreboard)
+		}
+	})
+}
+
 // Each member has seen mostly one label. Only weights by who knows such rows get all three right.
 func TestTogetherWeighsAsTheTeamDoes(t *testing.T) { sim.Run(t, testTogetherWeighsAsTheTeamDoes) }
 

@@ -30,9 +30,10 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 		ev.Table, ev.Problem = e.onTable(ctx, v)
 	}
 	e.onLabelled(ctx, &ev)
-	if e.Test != nil {
+	if e.Test != nil && e.Test.Test != nil {
 		asked, answers, votes, units := e.Test.Evidence(v)
 		ev.Test = e.sentRows(&ev, e.HeldOut.NewFinder(), asked, answers, votes)
+		e.Test.Test.SetFolds(ev.Test)
 		for k, unit := range units {
 			ev.Test[k].Case = 1 + int(unit) // related rows share a Case; table rows use the same numbers, but are scored separately
 		}

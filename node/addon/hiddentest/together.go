@@ -82,11 +82,20 @@ func (t *Test) viewOf(self *team.Member, papers map[identity.ID]paper) *team.Vie
 	return team.Build(facts)
 }
 
-// rowsFor returns the test's rows with their right answers, and without votes. Copies of a row, and the rows of one person,
-// get the same Index, which puts them into one fold.
+// rowsFor returns the test's rows with their right answers, and without votes.
 func (t *Test) rowsFor(v *team.View) []judge.Row {
-	rows, votes, indexes := make([]judge.Row, t.Len()), collect.NoVotes(v, t.Len()), map[uint64]int{}
+	rows, votes := make([]judge.Row, t.Len()), collect.NoVotes(v, t.Len())
 	for i, location := range v.Similarity().Locate(t.asked, nil) {
+		rows[i] = judge.NewRow(v, t.answers[i], votes[i], location)
+	}
+	t.SetFolds(rows)
+	return rows
+}
+
+// SetFolds sets the Index of the test's rows. Copies of a row, and the rows of one person, get the same, and so share a fold.
+func (t *Test) SetFolds(rows []judge.Row) {
+	indexes := map[uint64]int{}
+	for i := range rows {
 		group := t.ids[i]
 		if len(t.units) > 0 {
 			group = uint64(t.units[i])
@@ -94,10 +103,8 @@ func (t *Test) rowsFor(v *team.View) []judge.Row {
 		if _, ok := indexes[group]; !ok {
 			indexes[group] = len(indexes)
 		}
-		rows[i] = judge.NewRow(v, t.answers[i], votes[i], location)
 		rows[i].Index = indexes[group]
 	}
-	return rows
 }
 
 // fixedAnswer returns the answer of the constant baseline, or "": the most common label, or the median, of the owner's

@@ -12,11 +12,16 @@ import (
 // folds is the number of parts for cross-validating the joint answer. A row is in fold Row.Index % folds.
 const folds = 5
 
-// foldFactors returns, for each fold, the voters' weight factors as learnt from the other folds.
+// foldFactors returns, for each fold, the voters' weight factors as learnt from the other folds. On the test of a class,
+// it learns from that test alone, so that the scoreboard agrees with the leaderboard, which keeps no other votes.
 func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
+	from := *r
+	if r.Test != nil && r.View.Role == api.Teacher {
+		from.table, from.Labelled, from.Taught = nil, nil, nil
+	}
 	for fold := range folds {
 		inFold := func(row Row) bool { return row.Index%folds == fold }
-		factors[fold] = r.factors(r.trustFrom(slices.DeleteFunc(slices.Concat(r.labelled(), r.table), inFold)))
+		factors[fold] = r.factors(from.trustFrom(slices.DeleteFunc(slices.Concat(from.labelled(), from.table), inFold)))
 	}
 	return factors
 }
