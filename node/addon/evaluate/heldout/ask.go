@@ -34,6 +34,7 @@ type request struct {
 	Proof     []byte `json:"proof"` // proves that the caller has the table; the hash on its model card could just be copied
 	Positions []int  `json:"places"`
 	InOrder   bool   `json:"in_order,omitempty"` // only the target columns match: Proof covers that column, Positions are in file order
+	Version   uint32 `json:"version,omitempty"`  // the caller's Member.Version, since 0.7.0; see votesFor
 }
 
 // proof returns the HMAC by which asker proves that it has the same table as this node. It returns nil if the table's
@@ -67,7 +68,7 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 	own := h.own.Load()
 	if r.InOrder {
 		var err error
-		if own, err = h.votesFor(ctx, from); err != nil {
+		if own, err = h.votesFor(ctx, from, r.Version); err != nil {
 			return nil, err
 		}
 	}
@@ -89,8 +90,14 @@ var errOtherTable = errors.New("you don't have the table of this node")
 // votesFor returns the out-of-fold predictions to send to a member whose table has the same target column. If that table
 // lacks some of this node's columns, cross-validation is rerun with those blanked in the held-out rows, so that the
 // predictions don't reveal their values.
-func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
-	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).CardPending })
+//
+// A request can overtake the news that its sender has restarted with other columns, and the sender stores the reply. So
+// votesFor waits for the card of the given version.
+func (h *Votes) votesFor(ctx context.Context, id identity.ID, version uint32) (*byRow, error) {
+	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || hasCardSince(v.Member(id), version) })
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	m := v.Member(id)
 	if m == nil || m.MatchOf(v.Self.Profile) < team.SameOrder {
 		return nil, errOtherTable
@@ -124,11 +131,17 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	return h.refitted[key], nil
 }
 
+// hasCardSince reports whether m's card is of the given version, or a later one of the same run. 0 means any version.
+func hasCardSince(m *team.Member, version uint32) bool {
+	isBehind := int32(m.Version-version) < 0 || m.HasRestartedSince(version) // versions wrap around
+	return !m.CardPending && (version == 0 || m.Online && !isBehind)
+}
+
 // Of returns m's out-of-fold predictions for rows of this node's table. m must be this node, or have the same table. If a
 // copy answers for m, it must have held-out votes.
 func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
-	self := h.team.Now().Self.ID
-	if m.ID == self {
+	self := h.team.Now().Self
+	if m.ID == self.ID {
 		for _, row := range rows {
 			all = append(all, h.own.Load().of(row))
 		}
@@ -142,8 +155,8 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 	}
 	isUnfit := func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 }
 	for part := range slices.Chunk(rows, maxPerMessage(len(m.Labels))) {
-		r := request{Positions: part, InOrder: m.Match == team.SameOrder}
-		r.Proof = h.proof(self, r.InOrder)
+		r := request{Positions: part, InOrder: m.Match == team.SameOrder, Version: self.Version}
+		r.Proof = h.proof(self.ID, r.InOrder)
 		if !r.InOrder {
 			r.Positions = table.Pick(h.positions().of, part)
 		}
