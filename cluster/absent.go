@@ -25,10 +25,11 @@ func (c *Cluster) TeamTag() TeamTag {
 // teamTags returns the tags of the team's tokens, the current one last. The caller must hold c.mu.
 func (c *Cluster) teamTags() []TeamTag {
 	current := c.TeamTag()
-	if len(c.tags) == 0 || c.tags[len(c.tags)-1] != current { // the saved tags are those of an earlier team
+	end := 1 + slices.Index(c.tags, current) // during a removal, the next token's tag follows
+	if end == 0 {                            // the saved tags are those of an earlier team
 		return []TeamTag{current}
 	}
-	return slices.Clone(c.tags[max(0, len(c.tags)-session.MaxSessions):])
+	return slices.Clone(c.tags[max(0, end-session.MaxSessions):end])
 }
 
 // Admits reports whether a node that was a member under the given token still belongs to this team. A removed node does only

@@ -118,12 +118,13 @@ func (c *Cluster) onNewToken(from identity.ID, message []byte) error {
 
 // changeToken sets the new token before it disconnects the removed node, so that the node cannot reconnect.
 func (c *Cluster) changeToken(token identity.Token, number uint64, removed identity.ID) error {
-	tags := append(c.teamList().Tags, tagOf(token))
+	c.mu.Lock()
+	c.tags = append(c.teamTags(), tagOf(token)) // first, or the earlier tags would seem to be another team's for a moment
+	c.mu.Unlock()
 	err := c.config.Folder.SetToken(token, number)
 	c.sessions.Drop(removed)
 	c.mu.Lock()
 	defer c.unlockAndSave()
-	c.tags = tags
 	c.remove(removed)
 	c.forgetRefusals()
 	return err

@@ -1,0 +1,33 @@
+package cluster_test
+
+import (
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"caucus/cluster/identity"
+)
+
+// A removal changes the token and the list of earlier tokens. Nobody may see one without the other.
+func TestAnAbsentMemberStaysAdmittedDuringRemovals(t *testing.T) {
+	ana := start(t, t.TempDir(), "ana")
+	absent, since := identity.Generate().ID(), ana.TeamTag()
+	var done atomic.Bool
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	defer done.Store(true)
+	asking.Go(func() {
+		for !done.Load() {
+			if !ana.Admits(absent, since) {
+				t.Error("it is out for a moment")
+				return
+			}
+		}
+	})
+	for range 10 {
+		ana.Introduce(identity.Generate().ID(), "ben", since)
+		if _, _, err := ana.Remove(t.Context(), "ben"); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
