@@ -177,6 +177,12 @@ func (n *Node) others() (here, missing []string) {
 	return here, missing
 }
 
+// NumPresent returns the number of online members whose model cards have arrived, including this node.
+func (n *Node) NumPresent() int {
+	here, _ := n.others()
+	return 1 + len(here)
+}
+
 // isAlone reports whether no other member is online.
 func (n *Node) isAlone() bool {
 	return !slices.ContainsFunc(n.cluster.Members(), func(m cluster.Member) bool { return m.Online })

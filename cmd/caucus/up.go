@@ -53,9 +53,9 @@ together whose rows differ. The folder "flowers" is built in.`,
 
 // showExample waits until the nodes have found each other, then prints them and an example prediction.
 func showExample(ctx context.Context, n *node.Node, nodes int) error {
-	late := time.After(20 * time.Second)
-	changed, team := n.Changed(), n.Members(ctx)
-	for ; len(team.Members) < nodes; changed, team = n.Changed(), n.Members(ctx) {
+	const timeout = time.Minute // all nodes are in this process, so a late one only means a busy machine
+	late := time.After(timeout)
+	for changed := n.Changed(); n.NumPresent() < nodes; changed = n.Changed() {
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -64,12 +64,13 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 			return fmt.Errorf("the %d nodes did not find each other", nodes)
 		}
 	}
+	team := n.Members(ctx)
 	command, args := describe.ExampleQuestion(n.Card())
 	row, err := readRow(args)
 	if err != nil {
 		return err
 	}
-	reply, err := api.NewClient(n.URL(), "").Consensus(ctx, row, api.Options{Wait: "all"})
+	reply, err := api.NewClient(n.URL(), "").Consensus(ctx, row, api.Options{Wait: "all", Timeout: timeout.String()})
 	if err != nil {
 		return err
 	}
