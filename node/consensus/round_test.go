@@ -81,6 +81,22 @@ func TestSentences(t *testing.T) {
 	}
 }
 
+func TestPredictWaitsLongerForTheOwnModel(t *testing.T) {
+	for _, c := range []struct {
+		own  says
+		id   string
+		want time.Duration
+	}{{-1, "a", 30 * time.Second}, {-60, "a", time.Minute}, {-1, "b", 1505 * time.Millisecond}} {
+		synctest.Test(t, func(t *testing.T) {
+			v, start := teamOf(0, c.own, -1), time.Now()
+			_, err := consensus.AskOne(t.Context(), v, c.id, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
+			if err == nil || err.Error() != c.id+" does not answer in time" || time.Since(start) != c.want {
+				t.Errorf("%+v: after %v: %v", c, time.Since(start), err)
+			}
+		})
+	}
+}
+
 func TestEachMemberHasItsOwnTime(t *testing.T) {
 	for timeout, want := range map[time.Duration][2]string{0: {"1.5s", "20s"}, 3 * time.Second: {"3s", "3s"}} {
 		synctest.Test(t, func(t *testing.T) {

@@ -2,8 +2,10 @@ package consensus
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
@@ -46,9 +48,9 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	if m.OtherTask != "" || !view.IsUsual(asked) {
 		given, notes = view.Similarity().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked)
 	}
-	ballots, err := m.Vote(ctx, given, 0)
+	ballots, err := voteAlone(ctx, view, m, given)
 	if err != nil {
-		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
+		return nil, err
 	}
 	if lacks, loss := m.Importance.MissingColumns(given); loss > 0 && ballots[0].Abstain == "" {
 		notes = append(notes, missingColumnsText(lacks[:1]))
@@ -59,6 +61,26 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	}
 	notes = append(notes, missedRareCases([]*team.Member{m}, answer)...)
 	return &SingleAnswer{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, targetRange: m.Number}, nil
+}
+
+// ownModelTimeout is the least time that /predict gives this node's model. A round has a shorter one, since it can do
+// without a slow voter.
+const ownModelTimeout = 30 * time.Second
+
+// voteAlone returns m's votes, or an error that names m.
+func voteAlone(ctx context.Context, view *team.View, m *team.Member, rows []ml.Row) ([]vote.Ballot, error) {
+	var timeout time.Duration // the member's default
+	if m.ID == view.Self.ID {
+		timeout = max(ownModelTimeout, view.Timeout(len(rows)))
+	}
+	ballots, err := m.Vote(ctx, rows, timeout)
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return nil, fmt.Errorf("%s does not answer in time", m.Name)
+	case err != nil:
+		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
+	}
+	return ballots, nil
 }
 
 // Prediction is the reply to a question of one row.
