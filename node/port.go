@@ -66,14 +66,14 @@ func OpenPort(c Config) (*Port, error) {
 
 func (p *Port) address() *net.TCPAddr { return p.listener.Addr().(*net.TCPAddr) }
 
-// answer passes a request to the current node. When that node stops, requests get shutdownTimeout to finish, but /events
+// answer passes a request to the current node. When that node stops, requests get shutdownTimeout to finish, but event
 // streams are not waited for. /settings and uploads are never cut off, and the cluster closes /gossip itself.
 func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	outlasts := path == "/settings" || strings.HasPrefix(path, "/files") || path == "/gossip"
 	p.mu.Lock()
 	t := p.turn
-	if !outlasts && path != "/events" {
+	if !outlasts && !strings.HasSuffix(path, "/events") {
 		t.inFlight.Add(1)
 		defer t.inFlight.Done()
 	}
