@@ -99,10 +99,10 @@ func OpenFolder(root, name string) (*Folder, error) { return Disk(Replace).OpenF
 // CheckName checks that a node name is a valid folder name on every system, and fits into memberlist's metadata.
 func CheckName(name string) error {
 	odd := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" -_.", r)
+		return !unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit) && !strings.ContainsRune(" -_.'’", r)
 	}
 	if len(name) > 60 || !filepath.IsLocal(name) || strings.HasPrefix(name, ".") || strings.ContainsFunc(name, odd) {
-		return fmt.Errorf("%.60q cannot be the name of a node: use at most 60 letters, digits, spaces, dots, - and _", name)
+		return fmt.Errorf("%.60q cannot be the name of a node: use at most 60 letters, digits, spaces, dots, apostrophes, - and _", name)
 	}
 	return nil
 }

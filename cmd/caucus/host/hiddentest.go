@@ -61,7 +61,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	// Reuse the table downloaded earlier if the team is the same. A new token need not mean a new team, since removing a
 	// member changes it. So also reuse the table if the team predicts the same column, and offers no table now.
 	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
-		c.Taken = old
+		c.Taken, old.KeeperName = old, keeperName(old.Offer, offer, config.Folder)
 	}
 	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
 		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
@@ -79,6 +79,19 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	}
 	h.Terminal.Say("It learns from the table that %s has handed out.", c.Taken.KeeperName)
 	return c, learnFrom(c.Taken, dir, model)
+}
+
+// keeperName returns the newest known name of the member who made the old offer.
+func keeperName(old, now hiddentest.Offer, folder *state.Folder) string {
+	if now.Keeper == old.Keeper {
+		return now.KeeperName
+	}
+	for _, m := range configs.ReadLast(folder.Path("")).Teammates {
+		if m.ID == string(old.Keeper) {
+			return m.Name
+		}
+	}
+	return old.KeeperName
 }
 
 // learnFrom saves t, the training table given to students, in dir, and makes it the model's training data.

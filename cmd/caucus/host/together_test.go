@@ -139,10 +139,26 @@ func testTheTeacherChangesHerName(t *sim.T) {
 	ana := newPerson(t, "ana").serve("--join", teacher.members().JoinLink, "--model", "tree")
 	ana.eventually("GET /board", `"models":2`)
 
-	teacher.want(200, `"unnamed":false`, "PATCH /settings", `{"name":"Ms Núñez"}`)
-	ana.eventually("GET /board", `"keeper":"Ms Núñez".*"name":"Ms Núñez"`)
+	teacher.want(200, `"unnamed":false`, "PATCH /settings", `{"name":"Ms O'Núñez"}`)
+	ana.eventually("GET /board", `"keeper":"Ms O'Núñez".*"name":"Ms O'Núñez"`)
+	ana.want(200, `"taken":"Ms O'Núñez"`, "GET /settings", "")
+	teacher.Stop()
+	ana.serve().shows("the table that Ms O'Núñez has")
 	teacher.start("--data", teacher.path("plants.csv"), "--model", "bayes", "--hand-out")
-	if b := teacher.exactBoard(1); len(b.Entries) != 2 || teacher.markOf(1, "Ms Núñez").Tries != 1 || teacher.markOf(1, "ana").Tries != 1 {
+	if b := teacher.exactBoard(1); len(b.Entries) != 2 || teacher.markOf(1, "Ms O'Núñez").Tries != 1 || teacher.markOf(1, "ana").Tries != 1 {
 		t.Errorf("the next day: %+v", b)
 	}
+}
+
+func TestNamesOnTheBoard(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		for name, shown := range map[string]string{"D’Arcy": `"`, "प्रिया": `"`, "Together": ` \(`, "always no": ` \(`} {
+			ana.want(200, "", "PATCH /settings", `{"name":"`+name+`"}`)
+			ana.start("--node", "ana")
+			teacher.eventually("GET /board", `"name":"`+name+shown)
+		}
+		ana.start("--name", "ana").shows("is called ana again")
+		teacher.eventually("GET /board", `"name":"ana"`)
+	})
 }

@@ -126,6 +126,10 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 	}
 	next, notes := s.Last.Repeat(flags, typed, otherTask)
 	next.Script = s.script
+	if name := typed["name"]; next.KeepsName && name == s.Last.Folder && name != next.Name {
+		notes = append(notes, fmt.Sprintf("%s is called %s again. To start a node and keep its name, use --node", next.Name, name))
+		next.Name = name
+	}
 	again := maps.Clone(next.Settings)
 	maps.DeleteFunc(again, func(name, value string) bool {
 		return value == "" || typed[name] != "" || value != s.Last.Effective[name]

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -130,8 +131,11 @@ func (r result) note() string {
 	return strings.Join(notes, "; ")
 }
 
+// referenceName matches the names that a reader could take for Board.Together or Board.Always.
+var referenceName = regexp.MustCompile(`(?i)\b(together|always)\b`)
+
 // rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. Members with the same name
-// get their id appended, except the test's owner, whose id is in keeper.
+// get their id appended, except the test's owner, whose id is in keeper. So do those with a referenceName.
 func rank(board *api.Board, keeper string, isExact bool) {
 	loss := func(e api.Entry) float64 {
 		if board.IsNumber {
@@ -153,7 +157,7 @@ func rank(board *api.Board, keeper string, isExact bool) {
 	}
 	for i := range entries {
 		e := &entries[i]
-		if names[e.Name] > 1 && e.Node != keeper {
+		if names[e.Name] > 1 && e.Node != keeper || referenceName.MatchString(e.Name) {
 			e.Name += " (" + identity.ID(e.Node).Short() + ")"
 		}
 		if e.Rank > 0 {

@@ -17,6 +17,7 @@
 package hiddentest
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
 	"errors"
@@ -256,6 +257,11 @@ func (c *Contest) FetchTable(ctx context.Context) error {
 	return nil
 }
 
+// keeperName returns the present name of the member who made an offer.
+func (c *Contest) keeperName(o Offer) string {
+	return cmp.Or(c.team.Cluster.Name(o.Keeper), o.KeeperName)
+}
+
 // NewTableNotice returns a message for the user if a new table is waiting for the next start, and "" otherwise.
 func (c *Contest) NewTableNotice() string {
 	c.mu.Lock()
@@ -264,9 +270,9 @@ func (c *Contest) NewTableNotice() string {
 	case !c.Takes || c.next.Digest == "" || c.Taken != nil && c.Taken.Digest == c.next.Digest:
 		return ""
 	case c.Taken == nil:
-		return fmt.Sprintf("%s hands out a table. Your node takes it at its next start.", c.next.KeeperName)
+		return fmt.Sprintf("%s hands out a table. Your node takes it at its next start.", c.keeperName(c.next))
 	}
-	return fmt.Sprintf("%s hands out another table now. Your node takes it at its next start.", c.next.KeeperName)
+	return fmt.Sprintf("%s hands out another table now. Your node takes it at its next start.", c.keeperName(c.next))
 }
 
 // IsHandedOut reports whether the team has a contest that supplies a training table, so that a new member need not bring

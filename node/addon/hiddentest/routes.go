@@ -28,6 +28,15 @@ func (s routes) add() {
 	s.OnRemove = append(s.OnRemove, s.test.Forget)
 	s.WeightsReady = append(s.WeightsReady, s.test.IsReady)
 	s.Feeds = append(s.Feeds, s.memberFeed)
+	if atStart, taken := s.Setup.Now, s.test.Taken; atStart != nil && taken != nil {
+		s.Setup.Now = func() api.Setup {
+			setup := atStart()
+			if setup.Taken == taken.KeeperName { // after a PATCH, setup may be that of a node with another table
+				setup.Taken = s.test.keeperName(taken.Offer)
+			}
+			return setup
+		}
+	}
 	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
 	s.Route("GET /board", server.Public, s.board).Doc(nil, api.Board{},
 		"How good each member is on the test that one of them keeps. It is null if nobody does.")

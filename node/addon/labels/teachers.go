@@ -12,6 +12,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/node/api"
+	"caucus/node/api/shell"
 )
 
 // An owner is another node that has labelled rows.
@@ -163,7 +164,7 @@ func (s *Store) Labels() api.Labels {
 		out.Given[name] = o.news.Labels
 		if out.Used == 0 && o.news.Labels > maxLabels {
 			maxLabels = o.news.Labels
-			out.Note = fmt.Sprintf("to learn from the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, maxLabels, flag)
+			out.Note = fmt.Sprintf("to learn from the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, maxLabels, shell.Quote(flag))
 		}
 	}
 	return out

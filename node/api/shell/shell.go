@@ -37,7 +37,7 @@ func findShell() shell {
 func Quote(word string) string { return findShell().quote(word) }
 
 func (s shell) quote(word string) string {
-	special := " ()&;<>|$*?!'\"#`%^~{}[]\n\t"
+	special := " ()&;<>|$*?!'\"#`%^~{}[]\n\t‘’‚‛"
 	if s == unixShell || s == gitBash {
 		special += `\`
 	}
