@@ -39,7 +39,7 @@ func trainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			fmt.Println(strings.Join(describe.About(m.Card(), m, dropped), "\n"))
+			fmt.Println(strings.Join(describe.About(m.Card(), m, describe.LeftOut{Columns: dropped}), "\n"))
 			if save == "" {
 				return nil
 			}

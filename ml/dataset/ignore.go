@@ -25,6 +25,14 @@ func (f *file) findIgnored() (map[*table.Column]bool, error) {
 	return ignored, nil
 }
 
+// leaveOutFlag returns the flag to advise against a column. A teammate's file should stay the same table as the others'.
+func (f *file) leaveOutFlag() string {
+	if f.options.IsForeign {
+		return "ignore"
+	}
+	return "drop"
+}
+
 // ignore removes features from t. The rows keep their keys and groups, so t still matches the same table of a teammate.
 func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
 	if !slices.ContainsFunc(t.cells, func(c *table.Column) bool { return !ignored[c] }) {

@@ -29,9 +29,15 @@ func baseline(c ml.Card) string {
 	return text + "."
 }
 
+// LeftOut is a flag that leaves columns out of a model, with the columns that it has so far.
+type LeftOut struct {
+	Ignores bool // the flag is --ignore, and not --drop
+	Columns []string
+}
+
 // About says what a model predicts and how well, what it relies on, what it is made of, and how many rare cases it
-// finds. dropped lists the columns that --drop has removed.
-func About(card ml.Card, model ml.Model, dropped []string) []string {
+// finds.
+func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	facts := []string{Model(card)}
 	m, ok := model.(*train.Model)
 	if !ok {
@@ -47,7 +53,7 @@ func About(card ml.Card, model ml.Model, dropped []string) []string {
 	case f == nil:
 		lines = []string{madeOf}
 	case f.GiveAway != nil:
-		lines = []string{leakageWarning(card, dropped), rareCases(f.Rare), madeOf}
+		lines = []string{leakageWarning(card, out), rareCases(f.Rare), madeOf}
 	default:
 		lines = []string{relies(f) + madeOf, rareCases(f.Rare)}
 	}
@@ -66,7 +72,7 @@ func relies(f *ml.Facts) string {
 	return "It relies most on " + question.WithAnd(f.Relied()) + ". "
 }
 
-func leakageWarning(c ml.Card, dropped []string) string {
+func leakageWarning(c ml.Card, out LeftOut) string {
 	f := c.Facts
 	names, score, gives, that := question.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "that"
 	if c.Number != nil {
@@ -79,7 +85,11 @@ func leakageWarning(c ml.Card, dropped []string) string {
 	if f.Relies != nil && f.Relies[0].Column == f.GiveAway[0] {
 		text = fmt.Sprintf("It relies most on %s, which alone %s %s", names, gives, score)
 	}
-	return fmt.Sprintf("%s. If you won't know %s when you ask: --drop %s", text, that, shell.Quote(strings.Join(slices.Concat(dropped, f.GiveAway), ",")))
+	flag, columns := "drop", shell.Quote(strings.Join(slices.Concat(out.Columns, f.GiveAway), ","))
+	if out.Ignores {
+		flag = "ignore"
+	}
+	return fmt.Sprintf("%s. If you won't know %s when you ask: --%s %s", text, that, flag, columns)
 }
 
 func rareCases(r *ml.Rare) string {

@@ -147,7 +147,7 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 		return nil, err
 	}
 	config = h.assemble(d, s.model)
-	h.Terminal.Printf("%s\n", strings.Join(describe.About(d.Model.Card(), d.Model, config.Drop), "\n"))
+	h.Terminal.Printf("%s\n", strings.Join(describe.About(d.Model.Card(), d.Model, describe.LeftOut{Columns: config.Drop}), "\n"))
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}

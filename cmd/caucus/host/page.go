@@ -162,7 +162,7 @@ func (h *runner) setPlan(p *plan) {
 			Ignore: new(p.ignored()), With: &mailed,
 		},
 		Flowers: p.hasFlowers(), Command: resume.Restart(h.selected.Name, command),
-		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: describe.Kinds(), Switches: p.switchTexts(), LendsAnswers: m.Answers != "",
+		About: describe.About(card, c.Model, p.leftOut()), Notes: p.notes, Kinds: describe.Kinds(), Switches: p.switchTexts(), LendsAnswers: m.Answers != "",
 	}
 	for name, field := range pageFields(&shown.Settings) { // the remaining fields show the values of their flags
 		value := p.flags.Lookup(name).Value.String()
@@ -178,6 +178,14 @@ func (h *runner) setPlan(p *plan) {
 	}
 	h.plan = p
 	h.shown.Store(shown)
+}
+
+// leftOut says how the user leaves out columns. After --drop, a student would no longer have the table of her class.
+func (p *plan) leftOut() describe.LeftOut {
+	if p.config.HiddenTest.Taken != nil {
+		return describe.LeftOut{Ignores: true, Columns: p.ignored()}
+	}
+	return describe.LeftOut{Columns: p.config.Drop}
 }
 
 // ignored returns the columns of --ignore that the table has, as it spells them.

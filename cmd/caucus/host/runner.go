@@ -156,7 +156,7 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 // announce prints the running node's name and model, and sets up h.screen for it.
 func (h *runner) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
-	h.Terminal.Printf("%s runs until you press Ctrl-C. %s\n", terminal.Clean(n.Name()), strings.Join(describe.About(card, config.Model, config.Drop), "\n"))
+	h.Terminal.Printf("%s runs until you press Ctrl-C. %s\n", terminal.Clean(n.Name()), strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))
 	if app := h.plan.model.Upstream; app != "" {
 		h.Terminal.Printf("Its votes come from the program at %s.\n", terminal.Clean(app))
 	}
@@ -164,6 +164,7 @@ func (h *runner) announce() {
 		h.Terminal.Say("Note: the board calls you %s. Type your name on the page, under My node", n.Name())
 	}
 	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
+	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
 	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
 		s.privacyNote = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}

@@ -28,6 +28,7 @@ type screen struct {
 	before         *configs.Last                      // the node's last start; nil with "caucus up"
 	privacyNote    string                             // a note on what teammates learn; empty if the user has seen it
 	noData         bool                               // no table was given, so the model was trained on Iris
+	hasOwnTable    bool                               // a built-in model was trained on the user's file
 
 	alone  <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
 	tunnel string
@@ -197,12 +198,25 @@ func (s *screen) newNotes(ctx context.Context) []string {
 	}
 	notes = append(notes, describe.MemberNotes(team)...)
 	notes = append(notes, describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...)
+	if s.hasOwnTable && s.CanTakeTable() {
+		notes = append(notes, s.tableOffer())
+	}
 	if !s.joins() && len(team.Members) == 1 {
 		if other := s.neighbour(); other != "" {
 			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.restartCommand("join", other))
 		}
 	}
 	return slices.DeleteFunc(notes, s.seen)
+}
+
+// tableOffer says how to swap the user's table for the handed-out one.
+func (s *screen) tableOffer() string {
+	link := "LINK-OF-YOUR-TEAM"
+	if len(s.links) > 0 {
+		link = s.links[0].String()
+	}
+	return "Your team hands out a table for its test. To take that table in place of yours, press Ctrl-C and run:\n  " +
+		s.restartCommand("data", "") + shell.Flag("join", link)
 }
 
 // teamLeft returns a note if a join link has moved this node out of its previous team.

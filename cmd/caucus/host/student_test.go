@@ -158,3 +158,19 @@ func TestAStudentsFirstAnswerHasLearntWeights(t *testing.T) {
 		}
 	})
 }
+
+func TestTheTerminalLeadsToTheTableOfTheClass(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
+		leaky := []string{"water,petals,blooms"}
+		for i := range 300 {
+			leaky = append(leaky, fmt.Sprint(i*37%101, ",", []string{"none,no", "some,yes"}[i%2]))
+		}
+		teacher.serve("--data", teacher.write("leaky.csv", leaky), "--model", "tree", "--hand-out").shows("--drop petals")
+		link := teacher.link().String()
+		bo.serve("--data", bo.write("own.csv", plants(1)), "--label", "height", "--model", "tree", "--join", link)
+		bo.shows(fmt.Sprintf("serve --node bo --data= --join %q", link))
+		bo.start("--node", "bo", "--data=", "--join", link).shows("--ignore petals")
+		teacher.eventually("GET /board", `"name":"bo","model":"tree","rank"`)
+	})
+}

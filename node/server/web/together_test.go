@@ -42,6 +42,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 	teacher.openTab("#to-setup")
 	teacher.press("#team-name-field", "Dr Rivera"+kb.Enter)
 	teacher.see("#team-name-outcome", "see you as Dr Rivera")
+	ana.see("#my-data .headline", "The table of Dr Rivera")
 	ana.openTab("#to-test")
 	ana.see("#board-title", "Dr Rivera’s hidden test")
 

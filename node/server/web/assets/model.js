@@ -16,6 +16,12 @@ const onlyForLabels = ["bayes"];
 
 const kind = el("select", { id: "kind", "aria-describedby": "kind-about", onchange: showKind });
 
+const boardOffer = el("section", { id: "board-offer", class: "stack", hidden: true },
+  el("div", { class: "actions" }, el("p", { id: "board-offer-text", role: "status" }), takeButton("board")), outcome("board-outcome"));
+
+/** offerAboveBoard offers the handed-out table where a member sees that it has no rank. */
+export const offerAboveBoard = () => byId("board").before(boardOffer);
+
 export function modelPart() {
   watchSetup(show);
   return el("section", { id: "my-model", class: "stack" },
@@ -91,6 +97,7 @@ function showPlace(board) {
   const entries = board?.entries ?? [], own = entries.find((entry) => entry.own);
   if (!board || !own) {
     fill("model-place");
+    boardOffer.hidden = true;
     return;
   }
   const ranked = entries.filter(({ rank }) => rank).length;
@@ -100,18 +107,24 @@ function showPlace(board) {
       el("p", { class: "small" }, `${own.model}: ${board.is_number ? "error" : "accuracy"} ${own.text} on the test of ${board.keeper}`)]
     : [el("p", { class: "headline" }, "No place yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
   const canTake = !own.rank && board.is_main && !setup.taken && !setup.settings["hand-out"];
+  const offer = `${board.keeper} hands out a table for this test. Your own file is not deleted.`;
+  boardOffer.hidden = !canTake;
+  fill("board-offer-text", el("strong", null, "No place yet."), " ", offer);
   fill("model-place", el("div", { class: "banner" },
-    el("div", null, place, canTake && el("p", { class: "small" }, `${board.keeper} hands out a table for this test. Your own file is not deleted.`)),
-    canTake ? el("button", { id: "model-take", class: "primary", onclick: takeTable }, "Take that table")
-      : el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "See the board")));
+    el("div", null, place, canTake && el("p", { class: "small" }, offer)),
+    canTake ? takeButton("model") : el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "See the board")));
 }
 
-/** takeTable makes a student of the node. Its kind of model may not suit the new table, so it starts with auto. */
-function takeTable() {
-  change({ data: "", test: "", model: "auto" }, "model-outcome", ({ taken }) => ({
-    outcome: "data-outcome", focus: "data-outcome",
-    text: `Your model has learnt from the table of ${taken}.`,
-  }));
+/**
+ * takeButton makes a student of the node. Its kind of model may not suit the new table, so it starts with auto.
+ * @param {string} place the button has the id PLACE-take, and shows its progress in PLACE-outcome
+ */
+function takeButton(place) {
+  const take = () => change({ data: "", test: "", model: "auto" }, `${place}-outcome`, ({ taken }) => {
+    showTab(byId("to-setup"));
+    return { outcome: "data-outcome", focus: "data-outcome", text: `Your model has learnt from the table of ${taken}.` };
+  });
+  return el("button", { id: `${place}-take`, class: "primary", onclick: take }, "Take that table");
 }
 
 function goToBoard() {

@@ -1,11 +1,12 @@
 // Puts together what changes the node: the welcome, the tab "My node", and the switches of the tab "Privacy".
 import { call, hasPassword } from "./api.js";
+import { watchBoard } from "./board.js";
 import { bringData, dataPart, offerData } from "./data.js";
 import { byId, el, fill, prose, sentence } from "./dom.js";
 import { holdDropsUntil, pageShown } from "./drop.js";
 import { offerJoining, teamPart } from "./join.js";
 import { bringMail, mailPart } from "./mail.js";
-import { modelPart } from "./model.js";
+import { modelPart, offerAboveBoard } from "./model.js";
 import { askAboveBoard } from "./name.js";
 import { offerNewTables } from "./newtable.js";
 import { outcome, showLastDone, showProblem } from "./outcome.js";
@@ -53,6 +54,16 @@ function takeMail() {
   });
 }
 
+/** followKeepersName loads the settings again when the teacher has a new name, since they have it, too. */
+function followKeepersName() {
+  let name = "";
+  watchBoard((board) => {
+    if (!board) return;
+    if (name && board.keeper !== name) refresh().catch(console.error);
+    name = board.keeper;
+  });
+}
+
 async function start() {
   const { fixed } = await call("/settings");
   if (fixed) {
@@ -67,8 +78,10 @@ async function start() {
     byId("switches").hidden = false;
   });
   askAboveBoard();
+  offerAboveBoard();
   offerNewTables();
   await refresh();
+  followKeepersName();
   takeDrops();
   takeMail();
   for (const tab of ["setup-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them
