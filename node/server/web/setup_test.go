@@ -107,6 +107,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.seeAfterReload("predicts Survived")
 	teacher.click("#team-hand-out input")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
+	teacher.see("#invite-line", "caucus serve --join") // the line for a class comes a moment later, and resets "Copied"
 	teacher.copyInvitation("#team-hand-out-invite")
 	ana.join("#welcome-join", "ana")
 	teacher.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
