@@ -22,7 +22,7 @@ import (
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.Model.Card().Redacted(c.MinRows), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
-	card.LentAnswers = answers.Count(c.LentCopy, card.Card)
+	card.LentAnswers = answers.Count(c.LentCopy)
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
@@ -43,7 +43,7 @@ func (c Config) InCopy() string {
 	if c.lendsModel() {
 		return privacy.InCopy(c.Model.Card(), c.MinRows)
 	}
-	return privacy.InAnswers(answers.Count(c.LentCopy, c.Model.Card()))
+	return privacy.InAnswers(answers.Count(c.LentCopy))
 }
 
 // Export returns what a node with this configuration would lend, as a file that key signs. It starts no node.

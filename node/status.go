@@ -38,7 +38,7 @@ func (n *Node) Members(context.Context) api.Members {
 		reply.JoinProblem = problem.Error()
 	}
 	if n.switches.Here {
-		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend. " +
+		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend, or send you a file. " +
 			"That gives each member a copy of their model, which can have exact ranges and rare words of their table."
 	}
 	return reply

@@ -117,6 +117,9 @@ func removeCommand(a *asker) *cobra.Command {
 				return c.Remove(ctx, args[0])
 			}, func(r api.Removed) {
 				fmt.Printf("%s is removed. The team has a new link:\n\n  %s\n", clean(r.Name), describe.LineToPaste(r.Invitation))
+				if r.Note != "" {
+					fmt.Printf("\n%s To do so, start your node without it in --with.\n", clean(r.Note))
+				}
 				if len(r.Unconfirmed) > 0 {
 					fmt.Printf("\nSend it to those who were not reached: %s\n", clean(strings.Join(r.Unconfirmed, ", ")))
 				}

@@ -11,8 +11,10 @@ import (
 	"caucus/ml/dataset"
 )
 
+// MaxGroups is the largest number of groups in a Set.
+const MaxGroups = 100
+
 const (
-	maxGroups   = 100
 	maxMeans    = 10_000 // limit on groups × features, about 60 KB of JSON
 	groupSample = 10_000 // larger tables are subsampled to this many rows
 )
@@ -119,7 +121,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set 
 		ranged[j].Filled = 0
 	}
 	ranged = redacted(ranged, minRows)
-	for _, group := range halve(rows, minRows, min(maxGroups, maxMeans/len(rows[0].features))) {
+	for _, group := range halve(rows, minRows, min(MaxGroups, maxMeans/len(rows[0].features))) {
 		var cells []ml.Row
 		for _, p := range group {
 			s.groupOf[p.row], cells = len(s.Rows), append(cells, row(p.row))

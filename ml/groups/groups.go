@@ -116,7 +116,7 @@ func (s *Set) Check(card ml.Card) error {
 		return err
 	}
 	width := len(features(columns, nil))
-	if len(s.Rows) != len(s.Means) || len(s.Means) > maxGroups || len(s.Same) > ml.MaxColumns {
+	if len(s.Rows) != len(s.Means) || len(s.Means) > MaxGroups || len(s.Same) > ml.MaxColumns {
 		return errors.New("the groups of rows don't fit together")
 	}
 	for i, means := range s.Means {

@@ -83,8 +83,9 @@ const (
 // Removed is the reply of POST /members/{name}/remove.
 type Removed struct {
 	Name        string   `json:"name"`
-	Unconfirmed []string `json:"unconfirmed"` // members that need the new join link
-	Invitation  string   `json:"invitation"`  // the new arguments of "caucus serve" with which teammates join
+	Unconfirmed []string `json:"unconfirmed"`    // members that need the new join link
+	Invitation  string   `json:"invitation"`     // the new arguments of "caucus serve" with which teammates join
+	Note        string   `json:"note,omitempty"` // set if the member still votes here, from a file
 }
 
 // Finding is one line of GET /doctor.

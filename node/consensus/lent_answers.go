@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"fmt"
+	"slices"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -23,8 +24,9 @@ func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, no
 // withoutAnswers returns the outcome for a member that cannot be asked, and has lent an answer to none of the rows.
 func (r *Round) withoutAnswers(m *team.Member) voter {
 	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "it has lent its answers only for other rows"}
-	if lacking := m.Lacking(r.Rows.Filled()); lacking != nil {
-		v.reason += fmt.Sprintf(", or needs the column %.60s to find them", m.Columns[lacking[0]].Name)
+	lacking := m.Lacking(r.Rows.Filled())
+	if i := slices.IndexFunc(lacking, m.Model.(team.Answers).Needs); i >= 0 {
+		v.reason += fmt.Sprintf(", or needs the column %.60s to find them", m.Columns[lacking[i]].Name)
 	}
 	if m.Online {
 		v.outcome, v.reason = api.NotAsked, "because "+v.reason

@@ -18,8 +18,9 @@ func (s *Server) members(c *gin.Context) (any, error) {
 }
 
 func (s *Server) remove(c *gin.Context) (any, error) {
-	for _, m := range s.Team.Now().Members {
-		if m.Name == c.Param("name") && m.Lent != nil && m.Lent.Mailed && !s.Team.Cluster.Knows(m.ID) {
+	before := s.Team.Now()
+	for _, m := range before.Members {
+		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.Knows(m.ID) {
 			return nil, fmt.Errorf("%s votes from a file. Start your node without that file in --with", m.Name)
 		}
 	}
@@ -33,7 +34,13 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	}
 	s.forget(string(removed.ID))
 	s.Team.Refresh()
-	return api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}, nil
+	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}
+	for _, m := range s.Team.Now().Members {
+		if m.IsMailed() && (m.ID == removed.ID || before.Member(m.ID) == nil) {
+			reply.Note = fmt.Sprintf("The file of %s still votes on your node, until you take it out.", m.Name)
+		}
+	}
+	return reply, nil
 }
 
 // forget tells the add-ons that a member was removed, and reports whether any of them knew it.

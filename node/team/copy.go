@@ -9,6 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/groups"
 )
 
 // A Copy votes on this node in place of a member. It is a snapshot of the member's model, or of its Answers to some rows.
@@ -36,6 +37,8 @@ type CopyTable struct {
 type Answers interface {
 	ml.Model
 	CountUnknown(rows []ml.Row) int
+	Needs(column int) bool               // whether rows are found by this column
+	ByNearestGroup(*groups.Set) ml.Model // a rough model for exams, or nil
 }
 
 // IsAnswers reports whether the copy has only answers. c may be nil.
@@ -49,6 +52,21 @@ func (c *Copy) IsAnswers() bool {
 
 // HasLentModel reports whether this node has a copy of the member that can predict any row.
 func (m *Member) HasLentModel() bool { return m.Lent != nil && !m.Lent.IsAnswers() }
+
+// IsMailed reports whether the member is not online, and this node has its copy from a file (--with).
+func (m *Member) IsMailed() bool { return !m.Online && m.Lent != nil && m.Lent.Mailed }
+
+// ByNearestGroup returns m with the rough model that comes with its lent answers, or nil if there is none.
+func (m *Member) ByNearestGroup() *Member {
+	if !m.Lent.IsAnswers() || m.Lent.Profile == nil {
+		return nil
+	}
+	rough := m.AnsweredBy(m.Lent)
+	if rough.Model = m.Lent.Model.(Answers).ByNearestGroup(m.Lent.Profile.Groups); rough.Model == nil {
+		return nil
+	}
+	return rough
+}
 
 // IsLender reports whether teammates may fetch a copy of the member's model, or of its answers.
 func (c *Card) IsLender() bool { return c.Lends || c.LentAnswers > 0 }

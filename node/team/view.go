@@ -21,7 +21,8 @@ type Facts struct {
 	Others, Away []cluster.Member         // the teammates, and those that went offline: see Cluster.MembersAndAway
 	Cards        map[identity.ID]*Profile // every member's card, including this node's
 	Copies       map[identity.ID]*Copy
-	Labelled     int // incremented when labelled rows or test results change, to trigger a new evaluation
+	CopyNotes    []string // warnings about mailed copies
+	Labelled     int      // incremented when labelled rows or test results change, to trigger a new evaluation
 	Trust        Trust
 	Weights      api.Weights // Trust in the form that users see
 	OwnExam      OwnExam
@@ -75,6 +76,7 @@ func Build(f Facts) *View {
 	f.Cards = f.cardsWithCopies()
 	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnExam: f.OwnExam, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
+	v.Notes = slices.Clone(f.CopyNotes)
 	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
 		uses[m.Name]++

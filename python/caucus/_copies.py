@@ -16,6 +16,7 @@ from ._table import count_of
 PART_CELLS = 50_000  # the node gets the rows in parts of about this size
 PROGRESS_EVERY = 10.0  # seconds
 TRANSFER_TIMEOUT = 300.0
+NOT_ASKED = "this node lends nothing. Start it with lend=True, or with lend=test for its answers to these rows"
 
 
 def is_table(lend: Any) -> bool:
@@ -87,8 +88,8 @@ def tell_holders(holders: list[str]) -> None:
         print('Nobody has them yet. Stay until a teammate has joined, or send a file: node.save("NAME.caucus")')
 
 
-def save(node: Any, file: Any, is_unnamed: bool) -> None:
-    """Write what a node lends to a file."""
+def save(node: Any, file: Any, is_unnamed: bool, not_lent: str) -> None:
+    """Write what a node lends to a file. not_lent says why lending has failed, if it has."""
     path = Path(file)
     if path.suffix != ".caucus":
         raise ValueError(f'the name of the file ends in .caucus, such as "{path.stem}.caucus"')
@@ -96,7 +97,9 @@ def save(node: Any, file: Any, is_unnamed: bool) -> None:
     try:
         reply = node.ask("/export?" + urllib.parse.urlencode({"name": path.stem if is_unnamed else ""}))
     except RuntimeError as e:
-        raise RuntimeError(f"{e}, or with lend=test for its answers to these rows") from None
+        if "lends nothing" not in str(e):
+            raise
+        raise RuntimeError(f"There is no copy to save: {not_lent or NOT_ASKED}") from None
     unfinished = path.with_name(path.name + ".tmp")
     try:
         unfinished.write_bytes(base64.b64decode(reply["file"]))

@@ -136,6 +136,7 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     if "not_lent" in started:
         not_lent = in_python(started["not_lent"]) if answers else f'{started["not_lent"]}. {CHOOSE}'
     if not_lent:
+        node._not_lent = not_lent
         warnings.warn(f"The model votes, but it is not lent: {not_lent}", stacklevel=3)
     elif "in_copy" in started:
         what = "your answers" if answers else "the model"
@@ -167,6 +168,7 @@ class Node(contextlib.AbstractContextManager):
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels
         self._child, self._server, self._folder, self._unnamed = child, server, name, False
+        self._not_lent = ""
 
     def __reduce__(self):  # a copy asks the same node, but cannot close it
         return Node, (self.url, self.password, self.name, self.labels)
@@ -204,7 +206,7 @@ class Node(contextlib.AbstractContextManager):
 
     def save(self, file: Any) -> None:
         """Write what this node lends to a file, such as "bo.caucus". Teammates give it to share as with_."""
-        save(self, file, self._unnamed)
+        save(self, file, self._unnamed, self._not_lent)
 
     def close(self):
         """Leave the team."""

@@ -60,12 +60,8 @@ var ErrKilled = errors.New("the program was killed")
 func (l *Laptop) Serve(args ...string) error {
 	l.Stop()
 	var command host.Command
-	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	command.Flags(flags)
-	if err := flags.Parse(args); err != nil {
-		return err
-	}
-	if err := configs.ParseArgs(flags, flags.Args(), false); err != nil {
+	flags, err := parse(command.Flags, args)
+	if err != nil {
 		return err
 	}
 	l.Program, l.screen, l.ended = l.Start(), &screen{page: make(chan []string, 1)}, make(chan struct{})
@@ -84,6 +80,28 @@ func (l *Laptop) Serve(args ...string) error {
 	case <-l.ended:
 		return l.err
 	}
+}
+
+func parse(declare func(*pflag.FlagSet), args []string) (*pflag.FlagSet, error) {
+	flags := pflag.NewFlagSet("caucus", pflag.ContinueOnError)
+	declare(flags)
+	if err := flags.Parse(args); err != nil {
+		return nil, err
+	}
+	return flags, configs.ParseArgs(flags, flags.Args(), false)
+}
+
+// Export returns the file of "caucus export --save NAME.caucus" with args.
+func (l *Laptop) Export(name string, args ...string) ([]byte, error) {
+	var command host.Command
+	flags, err := parse(command.ExportFlags, args)
+	if err != nil {
+		return nil, err
+	}
+	program := l.Start()
+	defer program.Exit()
+	h := &host.Host{Machine: program.Machine, Terminal: terminal.New(io.Discard, io.Discard), Version: caucus.Version}
+	return h.Export(context.Background(), &command, flags, name)
 }
 
 // run runs the program until it ends or is killed.

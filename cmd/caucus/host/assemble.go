@@ -67,18 +67,23 @@ func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 	if d.Table != nil {
 		d.Drop = d.Table.Dropped // use the file's spelling of the column names
 	}
-	card := d.Model.Card()
-	switch {
-	case settings.Groups <= 0:
-	case d.rows != nil:
-		d.Groups = groups.OfRows(card.Columns, len(d.rows), func(i int) ml.Row { return d.rows[i] }, settings.Groups)
-	case d.Table != nil:
-		d.Groups = groups.Of(d.Table, settings.Groups, card)
-	}
-	if card.TakesFile() { // this model needs picture files, so it cannot be evaluated on the table's embeddings
+	d.Groups = d.groups(settings.Groups)
+	if d.Model.Card().TakesFile() { // this model needs picture files, so it cannot be evaluated on the table's embeddings
 		d.Table = nil
 	}
 	return d.Config
+}
+
+// groups clusters the model's rows into groups of at least minRows. It returns nil if minRows is 0, or there are no rows.
+func (d *draft) groups(minRows int) *groups.Set {
+	switch card := d.Model.Card(); {
+	case minRows <= 0:
+	case d.rows != nil:
+		return groups.OfRows(card.Columns, len(d.rows), func(i int) ml.Row { return d.rows[i] }, minRows)
+	case d.Table != nil:
+		return groups.Of(d.Table, minRows, card)
+	}
+	return nil
 }
 
 // awaitJoin waits for the node's first attempt to join. problem is a failure that the node will retry; err is a fatal one.

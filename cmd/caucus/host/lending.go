@@ -87,6 +87,7 @@ func (h *Host) lendAnswers(ctx context.Context, d *draft, settings configs.Model
 	if warning := w.Warning(); warning != "" {
 		d.notes = append(d.notes, warning)
 	}
+	w.AddMeans(ctx, d.groups(settings.Groups))
 	d.LentCopy, err = w.File()
 	return err
 }

@@ -97,9 +97,14 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 		at[row] = k
 	}
 	inTable := e.HeldOut.SortByKey(unseen.Rows)[:min(len(unseen.Rows), maxTableRows)]
-	votes := make([][]vote.Ballot, len(inTable))
+	rows := e.tableRows(v, inTable)
+	votes := e.onLentMeans(ctx, v, rows, inTable)
 	for k, row := range inTable {
-		votes[k] = slices.Clone(byGroup[e.groupOf(row)])
+		for j, b := range byGroup[e.groupOf(row)] {
+			if b.Abstain == "" {
+				votes[k][j] = b
+			}
+		}
 		if votes[k][0], err = e.ownBallot(v, unseen.Blurred[at[row]]); err != nil {
 			return nil, err
 		}
@@ -107,11 +112,24 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 			votes[k][j].Origin = vote.GroupMean
 		}
 	}
-	means := e.ownRows(v, e.tableRows(v, inTable), inTable, votes)
+	means := e.ownRows(v, rows, inTable, votes)
 	for k, row := range means {
 		means[k].GroupMeanShift = unseen.Blurred[at[row.TableRow]].Number - unseen.Answers[at[row.TableRow]].Number
 	}
 	return means, nil
+}
+
+// onLentMeans collects votes from lent answers, for when their owners cannot be asked about this node's means. Each row gets
+// the answer to the owner's nearest mean.
+func (e *Examiner) onLentMeans(ctx context.Context, v *team.View, rows question.Rows, inTable []int) [][]vote.Ballot {
+	q := collect.Questions{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
+	q.Answerers = func(m *team.Member) []*team.Member {
+		if rough := m.ByNearestGroup(); rough != nil && judge.OnTable(m) == vote.OtherRows {
+			return []*team.Member{rough}
+		}
+		return nil
+	}
+	return e.votes.Ask(ctx, v, q)
 }
 
 func (e *Examiner) meanOf(group int) ml.Row {

@@ -10,9 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
-	"reflect"
-	"slices"
 	"time"
 
 	"caucus/cluster/identity"
@@ -24,7 +21,6 @@ import (
 )
 
 const (
-	fileName    = "caucus copy"  // in the gzip header, it marks a parcel as a file
 	fileFormat  = "caucus model" // as in model files, so that an older release asks for an update
 	fileVersion = 7
 	maxFile     = (maxManifest + maxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
@@ -48,7 +44,6 @@ func WriteFile(key *identity.Key, name string, card team.Card, model []byte, vot
 	f.Manifest = manifest{Name: name, Card: card, ModelSum: sumOf(f.Model), VotesSum: sumOf(f.Votes)}.signedBy(key).signed
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
-	z.Name = fileName
 	err := cmp.Or(json.NewEncoder(z).Encode(f), z.Close())
 	return packed.Bytes(), err
 }
@@ -56,7 +51,11 @@ func WriteFile(key *identity.Key, name string, card team.Card, model []byte, vot
 // IsFile reports whether a file begins like one of WriteFile.
 func IsFile(start []byte) bool {
 	z, err := gzip.NewReader(bytes.NewReader(start))
-	return err == nil && z.Name == fileName
+	if err != nil {
+		return false
+	}
+	text, _ := io.ReadAll(io.LimitReader(z, 64)) // ignore the error: start is cut off
+	return bytes.Contains(text, []byte(`,"manifest":`))
 }
 
 // ReadFile loads an untrusted file of WriteFile.
@@ -106,62 +105,3 @@ func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Pa
 
 // Model returns the model or the answers in the parcel.
 func (p *Parcel) Model() ml.Model { return p.model }
-
-// A mailedCopy is a member from a file.
-type mailedCopy struct {
-	owner identity.ID
-	*team.Copy
-}
-
-// addMailed adds the members from files to the team's copies, so that each owner counts once. Of two copies, the newer wins.
-func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) {
-	for _, mailed := range e.mailed {
-		owner := e.ownerOf(mailed, copies)
-		if old := copies[owner]; owner != e.team.Now().Self.ID && (old == nil || mailed.isNewerThan(old)) {
-			copies[owner] = mailed.Copy
-		}
-	}
-}
-
-func (m mailedCopy) isNewerThan(other *team.Copy) bool {
-	if other.Mailed && min(m.Profile.Edition.Run, other.Profile.Edition.Run) == 0 {
-		return m.Time.After(other.Time)
-	}
-	return other.Profile != nil && m.Profile.Edition.After(other.Profile.Edition)
-}
-
-// ownerOf returns the id under which a mailed copy votes. "caucus export" and "caucus train" need no node, and so their
-// files don't have the key of one. Their owners are recognised by isSameOwner.
-func (e *exchange) ownerOf(mailed mailedCopy, copies map[identity.ID]*team.Copy) identity.ID {
-	v := e.team.Now()
-	if mailed.owner == v.Self.ID || e.team.Cluster.Knows(mailed.owner) {
-		return mailed.owner
-	}
-	for _, m := range slices.Concat(v.Members, v.Away) {
-		if card := e.team.CardOf(m.ID); card != nil && mailed.isSameOwner(cmp.Or(e.team.Cluster.Name(m.ID), e.team.Folder.Name()), card) {
-			return m.ID
-		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(copies)) {
-		if c := copies[id]; c.Profile != nil && mailed.isSameOwner(c.Name, &c.Profile.Card) {
-			return id
-		}
-	}
-	return mailed.owner
-}
-
-// isSameOwner reports whether a card describes the table of the mailed copy, and also has its name or its very model.
-func (m mailedCopy) isSameOwner(name string, card *team.Card) bool {
-	a, b := m.Profile, card
-	sameRange := func(x, y ml.Column) bool {
-		return x.Name == y.Name && x.Min == y.Min && x.Max == y.Max && x.Typical == y.Typical
-	}
-	if a.Rows != b.Rows || a.Target != b.Target || !slices.EqualFunc(a.Columns, b.Columns, sameRange) {
-		return false
-	}
-	if a.Groups != nil && b.Groups != nil && a.Least == b.Least && !a.Groups.SameTable(b.Groups) {
-		return false
-	}
-	sameScores := a.Accuracy == b.Accuracy && a.Balanced == b.Balanced && reflect.DeepEqual(a.Number, b.Number)
-	return name == m.Name || a.IsBuiltIn() && a.Kind == b.Kind && sameScores
-}

@@ -6,7 +6,7 @@
 //	votes     its held-out votes, which only somebody with the same table can decrypt       package heldout
 //
 // A parcel comes in three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file
-// (file.go). In each case it becomes a team.Copy, which is examined and weighed like any member.
+// (file.go, mailed.go). In each case it becomes a team.Copy, which is examined and weighed like any member.
 //
 // Only the newest manifest of an owner counts, and the end of lending is a manifest too. So the order in which news arrives
 // does not matter. transfer.go and download.go move the parts, and copies.go stores them.
@@ -15,6 +15,7 @@ package lend
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -50,6 +51,7 @@ type exchange struct {
 
 	showing sync.Mutex
 	shown   map[identity.ID]*team.Copy
+	notes   []string
 }
 
 // Start loads the saved copies and begins to exchange copies with teammates. Call it before the cluster starts.
@@ -89,10 +91,10 @@ func (e *exchange) show() {
 	defer e.showing.Unlock()
 	e.copies.Prune(e.isLent)
 	all := e.copies.All()
-	e.addMailed(all)
-	if !maps.Equal(all, e.shown) {
-		e.shown = all
-		e.team.Update(func(f *team.Facts) { f.Copies = all })
+	notes := e.addMailed(all)
+	if !maps.Equal(all, e.shown) || !slices.Equal(notes, e.notes) {
+		e.shown, e.notes = all, notes
+		e.team.Update(func(f *team.Facts) { f.Copies, f.CopyNotes = all, notes })
 	}
 }
 

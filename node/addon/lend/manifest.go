@@ -106,15 +106,20 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 	if !bytes.Equal(sumOf(p.file), p.ModelSum) || !bytes.Equal(sumOf(p.votes), p.VotesSum) || len(p.votes) > maxVotes {
 		return errors.New("it was changed after its owner had signed it")
 	}
-	if p.Card.Lends == answers.Is(p.file) || p.Card.LentAnswers != answers.Count(p.file, p.Card.Card) {
+	if p.Card.Lends == answers.Is(p.file) || p.Card.LentAnswers != answers.Count(p.file) {
 		return errors.New("it holds something else than its card says")
 	}
 	if old != nil && bytes.Equal(old.File, p.file) && team.Fits(old.Model, p.Card.Card) {
 		p.model = old.Model
 		return nil
 	}
-	p.model, err = Read(p.file, p.Card.Card)
-	return err
+	if p.model, err = Read(p.file, p.Card.Card); err != nil {
+		return err
+	}
+	if m, ok := p.model.(interface{ KeepsRows() bool }); ok && m.KeepsRows() { // or "caucus privacy FILE" would not be true
+		return errors.New("its model has rows inside, which a copy never has")
+	}
+	return nil
 }
 
 // asCopy returns a loaded parcel as the team uses it. own has this node's table, and may be nil.

@@ -23,6 +23,10 @@ func (e *exchange) addRoutes(s *server.Server) {
 		"Which online members have the copy of this node. It waits a moment for copies that are on their way.")
 	s.Route("GET /export", server.Owner, e.export).Doc(nil, api.Export{},
 		"What this node lends, as a file for --with. ?name= gives its member another name.")
+	s.OnRemove = append(s.OnRemove, func(string) bool {
+		e.show() // a file may now vote in place of the member, and the reply says so
+		return false
+	})
 	s.OnLeave = append(s.OnLeave, func(ctx context.Context) {
 		if e.own.run != 0 {
 			e.own.leave()

@@ -56,7 +56,7 @@ var (
 var (
 	Offline     = Kind{"offline", "offline"}
 	Fitting     = Kind{"fitting", "not measured yet: it is still testing its model on its own rows"}
-	NotAsked    = Kind{"not_asked", "not measured: has other rows than you, and has lent no copy"}
+	NotAsked    = Kind{"not_asked", "not measured: has other rows than you, and has lent {{if .answers}}only answers{{else}}no copy{{end}}"}
 	NoAnswer    = Kind{"no_answer", "no answer to any row"}
 	Untestable  = Kind{"untestable", "cannot be tested on rows that it has learnt from"}
 	ByCopy      = Kind{"by_copy", "a copy of its model voted. If that has learnt from these rows, it looks too good here"}

@@ -272,7 +272,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	case len(counts) > 0:
 		return notesOn[origin], nil
 	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
-		return finding.NotAsked, nil
+		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers()}
 	case OnTable(m) == vote.Learnt && b.Table == nil:
 		return finding.Untestable, nil
 	}

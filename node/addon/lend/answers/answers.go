@@ -5,8 +5,11 @@
 //
 //	"caucus answers\n"
 //	32 bytes    salt, so that a row has other keys in a file for other rows
+//	4 bytes     number of rows; equal rows share a record
+//	1 byte      number of groups
 //	1 per column of the card: 1 if the column is part of the key, else 0
-//	records, sorted by key:
+//	a record for the mean of each group on the owner's card, with the key 0: see groups.go
+//	records for the rows, sorted by key:
 //	  8 bytes   key: the start of SHA-256(salt, rowmatch.QuestionHash)
 //	  2 bytes   index of the label; 65535 if the model abstains
 //	  a float32 probability for each label (all 0 if the model has none) or, in regression, one float64
@@ -23,6 +26,7 @@ import (
 	"sort"
 
 	"caucus/ml"
+	"caucus/ml/groups"
 	"caucus/ml/rowmatch"
 )
 
@@ -31,6 +35,11 @@ const (
 	keySize   = 8
 	labelSize = 2
 	abstains  = math.MaxUint16
+
+	// Offsets in the header.
+	rowsAt    = len(magic) + sha256.Size
+	groupsAt  = rowsAt + 4
+	columnsAt = groupsAt + 1
 
 	// MaxSize is the size limit of a file in bytes.
 	MaxSize = 32 << 20
@@ -45,10 +54,12 @@ func recordSize(card ml.Card) int {
 	return keySize + labelSize + 4*len(card.Labels)
 }
 
-func headerSize(card ml.Card) int { return len(magic) + sha256.Size + len(card.Columns) }
+func headerSize(card ml.Card) int { return columnsAt + len(card.Columns) }
 
 // MaxRows returns how many answers of a model with this card fit into a file, rounded down to a hundred.
-func MaxRows(card ml.Card) int { return (MaxSize - headerSize(card)) / recordSize(card) / 100 * 100 }
+func MaxRows(card ml.Card) int {
+	return ((MaxSize-headerSize(card))/recordSize(card) - groups.MaxGroups) / 100 * 100
+}
 
 func keyOf(salt, row hash) []byte {
 	sum := sha256.Sum256(append(salt[:], row[:]...))
@@ -58,19 +69,20 @@ func keyOf(salt, row hash) []byte {
 // Is reports whether a file has answers, and not a model.
 func Is(file []byte) bool { return bytes.HasPrefix(file, []byte(magic)) }
 
-// Count returns the number of answers in a file, or 0 if it is a file of another kind.
-func Count(file []byte, card ml.Card) int {
-	if !Is(file) {
+// Count returns the number of answered rows in a file, or 0 if it is a file of another kind.
+func Count(file []byte) int {
+	if !Is(file) || len(file) < columnsAt {
 		return 0
 	}
-	return (len(file) - headerSize(card)) / recordSize(card)
+	return int(binary.LittleEndian.Uint32(file[rowsAt:]))
 }
 
 // A Model answers from a file. It searches the file's bytes, and so needs no more memory than these.
 type Model struct {
 	card    ml.Card
 	salt    hash
-	keyed   []int // indexes of the columns in the key
+	keyed   []int  // indexes of the columns in the key
+	means   []byte // the records for the groups
 	records []byte
 	size    int // bytes of one record
 }
@@ -78,11 +90,13 @@ type Model struct {
 // Read opens an untrusted file. card is that of the model which gave the answers.
 func Read(file []byte, card ml.Card) (*Model, error) {
 	m := &Model{card: card, size: recordSize(card)}
-	if Count(file, card) <= 0 || (len(file)-headerSize(card))%m.size != 0 {
+	body := file[min(headerSize(card), len(file)):]
+	if Count(file) <= 0 || len(body)%m.size != 0 || len(body)/m.size <= int(file[groupsAt]) {
 		return nil, errors.New("its answers don't fit to its card")
 	}
-	m.salt, m.records = hash(file[len(magic):]), file[headerSize(card):]
-	for j, isKeyed := range file[len(magic)+sha256.Size : headerSize(card)] {
+	end := int(file[groupsAt]) * m.size
+	m.salt, m.means, m.records = hash(file[len(magic):]), body[:end], body[end:]
+	for j, isKeyed := range file[columnsAt:headerSize(card)] {
 		if isKeyed == 1 {
 			m.keyed = append(m.keyed, j)
 		}
@@ -92,6 +106,9 @@ func Read(file []byte, card ml.Card) (*Model, error) {
 
 // Card returns the card of the model which gave the answers.
 func (m *Model) Card() ml.Card { return m.card }
+
+// Needs reports whether the column with this index is needed to find a row.
+func (m *Model) Needs(column int) bool { return slices.Contains(m.keyed, column) }
 
 // find returns the record of a row without its key, or nil.
 func (m *Model) find(row ml.Row) []byte {

@@ -93,15 +93,15 @@ func TestHalfAMillionRowsWithTenLabels(t *testing.T) {
 		rows[i] = row(float64(i), "")
 	}
 	file, m := lend(t, rows)
-	if len(file) > answers.MaxSize || answers.Count(file, card) != len(rows) {
-		t.Fatalf("%d bytes have %d answers", len(file), answers.Count(file, card))
+	if len(file) > answers.MaxSize || answers.Count(file) != len(rows) {
+		t.Fatalf("%d bytes have %d answers", len(file), answers.Count(file))
 	}
 	for i := 0; i < len(rows); i += 997 {
 		if got, _ := m.Predict(t.Context(), rows[i:i+1]); got[0].Abstain != "" || got[0].Label != i%10 || got[0].Probabilities[i%10] != 1 {
 			t.Fatalf("row %d has %+v", i, got[0])
 		}
 	}
-	if err := answers.Check(card, 671_001); err == nil || !strings.Contains(err.Error(), "671,000 rows at most") {
+	if err := answers.Check(card, 670_901); err == nil || !strings.Contains(err.Error(), "670,900 rows at most") {
 		t.Errorf("one row too many: %v", err)
 	}
 }
@@ -112,5 +112,11 @@ func TestACutFileIsRefused(t *testing.T) {
 		if _, err := answers.Read(file[:size], card); err == nil {
 			t.Errorf("%d of %d bytes are read", size, len(file))
 		}
+	}
+}
+
+func TestEqualRowsAreAllCounted(t *testing.T) {
+	if file, _ := lend(t, []ml.Row{row(1, "a"), row(1, "a"), row(2, "a")}); answers.Count(file) != 3 {
+		t.Errorf("3 rows are counted as %d", answers.Count(file))
 	}
 }

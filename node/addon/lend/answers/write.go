@@ -23,6 +23,7 @@ type Writer struct {
 	keyed   []int
 	hashes  []hash
 	records [][]byte // one for each hash; File fills in the keys
+	means   [][]byte // a record for each group
 
 	abstained int
 	reason    string // why the model abstained the first time
@@ -124,5 +125,6 @@ func (w *Writer) File() ([]byte, error) {
 	for _, j := range w.keyed {
 		isKeyed[j] = 1
 	}
-	return slices.Concat([]byte(magic), salt[:], isKeyed, bytes.Join(sorted, nil)), nil
+	counts := append(binary.LittleEndian.AppendUint32(nil, uint32(w.Len())), byte(len(w.means)))
+	return slices.Concat([]byte(magic), salt[:], counts, isKeyed, bytes.Join(w.means, nil), bytes.Join(sorted, nil)), nil
 }

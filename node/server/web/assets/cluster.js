@@ -43,8 +43,9 @@ async function remove(member) {
   if (!confirm(`Remove ${member.name}? It can come back only with a new join link.`)) return;
   let text;
   try {
-    const { name, unconfirmed } = await call(`/members/${encodeURIComponent(member.id)}/remove`, {});
+    const { name, unconfirmed, note } = await call(`/members/${encodeURIComponent(member.id)}/remove`, {});
     text = `${name} is removed.`;
+    if (note) text += ` ${note}`;
     if (unconfirmed?.length) text += ` Send the new join link to ${unconfirmed.join(", ")}: they did not get it.`;
   } catch (problem) {
     text = sentence(problem.message);

@@ -1,0 +1,63 @@
+package answers
+
+import (
+	"context"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/groups"
+	"caucus/node/question"
+)
+
+// A teammate with another table has no known answer for any lent row, so she could not notice swapped labels or another
+// unit. For her, a file also has the model's answers to the means of its groups, which any member may ask a running node.
+
+// AddMeans asks the model about the mean of each group. s may be nil. It adds nothing if the model fails on such made-up
+// rows, or has a rate limit.
+func (w *Writer) AddMeans(ctx context.Context, s *groups.Set) {
+	if s == nil || w.card.MaxRows > 0 {
+		return
+	}
+	columns := s.ColumnsOf(w.card)
+	means := question.Rows{Names: question.NamesOf(slices.Concat(columns, s.Same))}
+	for group := range s.Rows {
+		row := s.MeanRow(columns, group)
+		for _, c := range s.Same {
+			row = append(row, ml.Parse(c.Example()))
+		}
+		means.Values = append(means.Values, row)
+	}
+	predictions, err := w.model.Predict(ctx, means.For(w.card, question.NamesOf(w.card.Columns)))
+	if err != nil {
+		return
+	}
+	for _, p := range predictions {
+		w.means = append(w.means, w.encode(p))
+	}
+}
+
+// ByNearestGroup returns a rough model for exams: it answers each row as the lender answered the nearest mean of s. It
+// returns nil if the file has no answers for these groups.
+func (m *Model) ByNearestGroup(s *groups.Set) ml.Model {
+	if s == nil || len(m.means) == 0 || len(m.means) != len(s.Rows)*m.size {
+		return nil
+	}
+	return nearestGroup{m, s}
+}
+
+type nearestGroup struct {
+	answers *Model
+	groups  *groups.Set
+}
+
+func (n nearestGroup) Card() ml.Card { return n.answers.card }
+
+func (n nearestGroup) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	m, columns := n.answers, n.groups.ColumnsOf(n.Card())
+	asked := question.Rows{Names: question.NamesOf(m.card.Columns), Values: rows}
+	predictions := make([]ml.Prediction, len(rows))
+	for i, row := range asked.For(ml.Card{Columns: columns}, question.NamesOf(columns)) {
+		predictions[i] = m.decode(m.means[n.groups.Nearest(columns, row)*m.size:][keySize:m.size])
+	}
+	return predictions, nil
+}

@@ -1,0 +1,108 @@
+package lend
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/team"
+)
+
+// A mailedCopy is a member from a file.
+type mailedCopy struct {
+	owner identity.ID
+	*team.Copy
+}
+
+// addMailed adds the members from files to the team's copies, so that each owner counts once. Of two copies, the newer wins.
+// The notes name the files that count as one with another member, though they may come from somebody else.
+func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string) {
+	for _, mailed := range e.mailed {
+		owner, note := mailed.ownerAmong(e.possibleOwners(copies))
+		old := copies[owner]
+		if note == "" && old != nil && old.Mailed && old.Name != mailed.Name {
+			note = fmt.Sprintf("the files of %s and %s come from one node, so only the newer votes", old.Name, mailed.Name)
+		}
+		if owner != e.team.Now().Self.ID && (old == nil || mailed.replaces(old)) {
+			copies[owner] = mailed.Copy
+		}
+		if note != "" && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
+
+// replaces reports whether m is newer than another copy of its owner. Only the copies of a node have editions.
+func (m mailedCopy) replaces(other *team.Copy) bool {
+	if other.Profile == nil || m.Profile.Edition.Run == 0 || other.Profile.Edition.Run == 0 {
+		return !m.Time.Before(other.Time)
+	}
+	return m.Profile.Edition.After(other.Profile.Edition)
+}
+
+type namedCard struct {
+	name string
+	*team.Card
+}
+
+// possibleOwners returns this node, its teammates and the owners of the copies, as far as their cards are known.
+func (e *exchange) possibleOwners(copies map[identity.ID]*team.Copy) map[identity.ID]namedCard {
+	v, all := e.team.Now(), map[identity.ID]namedCard{}
+	for id, c := range copies {
+		if c.Profile != nil {
+			all[id] = namedCard{c.Name, &c.Profile.Card}
+		}
+	}
+	for _, m := range slices.Concat(v.Members[1:], v.Away) {
+		if card := e.team.CardOf(m.ID); card != nil && e.team.Cluster.Knows(m.ID) {
+			all[m.ID] = namedCard{cmp.Or(e.team.Cluster.Name(m.ID), m.Name), card}
+		}
+	}
+	all[v.Self.ID] = namedCard{e.team.Folder.Name(), &v.Self.Card}
+	return all
+}
+
+// ownerAmong returns the id under which a mailed copy votes. "caucus export" and "caucus train" need no node, and so their
+// files don't have the key of one. Such a file belongs to the member with its name, or else to one with its very model.
+func (m mailedCopy) ownerAmong(members map[identity.ID]namedCard) (_ identity.ID, note string) {
+	if _, ok := members[m.owner]; ok {
+		return m.owner, ""
+	}
+	ids := slices.Sorted(maps.Keys(members))
+	for _, id := range ids {
+		if other := members[id]; other.name == m.Name {
+			if !m.hasModelOf(other.Card) {
+				note = fmt.Sprintf("two models are named %s, so only one votes. Take out the old file, or have it saved under another name", m.Name)
+			}
+			return id, note
+		}
+	}
+	for _, id := range ids {
+		if other := members[id]; m.hasModelOf(other.Card) {
+			return id, fmt.Sprintf("the file of %s has the same table and model as %s, so they count once", m.Name, other.name)
+		}
+	}
+	return m.owner, ""
+}
+
+func (m mailedCopy) hasTableOf(other *team.Card) bool {
+	own := m.Profile
+	sameRange := func(a, b ml.Column) bool {
+		return a.Name == b.Name && a.Min == b.Min && a.Max == b.Max && a.Typical == b.Typical
+	}
+	if own.Rows != other.Rows || own.Target != other.Target || !slices.EqualFunc(own.Columns, other.Columns, sameRange) {
+		return false
+	}
+	return own.Groups == nil || other.Groups == nil || own.Least != other.Least || own.Groups.SameTable(other.Groups)
+}
+
+func (m mailedCopy) hasModelOf(other *team.Card) bool {
+	own := m.Profile
+	sameScores := own.Accuracy == other.Accuracy && own.Balanced == other.Balanced && reflect.DeepEqual(own.Number, other.Number)
+	return own.IsBuiltIn() && own.Kind == other.Kind && sameScores && m.hasTableOf(other)
+}
