@@ -1,6 +1,6 @@
 // Command owners measures whether people are better off with their team than alone, with real nodes:
 //
-//	owners [-rows 300] [-alike] [-lend] FOLDER
+//	owners [-rows 300] [-alike] [-lend] [-mail] FOLDER
 //
 // FOLDER has tables called NAME.labels.csv or NAME.number.csv, also with .gz. Each has the columns owner and answer.
 // Every owner learns from half of its rows, and asks its own node about the other half.
@@ -65,6 +65,7 @@ func main() {
 	maxRows := flag.Int("rows", 300, "each owner learns from at most so many")
 	alike := flag.Bool("alike", false, "first deal the rows out by chance")
 	lend := flag.Bool("lend", false, "all lend their models")
+	mail := flag.Bool("mail", false, "the nodes never meet, but send files: with -lend their models, or else their answers")
 	flag.Parse()
 	files, _ := filepath.Glob(filepath.Join(flag.Arg(0), "*.*.csv*"))
 	if len(files) == 0 {
@@ -77,7 +78,7 @@ func main() {
 		t := &table{name: parts[0], owners: ownersOf(teams.Read(file, "answer"), *alike)}
 		for seed := range uint64(splits) {
 			log.Printf("%s, split %d", t.name, seed+1)
-			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend}, seed, *maxRows, v)
+			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend}, *mail, seed, *maxRows, v)
 		}
 		tables = append(tables, t)
 	}
@@ -108,7 +109,7 @@ func ownersOf(all teams.Rows, alike bool) (owners []*owner) {
 	return owners
 }
 
-func (t *table) measure(setup teams.Setup, seed uint64, maxRows int, v *verdicts) {
+func (t *table) measure(setup teams.Setup, byMail bool, seed uint64, maxRows int, v *verdicts) {
 	random := rand.New(rand.NewPCG(seed, 1))
 	var learnt, asked []teams.Rows
 	for _, o := range t.owners {
@@ -117,7 +118,13 @@ func (t *table) measure(setup teams.Setup, seed uint64, maxRows int, v *verdicts
 		learnt = append(learnt, o.rows.Pick(order[half:min(half+maxRows, len(order))]))
 		asked = append(asked, o.rows.Pick(order[:half]))
 	}
-	nodes, stop := setup.Start(learnt)
+	var nodes []teams.Node
+	var stop func()
+	if byMail {
+		nodes, stop = setup.StartByMail(learnt, asked)
+	} else {
+		nodes, stop = setup.Start(learnt)
+	}
 	defer stop()
 	for i, o := range t.owners {
 		before := o.gain()
@@ -225,7 +232,7 @@ func printErrors(tables []*table) {
 			}
 			means = append(means, stat.GeometricMean(all[len(all)-len(t.owners):], nil))
 		}
-		fmt.Printf("%-24s%8.2f %8.2f   %d of %d  %s\n",
+		fmt.Printf("%-24s%8.3f %8.2f   %d of %d  %s\n",
 			cmp.Or(way, "nothing said"), stat.GeometricMean(means, nil), slices.Max(all), len(worse), len(all), strings.Join(worse, ", "))
 	}
 }

@@ -49,11 +49,7 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 			Check(err)
 			c.Join = []identity.Link{link}
 		}
-		n, err := node.Start(context.Background(), c)
-		Check(err)
-		Check(<-n.Joined())
-		_, password, _ := strings.Cut(n.PageLink(), "#password=")
-		nodes = append(nodes, Node{api.NewClient(n.URL(), password), n})
+		nodes = append(nodes, start(c))
 	}
 	uncredited := map[string]int{} // per member, the number of nodes that suspect it of leakage
 	for _, n := range nodes {
@@ -69,12 +65,22 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 	for _, n := range nodes {
 		n.wait(func() bool { return (!s.Lend || n.hasCredits(uncredited)) && n.hasMeasured() })
 	}
-	return nodes, func() {
-		for _, n := range nodes {
-			n.node.Close()
-		}
-		os.RemoveAll(root)
+	return nodes, func() { stopAll(nodes, root) }
+}
+
+func start(c node.Config) Node {
+	n, err := node.Start(context.Background(), c)
+	Check(err)
+	Check(<-n.Joined())
+	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	return Node{api.NewClient(n.URL(), password), n}
+}
+
+func stopAll(nodes []Node, home string) {
+	for _, n := range nodes {
+		n.node.Close()
 	}
+	os.RemoveAll(home)
 }
 
 func (s Setup) config(i int, rows Rows) node.Config {

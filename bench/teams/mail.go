@@ -1,0 +1,61 @@
+package teams
+
+import (
+	"context"
+	"io"
+	"os"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/machine"
+	"caucus/node"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/lend/answers"
+	"caucus/node/question"
+)
+
+// StartByMail is like Start, but the nodes never meet: each gets the files of the others. With Lend, a file has a model.
+// Without, it has only the answers to the rows of asked.
+func (s Setup) StartByMail(tables, asked []Rows) (nodes []Node, stop func()) {
+	root, err := os.MkdirTemp("", "team")
+	Check(err)
+	m := machine.This()
+	m.Home = root
+	var configs []node.Config
+	var mailed []*lend.Parcel
+	for i, rows := range tables {
+		c := s.config(i, rows)
+		if !s.Lend {
+			c.LentCopy = answersTo(asked, c)
+		}
+		file, err := c.Export(identity.Generate())
+		Check(err)
+		parcel, err := lend.ReadFile(file)
+		Check(err)
+		configs, mailed = append(configs, c), append(mailed, parcel)
+	}
+	for i, c := range configs {
+		c.Machine, c.LentCopy, c.Mailed = m, nil, slices.Concat(mailed[:i], mailed[i+1:])
+		n := start(c)
+		n.wait(n.hasMeasured)
+		nodes = append(nodes, n)
+	}
+	return nodes, func() { stopAll(nodes, root) }
+}
+
+func answersTo(asked []Rows, c node.Config) []byte {
+	card := c.Model.Card().Redacted(c.MinRows)
+	w := answers.NewWriter(c.Model, card, nil)
+	for _, rows := range asked {
+		file, err := question.Open(card, rows.Test().CSV, nil)
+		Check(err)
+		for chunk, err := file.Next(); err != io.EOF; chunk, err = file.Next() {
+			Check(err)
+			Check(w.Add(context.Background(), chunk.Rows))
+		}
+	}
+	w.AddMeans(context.Background(), c.Groups)
+	file, err := w.File()
+	Check(err)
+	return file
+}
