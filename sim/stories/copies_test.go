@@ -14,9 +14,16 @@ import (
 )
 
 // export saves what a node lends, so that others can start with=PERSON.
-func (s *story) export(p *person, _ []string) {
+// With the word "table", it runs "caucus export" on the person's table.
+func (s *story) export(p *person, words []string) {
 	exported, err := laptop.Call[api.Export](p.Laptop, "GET /export", nil)
-	if p.Runs() && (err == nil) != p.lends() {
+	if len(words) > 0 {
+		s.file(p, "own")
+		exported.File, err = p.Export(p.Name, p.path("own"), "--label=result", "--model=tree", "--drop="+secretColumns)
+		if err != nil && !p.isEdited {
+			s.broken("a table is not exported", "%s: %v", p.Name, err)
+		}
+	} else if p.Runs() && (err == nil) != p.lends() {
 		s.broken("a copy is saved or refused against the settings", "%s: %v", p.Name, err)
 	}
 	if err == nil && p.hasTable() {
@@ -49,6 +56,7 @@ func (p *person) addFileSettings(now settings) settings {
 	saved := configs.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
 	for _, name := range fileSettings {
 		now[name], _, _ = strings.Cut(filepath.Base(saved[name]), ".")
+		now[name], _, _ = strings.Cut(now[name], "-") // an upload has a number, as in cy-2.caucus
 	}
 	return now
 }
@@ -209,9 +217,14 @@ func TestACopyStaysInItsTeam(t *testing.T) {
 }
 
 func TestAFileCountsOnceAndIsNotPassedOn(t *testing.T) {
+	t.Run("from a node", func(t *testing.T) { playMail(t, "cy exports") })
+	t.Run("from a table", func(t *testing.T) { playMail(t, "cy exports table") })
+}
+
+func playMail(t *testing.T, export string) {
 	play(t, `
 		cy types data=own model=tree lend=true
-		cy exports
+		`+export+`
 		cy stops
 		ana types data=own model=tree with=cy lend=true
 		bo types data=own model=tree join=ana
@@ -225,5 +238,9 @@ func TestAFileCountsOnceAndIsNotPassedOn(t *testing.T) {
 		ana types
 		ana has cy
 		ana types with=none
+		ana has
+		ana clicks with=cy
+		ana has cy
+		ana clicks with=none
 		ana has`)
 }

@@ -193,8 +193,8 @@ func (w *writer) takeTurns(who string) {
 
 func (w *writer) mail(who string) {
 	sender := w.anybody()
-	w.step(sender, "exports")
-	w.step(who, "types", "with="+w.pick(sender, sender, "none"))
+	w.step(sender, w.pick("exports", "exports table"))
+	w.step(who, w.pick("types", "clicks"), "with="+w.pick(sender, sender, "none"))
 }
 
 func (w *writer) spoilNetwork(who string) {

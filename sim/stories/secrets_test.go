@@ -22,6 +22,9 @@ type secret struct{ what, bytes string }
 // gzipStart begins a lent copy. Nothing else that leaves is packed without being encrypted, too.
 const gzipStart = "\x1f\x8b\x08\x00\x00\x00\x00\x00"
 
+// ownCopy is looked for only in what is packed. A node passes on the copies of others, and its own has a word of its table.
+const ownCopy = "its own copy that is not lent"
+
 // secrets returns what must not leave while a node has these settings.
 func (s *story) secrets(p *person, now settings) (all []secret) {
 	for _, value := range p.neverSent {
@@ -43,6 +46,9 @@ func (s *story) secrets(p *person, now settings) (all []secret) {
 	for _, name := range []string{"own", "other"} {
 		if !p.contest.hasUsed[name] && fileName(now["data"]) != name && (name != "own" || now["test"] == "") {
 			all = append(all, secret{"a word of a table that is not in use", markOf(p, name)})
+		}
+		if !now.isOn("lend") && !p.contest.hasKeptATest { // the copy of a student has the words of her teacher
+			all = append(all, secret{ownCopy, markOf(p, name)})
 		}
 	}
 	if s.layout.numbers && (now.isOn("hand-out") || now["test"] != "") && maps.Equal(now, p.settings) {
@@ -69,9 +75,10 @@ func (s *story) checkSent(p *person, either ...settings) {
 		secrets = slices.DeleteFunc(secrets, func(x secret) bool { return !slices.Contains(stillSecret, x) })
 	}
 	for _, stream := range p.Program.Sent() {
+		unpackedAt := len(stream)
 		stream = append(stream, unpack(stream)...)
 		for _, x := range secrets {
-			if at := bytes.Index(stream, []byte(x.bytes)); at >= 0 {
+			if at := bytes.LastIndex(stream, []byte(x.bytes)); at >= 0 && (x.what != ownCopy || at >= unpackedAt) {
 				s.broken(x.what+" has left", "%s has sent %q", p.Name, stream[max(0, at-200):min(len(stream), at+100)])
 			}
 		}

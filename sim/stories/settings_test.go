@@ -1,10 +1,12 @@
 package stories
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"maps"
 	"net/http"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -150,8 +152,7 @@ func (s *story) click(p *person, words []string) {
 	s.members(p)
 	token := p.token()
 	asked, saysYes := s.wish(p, words)
-	delete(asked, "labels-from") // the page does not have it
-	asked.deleteAll(fileSettings)
+	asked.deleteAll([]string{"labels-from", "answers", "allow-guessing"}) // the page does not have them
 	body, request, mustWork := s.pageBody(p, asked), "PATCH /settings", s.mustWork(p, asked, saysYes)
 	_, err := laptop.Call[api.Setup](p.Laptop, request, body)
 	for tries := 0; statusOf(err) == http.StatusConflict && saysYes && tries < 3; tries++ {
@@ -189,8 +190,13 @@ func (s *story) pageBody(p *person, asked settings) map[string]any {
 		switch {
 		case name == "drop" && value == "true":
 			body[name] = strings.Split(secretColumns, ",")
-		case name == "drop" || name == "ignore" && value == "none":
+		case name == "drop" || (name == "ignore" || name == "with") && value == "none":
 			body[name] = []string{}
+		case name == "with":
+			file, _ := os.ReadFile(s.person(value).mailPath()) // wish has seen that it is there
+			upload := fmt.Sprint(value, "-", len(s.log), ".caucus")
+			p.Send("PUT /files/"+upload, bytes.NewReader(file))
+			body[name] = []string{upload}
 		case name == "ignore":
 			body[name] = []string{value}
 		case value == "true" || value == "false":

@@ -58,7 +58,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?)|PERSON (
-	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|exports|has( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
+	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|has( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| with=(none|PERSON)|
