@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -43,7 +44,11 @@ func (c Config) InCopy() string {
 	if c.lendsModel() {
 		return privacy.InCopy(c.Model.Card(), c.MinRows)
 	}
-	return privacy.InAnswers(answers.Count(c.LentCopy))
+	text := privacy.InAnswers(answers.Count(c.LentCopy))
+	if c.Groups != nil {
+		text += fmt.Sprintf(" It also has your answers to the means of your %d groups of rows.", len(c.Groups.Rows))
+	}
+	return text
 }
 
 // Export returns what a node with this configuration would lend, as a file that key signs. It starts no node.

@@ -105,3 +105,6 @@ func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Pa
 
 // Model returns the model or the answers in the parcel.
 func (p *Parcel) Model() ml.Model { return p.model }
+
+// SealedBytes returns the size of the parcel's encrypted held-out votes.
+func (p *Parcel) SealedBytes() int { return len(p.votes) }

@@ -5,10 +5,13 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/addon/lend"
 	"caucus/node/team"
 )
@@ -87,4 +90,44 @@ func FuzzManifest(f *testing.F) {
 			t.Error("the model does not fit its card")
 		}
 	})
+}
+
+// "caucus export" of 0.7.0 has made both files from 90 made-up plants. A change to the hash of a row would lose their answers.
+func TestCopiesOfFormat7StillVote(t *testing.T) {
+	rows := []ml.Row{
+		{ml.Number(80.1), ml.Text("clay"), ml.Text("2024-05-21")},
+		{ml.Number(5.3), {}, ml.Text("2024-03-15")},
+	}
+	for _, name := range []string{"model-7.caucus", "answers-7.caucus"} {
+		file, err := os.ReadFile(filepath.Join("testdata", name))
+		if err != nil || !lend.IsFile(file[:1024]) {
+			t.Fatalf("%s is no copy: %v", name, err)
+		}
+		p, err := lend.ReadFile(file)
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		models := []ml.Model{p.Model()}
+		if answers, ok := p.Model().(team.Answers); ok {
+			models = append(models, answers.ByNearestGroup(p.Card.Groups))
+		}
+		for _, m := range models {
+			got, err := m.Predict(t.Context(), rows)
+			if err != nil || got[0].Abstain+got[1].Abstain != "" || got[0].Label != 1 || got[1].Label != 0 {
+				t.Errorf("%s, %T: %+v, %v", name, m, got, err)
+			}
+		}
+	}
+}
+
+func TestACopyWithRowsInsideIsRefused(t *testing.T) {
+	knn := fitted(t, "knn")
+	var model bytes.Buffer
+	if err := knn.Save(&model); err != nil {
+		t.Fatal(err)
+	}
+	file, _ := lend.WriteFile(identity.Generate(), "north", team.Card{Card: knn.Card().Redacted(0), Lends: true}, model.Bytes(), nil)
+	if _, err := lend.ReadFile(file); err == nil || !strings.Contains(err.Error(), "rows inside") {
+		t.Errorf("it is read: %v", err)
+	}
 }
