@@ -29,6 +29,7 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	ana.see("#model-take", "Take that table")
 	ana.openTab("#to-test")
 	ana.see("#board-offer", "No place yet")
+	ana.holds(`!document.getElementById("scores").open`)
 	ana.look("tries-1-own-table-board")
 	ana.press("#board-take", kb.Enter)
 	ana.seeAfterReload("ana predicts Survived")

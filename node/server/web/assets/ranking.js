@@ -1,7 +1,7 @@
 // The board on the page: a ranking for a projector, which moves as members change their models.
 import { hasPassword } from "./api.js";
 import { watchBoard } from "./board.js";
-import { bar, byId, el, fill, groupBy, rowCount, sentence, task, whole } from "./dom.js";
+import { bar, byId, el, fill, groupBy, rowCount, sentence, whole } from "./dom.js";
 import { showTab } from "./tabs.js";
 
 /** @typedef {import("./board.js").Board} Board */
@@ -19,6 +19,7 @@ const scores = /** @type {HTMLDetailsElement} */ (byId("scores"));
 
 /** @type {Map<string, {entry: Entry, row: HTMLElement}>} */
 let shown = new Map(); // by the id of the member
+let hadBoard = false;
 
 /**
  * makeRanking shows the board whenever there is one.
@@ -34,7 +35,7 @@ export function makeRanking(ownName) {
     document.body.classList.toggle("has-board", board !== null);
     section.hidden = board === null;
     // After a change of name, the board can have the new one first.
-    showScoresHeading(board !== null && [ownName(), board.entries.find(({ own }) => own)?.name].includes(board.keeper));
+    showScoresHeading(board !== null && [ownName(), board.entries.find(({ own }) => own)?.name].includes(board.keeper), Boolean(board?.is_main));
     if (board) showBoard(board);
     else if (document.fullscreenElement === section) document.exitFullscreen();
     if (!board && !hasPassword() && !byId("test-tab")?.hidden) showTab(byId("to-ask"));
@@ -45,10 +46,12 @@ export function makeRanking(ownName) {
  * showScoresHeading names the scoreboard below the board. That of the keeper tells more of the test than the
  * class may see, so it begins folded. So does a student's, because it measures the whole class.
  * @param {boolean} isKeeper
+ * @param {boolean} isClass
  */
-function showScoresHeading(isKeeper) {
+function showScoresHeading(isKeeper, isClass) {
   const heading = isKeeper ? "Exact figures of your test (only for you)" : "On your own table";
-  if (section.hidden || byId("scores-title")?.textContent !== heading) scores.open = !isKeeper && (section.hidden || task.role !== "student");
+  if (section.hidden || !hadBoard || byId("scores-title")?.textContent !== heading) scores.open = !isKeeper && !isClass;
+  hadBoard = !section.hidden;
   fill("scores-title", heading);
 }
 
