@@ -244,3 +244,21 @@ func playMail(t *testing.T, export string) {
 		ana clicks with=none
 		ana has`)
 }
+
+func TestTheCopyOfAnOnlineLenderWinsOverHisFile(t *testing.T) {
+	play(t, `
+		bo types data=shared lend=true
+		ed types data=shared join=bo
+		bo exports table
+		ed types with=bo`)
+}
+
+func TestLentAnswersKeepTheirWeightFromAHiddenTest(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types data=own join=ana lend=true answers=asked
+		all wait 3s
+		bo stops
+		all calm
+		ana types`)
+}

@@ -33,7 +33,7 @@ type modelID struct {
 	otherTask string
 }
 
-// votes are one model's predictions on the hidden test. If a member lends this node a copy of its model, they are also
+// votes are one model's predictions on the hidden test. If a member has given this node a copy, they are also
 // saved to disk, because they set the copy's voting weight while the member is offline.
 type votes struct {
 	Predictions []ml.Prediction // nil if the model was not asked or did not answer
@@ -166,7 +166,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
 	}
 	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
-	if !m.Lends {
+	if !m.IsLender() && m.Lent == nil {
 		_ = k.team.Folder.Remove(votesFile(m.ID)) // ignore the error: usually there is no file
 	} else if now.Predictions != nil && by.Copy == nil && m.ID != v.Self.ID {
 		k.saveVotes(votesFile(m.ID), now.votes)

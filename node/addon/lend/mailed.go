@@ -18,16 +18,19 @@ type mailedCopy struct {
 	*team.Copy
 }
 
-// addMailed adds the members from files to the team's copies, so that each owner counts once. Of two copies, the newer wins.
-// The notes name the files that count as one with another member, though they may come from somebody else.
+// addMailed adds the members from files to the team's copies, so that each owner counts once. Of two copies, the newer wins,
+// unless the owner is online. The notes name the files that count as one with a member who may be somebody else.
 func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string) {
+	v := e.team.Now()
 	for _, mailed := range e.mailed {
 		owner, note := mailed.ownerAmong(e.possibleOwners(copies))
 		old := copies[owner]
 		if note == "" && old != nil && old.Mailed && old.Name != mailed.Name {
 			note = fmt.Sprintf("the files of %s and %s come from one node, so only the newer votes", old.Name, mailed.Name)
 		}
-		if owner != e.team.Now().Self.ID && (old == nil || mailed.replaces(old)) {
+		m := v.Member(owner)
+		lendsNow := old != nil && !old.Mailed && m != nil && m.Online
+		if m != v.Self && !lendsNow && (old == nil || mailed.replaces(old)) {
 			copies[owner] = mailed.Copy
 		}
 		if note != "" && !slices.Contains(notes, note) {
