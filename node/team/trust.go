@@ -156,7 +156,7 @@ func (v *View) Worth() api.Worth {
 // fingerprint hashes everything in the view that affects the team's evaluation. If it changes, the evaluation is repeated.
 func (v *View) fingerprint() uint64 {
 	h := fnv.New64()
-	fmt.Fprint(h, v.Labelled)
+	fmt.Fprint(h, v.Labelled, len(v.Members)-len(v.Voters)) // a newcomer is a voter until its card shows another task
 	for _, m := range v.Voters {
 		if m.CanVote() {
 			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)

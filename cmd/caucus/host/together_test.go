@@ -158,7 +158,6 @@ func TestNamesOnTheBoard(t *testing.T) {
 			ana.start("--node", "ana")
 			teacher.eventually("GET /board", `"name":"`+name+shown)
 		}
-		ana.start("--name", "ana").shows("is called ana again")
-		teacher.eventually("GET /board", `"name":"ana"`)
+		ana.start("--name", "ana").shows("ana keeps the name")
 	})
 }

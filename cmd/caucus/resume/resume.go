@@ -127,8 +127,7 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 	next, notes := s.Last.Repeat(flags, typed, otherTask)
 	next.Script = s.script
 	if name := typed["name"]; next.KeepsName && name == s.Last.Folder && name != next.Name {
-		notes = append(notes, fmt.Sprintf("%s is called %s again. To start a node and keep its name, use --node", next.Name, name))
-		next.Name = name
+		notes = append(notes, fmt.Sprintf("%s keeps the name %s, which it got on the page. You can change it there, under My node", name, next.Name))
 	}
 	again := maps.Clone(next.Settings)
 	maps.DeleteFunc(again, func(name, value string) bool {

@@ -109,7 +109,7 @@ function showWhereItStays(settings) {
  * @param {import("./settings.js").Settings} settings
  */
 export const whereItStays = (settings) =>
-  (settings["hand-out"] ? "You hand out this table: your team gets its rows, with each column that you have not ticked." : "Your data stays on this machine.");
+  (settings["hand-out"] ? "You hand out this table: your team gets its rows, with each column that you have not left out." : "Your data stays on this machine.");
 
 /**
  * read asks the node how it reads the upload after one more choice. It reports whether the reply is shown.
