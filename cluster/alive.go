@@ -28,6 +28,10 @@ func (s *roster) isOffline(k *peerState, hasSession bool) bool {
 func (c *Cluster) checkSessions() time.Duration {
 	const idle, timeout = 10 * time.Second, 10 * time.Second // both are long, since a member may only be busy
 	isHealthy := c.list.GetHealthScore() == 0
+	if isHealthy && c.config.Metered { // its probes are too rare to show an outage, and a ping has few bytes
+		c.sessions.CheckDirect(2*idle, timeout)
+		return 2 * c.config.Pace
+	}
 	if isHealthy || len(c.sessions.Peers()) == 0 {
 		return idleInterval
 	}

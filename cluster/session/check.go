@@ -10,12 +10,17 @@ import (
 
 // Check pings, in the background, each session that has been silent for idle, and closes it if nothing arrives within
 // timeout. Any byte counts, because on a slow connection a ping can be queued behind other data.
-func (m *Manager) Check(idle, timeout time.Duration) {
+func (m *Manager) Check(idle, timeout time.Duration) { m.check(idle, timeout, true) }
+
+// CheckDirect is like Check, but skips relayed sessions, which end with those that carry them.
+func (m *Manager) CheckDirect(idle, timeout time.Duration) { m.check(idle, timeout, false) }
+
+func (m *Manager) check(idle, timeout time.Duration, withRelayed bool) {
 	m.mu.Lock()
 	all := slices.Concat(slices.Collect(maps.Values(m.sessions))...)
 	m.mu.Unlock()
 	for _, s := range all {
-		if s.conn.silence() < idle {
+		if s.conn.silence() < idle || s.via != "" && !withRelayed {
 			continue
 		}
 		reads := s.conn.reads.Load()

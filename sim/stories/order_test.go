@@ -27,3 +27,12 @@ func TestWeightsDoNotDependOnWhenACardArrives(t *testing.T) {
 	t.Run("fewer columns", func(t *testing.T) { play(t, fmt.Sprintf(story, "none", "age")) })
 	t.Run("more columns", func(t *testing.T) { play(t, fmt.Sprintf(story, "age", "none")) })
 }
+
+func TestAStudentBehindATunnelNoticesThatSheIsCutOff(t *testing.T) {
+	play(t, `
+		ana tunnels
+		ana types data=own hand-out=true
+		bo types join=ana
+		cy types join=bo
+		cy moves-to 1`)
+}
