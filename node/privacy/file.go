@@ -30,6 +30,9 @@ type FileMember struct {
 	SealedBytes int // size of the encrypted held-out votes
 }
 
+// MayTellRareCases is false, since the card in a file no longer changes. See Facts.MayTellRareCases.
+func (FileMember) MayTellRareCases() bool { return false }
+
 // IsCopy reports whether the file is one of "caucus export" or node.save.
 func (f File) IsCopy() bool { return !f.IsPack && f.Trained == nil }
 

@@ -90,9 +90,11 @@ def tell_holders(holders: list[str]) -> None:
 
 def save(node: Any, file: Any, is_unnamed: bool, not_lent: str) -> None:
     """Write what a node lends to a file. not_lent says why lending has failed, if it has."""
-    path = Path(file)
+    path = Path(file).expanduser()
     if path.suffix != ".caucus":
         raise ValueError(f'the name of the file ends in .caucus, such as "{path.stem}.caucus"')
+    if not path.parent.is_dir():
+        raise FileNotFoundError(f"there is no folder {path.parent}. Create it, or choose another one")
     await_copies(node, with_votes=True)
     try:
         reply = node.ask("/export?" + urllib.parse.urlencode({"name": path.stem if is_unnamed else ""}))

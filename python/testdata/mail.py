@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import subprocess
 import tempfile
 import unittest
 from typing import Any
@@ -78,7 +79,7 @@ class Mail(unittest.TestCase):
             closed: dict[str, Any] = {switch: True}
             with self.assertWarnsRegex(UserWarning, "allow_guessing=True"):
                 node = self.share(switch, lend=TEST, **closed)
-            self.assertRaisesRegex(RuntimeError, "lends nothing", node.save, "closed.caucus")
+            self.assertRaisesRegex(RuntimeError, "allow_guessing=True", node.save, "closed.caucus")
             self.assertFalse(os.path.exists("closed.caucus"))
         self.share("bo", C=0.01, lend=TEST, members_only=True, allow_guessing=True).save("closed.caucus")
         self.assert_bo_votes(self.share("ana", with_=["closed.caucus"]), TRAIN, TEST)
@@ -88,7 +89,11 @@ class Mail(unittest.TestCase):
         path.parent.mkdir()
         with self.share(None, C=0.01, lend=TEST) as bo:
             self.assertRaisesRegex(ValueError, '"bo.caucus"', bo.save, "bo.csv")
+            self.assertRaisesRegex(FileNotFoundError, "no folder lost", bo.save, "lost/bo.caucus")
             bo.save(path)
+        self.assertRaisesRegex(RuntimeError, "no node answers", bo.save, path)
+        sheet = subprocess.check_output([os.environ["CAUCUS_BIN"], "privacy", path], text=True)
+        self.assertIn(f"its answers to {len(TEST)} rows", sheet)
         for files, names in ([path, path], ["ana", "bo"]), (None, ["ana"]):
             self.assertEqual([m["name"] for m in self.share("ana", with_=files).members], names)
 
