@@ -79,8 +79,7 @@ func (s *Server) awaitExam(c *gin.Context, o *consensus.Options, wait time.Durat
 		defer func() { o.Timeout -= min(wait, time.Since(start)) }()
 	}
 	v := s.Await(c, wait, func(v *team.View) bool {
-		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0 && !v.SharesTable()
-		return isDone(v) || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
+		return isDone(v) || o.Method == api.Majority || o.Method == api.Soft
 	})
 	return s.viewFor(c, v).Asked
 }

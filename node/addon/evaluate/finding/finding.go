@@ -54,12 +54,13 @@ var (
 
 // Notes on one member, printed after the member's name.
 var (
-	Offline     = Kind{"offline", "offline"}
-	Fitting     = Kind{"fitting", "not measured yet: it is still testing its model on its own rows"}
-	NotAsked    = Kind{"not_asked", "not measured: has other rows than you, and has lent {{if .answers}}only answers{{else}}no copy{{end}}"}
+	Offline  = Kind{"offline", "offline"}
+	Fitting  = Kind{"fitting", "not measured yet: it is still testing its model on its own rows"}
+	NotAsked = Kind{"not_asked", "not measured: has other rows than you, and has lent {{if .answers}}only answers{{else}}no copy{{end}}" +
+		"{{if .swapped}}. Its labels seem swapped, so it does not count{{end}}"}
 	NoAnswer    = Kind{"no_answer", "no answer to any row"}
 	Untestable  = Kind{"untestable", "cannot be tested on rows that it has learnt from"}
-	ByCopy      = Kind{"by_copy", "a copy of its model voted. If that has learnt from these rows, it looks too good here"}
+	ByCopy      = Kind{"by_copy", "{{if .answers}}its lent answers voted. If its model{{else}}a copy of its model voted. If that{{end}} has learnt from these rows, it looks too good here"}
 	OtherRows   = Kind{"other_rows", "has another table. If that has some of your rows in another form, it looks too good here"}
 	FewInCommon = Kind{"few_in_common", "no rank: of this large table, only a few rows were held out both there and here. " + newRows}
 	Reported    = Kind{"reported", "held-out votes as reported by its owner. They earn no extra weight until new rows confirm them"}

@@ -164,7 +164,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 			note := kind.With(append(values, "member", m.Name)...)
 			s.Note, e.Findings = note.Text, append(e.Findings, note)
 		}
-		if kind == finding.NotAsked {
+		if kind == finding.NotAsked && m.Online {
 			e.Unasked = append(e.Unasked, m.Name)
 		}
 		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
@@ -264,7 +264,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
 		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
 	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
-		return finding.ByCopy, nil
+		return finding.ByCopy, []any{"answers", m.Lent.IsAnswers()}
 	case counts[vote.Reported] > 0 && s.Rank > 0:
 		return finding.Reported, nil
 	case origin == vote.Learnt && s.Counted > 0 && CanAskByIndex(m):
@@ -272,7 +272,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	case len(counts) > 0:
 		return notesOn[origin], nil
 	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
-		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers()}
+		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers(), "swapped", b.Own.Doubts[m.ID].Swapped}
 	case OnTable(m) == vote.Learnt && b.Table == nil:
 		return finding.Untestable, nil
 	}
