@@ -35,7 +35,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.leadsToOtherTeam))
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent})
-	if err := lend.Start(s, lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed}); err != nil {
+	if err := lend.Start(s, c.lendConfig(heldOut)); err != nil {
 		return err
 	}
 	labelled, err := labels.Start(s, labels.Config{From: c.LabelsFrom, Drop: c.Drop, KeepsTest: c.keepsTest()})
@@ -70,6 +70,14 @@ func (c Config) isRemoteStudent() bool {
 		urls = append(urls, link.URL)
 	}
 	return c.HiddenTest.Taken != nil && slices.ContainsFunc(urls, reach.IsTunnel)
+}
+
+func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
+	l := lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed}
+	if c.HiddenTest.State.Offers > 0 { // students may have learnt from these columns before they were dropped
+		l.Private = c.Drop
+	}
+	return l
 }
 
 func (c Config) examConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {

@@ -216,6 +216,9 @@ func (s *story) checkTaught(p *person, team api.Members) {
 
 // checkVote checks that a member's vote is what its own node says now: a copy must be the newest one.
 func (s *story) checkVote(p *person, vote api.Vote) {
+	if p.settings["with"] == vote.Name && p.settings.isOn("here") && !s.person(vote.Name).lends() {
+		return // only the file may answer
+	}
 	own, err := laptop.Call[api.Prediction](s.person(vote.Name).Laptop, "POST /predict", api.Question{Features: question("red")})
 	if err != nil {
 		s.broken("a node does not answer", "%s: %v", vote.Name, err)

@@ -262,3 +262,13 @@ func TestLentAnswersKeepTheirWeightFromAHiddenTest(t *testing.T) {
 		all calm
 		ana types`)
 }
+
+func TestATeacherPassesOnNoCopyWithAColumnThatSheHasDropped(t *testing.T) {
+	play(t, `
+		ana types data=shared hand-out=true
+		bo types join=ana lend=true
+		all calm
+		bo stops
+		ana clicks drop=true
+		cy types join=ana`)
+}

@@ -59,7 +59,7 @@ func (h *Host) openLending(ctx context.Context, d *draft, settings configs.Model
 	return nil
 }
 
-var errNeedsConsent = errors.New("your answers stay here, because this node is closed: whoever guesses a row " +
+var errNeedsConsent = errors.New("your answers stay here, because of your privacy settings: whoever guesses a row " +
 	"could confirm it, and read its answer. To lend them anyway, add --allow-guessing")
 
 // lendAnswers asks the model about the rows that next returns until io.EOF, and makes its answers the node's copy.

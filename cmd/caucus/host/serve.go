@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -152,7 +153,9 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	}
 	var names []string
 	for _, member := range config.Mailed {
-		names = append(names, member.Name)
+		if !slices.Contains(names, member.Name) {
+			names = append(names, member.Name)
+		}
 	}
 	if names != nil {
 		h.Terminal.Say("Members from files: %s.", question.ListNames(names))

@@ -13,6 +13,7 @@
 package lend
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -31,6 +32,7 @@ type Config struct {
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
 	HeldOut *heldout.Votes                    // this node's table and held-out votes; may be nil
 	Mailed  []*Parcel                         // the members of --with
+	Private []string                          // columns whose words must not leave, not even in a teammate's copy
 }
 
 // retryDelay is the pause after a failed exchange with a member.
@@ -68,6 +70,8 @@ func Start(s *server.Server, c Config) error {
 		copied.Mailed = true
 		e.mailed = append(e.mailed, mailedCopy{p.owner, copied})
 	}
+	// The newest file comes first, so that the order of --with does not decide who votes.
+	slices.SortFunc(e.mailed, func(a, b mailedCopy) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.owner, b.owner)) })
 	t.Cluster.KeepContacts(func(id identity.ID) bool { return copies.All()[id] != nil }) // or their copies would expire with them
 	e.serveOffers()
 	e.serveParts()

@@ -26,7 +26,7 @@ func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string)
 		owner, note := mailed.ownerAmong(e.possibleOwners(copies))
 		old := copies[owner]
 		if note == "" && old != nil && old.Mailed && old.Name != mailed.Name {
-			note = fmt.Sprintf("the files of %s and %s come from one node, so only the newer votes", old.Name, mailed.Name)
+			note = fmt.Sprintf("the files of %s and %s come from one node, so they count once", old.Name, mailed.Name)
 		}
 		m := v.Member(owner)
 		lendsNow := old != nil && !old.Mailed && m != nil && m.Online
@@ -43,7 +43,7 @@ func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string)
 // replaces reports whether m is newer than another copy of its owner. Only the copies of a node have editions.
 func (m mailedCopy) replaces(other *team.Copy) bool {
 	if other.Profile == nil || m.Profile.Edition.Run == 0 || other.Profile.Edition.Run == 0 {
-		return !m.Time.Before(other.Time)
+		return m.Time.After(other.Time)
 	}
 	return m.Profile.Edition.After(other.Profile.Edition)
 }

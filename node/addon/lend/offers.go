@@ -49,9 +49,11 @@ type told struct {
 	version uint32 // the member's version at that time
 }
 
-// mayPassOn reports whether a loan is the owner's last word, and belongs to this team.
+// mayPassOn reports whether a loan is the owner's last word, belongs to this team, and has no private column.
 func (e *exchange) mayPassOn(l loan) bool {
-	return l.isComplete() && e.team.Cluster.Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
+	hasColumn := func(name string) bool { return l.newest.Card.Find(name) >= 0 }
+	return l.isComplete() && !slices.ContainsFunc(e.own.Private, hasColumn) &&
+		e.team.Cluster.Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
 }
 
 // isOutdated reports whether the owner has sent this node a card from a later run than that of an offered copy.
