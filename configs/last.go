@@ -48,7 +48,10 @@ type Last struct {
 func (l *Last) WasServed() bool { return !l.started.IsZero() }
 
 // A Teammate is a member that a node has met.
-type Teammate struct{ ID, Name string }
+type Teammate struct {
+	ID, Name string
+	Typed    []string // those of its URLs that the user has typed
+}
 
 // Files in a node's state folder.
 const (
@@ -201,6 +204,25 @@ func (l *Last) readTeam(folder string) {
 	if l.Task.Target == "" {
 		l.Task = readTasks(folder)[key.ID()]
 	}
+}
+
+// TeacherLinks returns the links that the user of a state folder has typed for members who hand out a table.
+func TeacherLinks(folder string) (links []identity.Link) {
+	var cards map[string]struct {
+		Card struct {
+			HandsOut string `json:"hands_out"`
+		}
+	}
+	_ = readJSON(folder, "cards.json", &cards) // a new node has no such file
+	l := ReadLast(folder)
+	for _, m := range l.Teammates {
+		for _, url := range m.Typed {
+			if cards[m.ID].Card.HandsOut != "" {
+				links = append(links, identity.Link{URL: url, Token: &l.Token})
+			}
+		}
+	}
+	return links
 }
 
 // TeamLabels returns the target columns of the node and its teammates at the last start, the most common first. This node's

@@ -46,6 +46,11 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	if link == nil {
 		link, offer, _ = h.AskTeam(ctx, node.NearbyLinks(ctx, config))
 	}
+	if c.Takes && len(config.Join) == 0 { // the table may have changed while this node was off
+		briefly, cancel := context.WithTimeout(ctx, 2*time.Second) // the teacher's laptop is often closed
+		link, offer, _ = h.AskTeam(briefly, configs.TeacherLinks(config.Folder.Path("")))
+		cancel()
+	}
 	token, _ := config.Folder.Token()
 	staysInTeam := link == nil || link.Token == nil || *link.Token == token
 	if !c.Takes {
@@ -55,7 +60,9 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		if offer.Target != "" {
 			model.TeamLabels = slices.Insert(model.TeamLabels, 0, offer.Target)
 		}
-		model.TeamAs = cmp.Or(offer.As, model.TeamAs)
+		if model.Label == "" || offer.Target == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(offer.Target) {
+			model.TeamAs = cmp.Or(offer.As, model.TeamAs)
+		}
 		return c, nil
 	}
 	// Reuse the table downloaded earlier if the team is the same. A new token need not mean a new team, since removing a

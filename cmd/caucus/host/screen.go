@@ -216,7 +216,7 @@ func (s *screen) tableOffer() string {
 		link = s.links[0].String()
 	}
 	return "Your team hands out a table for its test. To take that table in place of yours, press Ctrl-C and run:\n  " +
-		s.restartCommand("data", "") + shell.Flag("join", link)
+		s.restartCommand("data", "") + " --model auto" + shell.Flag("join", link) // the old kind may not suit that table
 }
 
 // teamLeft returns a note if a join link has moved this node out of its previous team.

@@ -169,8 +169,29 @@ func TestTheTerminalLeadsToTheTableOfTheClass(t *testing.T) {
 		teacher.serve("--data", teacher.write("leaky.csv", leaky), "--model", "tree", "--hand-out").shows("--drop petals")
 		link := teacher.link().String()
 		bo.serve("--data", bo.write("own.csv", plants(1)), "--label", "height", "--model", "tree", "--join", link)
-		bo.shows(fmt.Sprintf("serve --node bo --data= --join %q", link))
+		bo.shows(fmt.Sprintf("serve --node bo --data= --model auto --join %q", link))
 		bo.start("--node", "bo", "--data=", "--join", link).shows("--ignore petals")
 		teacher.eventually("GET /board", `"name":"bo","model":"tree","rank"`)
+	})
+}
+
+func TestAStudentWhoWasOffStartsWithTheNewTable(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		time.Sleep(10 * time.Second)
+		ana.Stop()
+		teacher.serve("--drop", "grower,water")
+		ana.serve().want(200, `"columns":["id","height","blooms"]`, "GET /table", "")
+	})
+}
+
+func TestTheNumberOfAClassLeavesAnotherTargetAlone(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := newPerson(t, "teacher"), newPerson(t, "ana")
+		teacher.serve(teacher.garden(1), "--label=height", "--model=linear", "--hand-out")
+		ana.serve(ana.garden(2, ",yes", ",1", ",no", ",0"), "--label=blooms", "--model=bayes", "--join", teacher.link().String())
+		ana.shows("--data= --model auto --join")
+		time.Sleep(10 * time.Second)
+		ana.serve("--data=", "--model=auto").shows("It predicts height")
 	})
 }

@@ -10,6 +10,7 @@ export function showInvitation({ join_link: link, invitation, invitation_note: n
   const command = `caucus serve ${invitation}`;
   if (byId("invite-line").textContent.startsWith(command)) return; // perhaps somebody is copying it
   fill("invite-line", copyBox(command), note && el("p", { class: "small" }, note));
+  if (byId("invitation").open) byId("invite-line").querySelector("button").click(); // or the clipboard keeps the old line
   fill("reach", isLocal(link) ? "on this computer only" : "in your own network");
   byId("elsewhere").hidden = !link.startsWith("http:");
 }

@@ -34,6 +34,7 @@ const pause = 300; // ms between two looks at the progress
 const watchers = [];
 let shown = ""; // what the watchers have got last, as JSON
 let requests = 0;
+let newest = 0; // the last of these requests that has been answered
 /** @type {{outcome: string, ended: Promise<boolean>} | undefined} */
 let running;
 
@@ -51,7 +52,8 @@ export async function refresh() {
   /** @type {Upload[]} */
   const uploads = await call("/files") ?? [];
   const now = JSON.stringify([{ ...setup, progress: undefined }, uploads]);
-  if (mine !== requests || now === shown) return;
+  newest = Math.max(newest, mine);
+  if (mine < newest || now === shown) return;
   shown = now;
   keepNames(uploads);
   for (const watcher of watchers) watcher(setup, uploads);

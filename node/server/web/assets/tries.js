@@ -31,7 +31,7 @@ export function triesPart() {
     el("h2", null, "Your tries"),
     el("p", { id: "tries-hint", role: "status" }),
     el("div", { id: "tries" }),
-    el("p", { class: "muted small" }, "The board has the model that was measured last. If you go back to an earlier one, you get its figure again."),
+    el("p", { class: "muted small" }, "The board has the model that was measured last. If you go back to an earlier one, you get its figure again, unless the table or test has changed."),
     outcome("tries-outcome"));
   const update = () => section.hidden || load().catch(console.error);
   watchSetup(({ taken }) => {
@@ -69,6 +69,7 @@ function hint(tries) {
   const onBoard = tries.find((one) => one.is_on_board);
   if (onBoard && onBoard !== now) return `The board still has try ${onBoard.number}. It gets this model when your node and your teacher\u2019s both run.`;
   if (!now?.mark || !best?.mark) return "The test has given no figure for this model yet.";
+  if (now === best && tries.some((one) => one.is_outdated)) return "The table or test has changed. Go back to an older try to measure it again.";
   if (now === best) return "You use your best model so far.";
   if (now.mark.text === best.mark.text) return `On the test, this model is about as good as try ${best.number}.`;
   return `Try ${best.number} was better. Try something else, or go back to it before you leave.`;
@@ -98,5 +99,6 @@ function drawTry(one, fullBar) {
 }
 
 /** @param {Try} one */
-const goBack = ({ number, settings }) => change(settings, "tries-outcome", () =>
-  ({ outcome: "tries-outcome", focus: "tries-outcome", text: `You are back at try ${number}.` }));
+const goBack = ({ number, settings, is_outdated: isOutdated }) => change(settings, "tries-outcome", () =>
+  ({ outcome: "tries-outcome", focus: "tries-outcome", text: isOutdated
+    ? `Your model has the settings of try ${number}, as far as the table still has its columns.` : `You are back at try ${number}.` }));
