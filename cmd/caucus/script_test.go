@@ -27,11 +27,23 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"caucus": main, "background": background, "clicked": clicked})
 }
 
+// quietAddress returns a free address for one script to use twice. Its port is too low for the system to give it to others.
+func quietAddress(t *testing.T) string {
+	for port := 21000 + os.Getpid()%10000; port < 32768; port++ {
+		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
+			defer l.Close()
+			return l.Addr().String()
+		}
+	}
+	t.Fatal("no port below 32768 is free")
+	return ""
+}
+
 // The scripts in testdata show what people type, and what they get.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	const dead = "http://127.0.0.1:1" // a port that was just freed could go to another test
-	env := map[string]string{"DEAD": dead, "ZERO": flask(t, 0), "ONE": flask(t, 1)}
+	env := map[string]string{"DEAD": dead, "ZERO": flask(t, 0), "ONE": flask(t, 1), "QUIET": quietAddress(t)}
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata",
 		RequireExplicitExec: true,

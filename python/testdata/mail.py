@@ -13,6 +13,7 @@ import pandas
 from sklearn.linear_model import LogisticRegression
 
 import caucus
+from caucus._child import program
 
 ROWS = pandas.DataFrame(numpy.random.default_rng(1).normal(size=(130, 3)), columns=["a", "b", "c"])
 TRAIN, TEST, OTHER = ROWS[:100], ROWS[100:120], ROWS[120:]
@@ -92,7 +93,7 @@ class Mail(unittest.TestCase):
             self.assertRaisesRegex(FileNotFoundError, "no folder lost", bo.save, "lost/bo.caucus")
             bo.save(path)
         self.assertRaisesRegex(RuntimeError, "no node answers", bo.save, path)
-        sheet = subprocess.check_output([os.environ["CAUCUS_BIN"], "privacy", path], text=True)
+        sheet = subprocess.check_output([program(), "privacy", path], text=True)
         self.assertIn(f"its answers to {len(TEST)} rows", sheet)
         for files, names in ([path, path], ["ana", "bo"]), (None, ["ana"]):
             self.assertEqual([m["name"] for m in self.share("ana", with_=files).members], names)
