@@ -88,3 +88,15 @@ func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
 		ana.want(400, "cy votes from a file", "POST /members/cy/remove", "{}")
 	})
 }
+
+func TestSwappedLabelsAreFoundInLentAnswersFromTheSameRows(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
+		asked := cy.write("asked.csv", []string{"height,water", "8000,5"})
+		swapped := cy.export("cy.caucus", cy.garden(1, ",yes", ",no", ",no", ",yes"), "--model=knn", "--drop=grower", "--answers", asked)
+		answer, _ := ana.serve(ana.garden(1), "--model=linear", "--drop=grower", "--with", swapped).askTall()
+		if v := answer.Votes[1]; v.Weight > 0.001 || v.Outcome != api.OK {
+			t.Errorf("want cy to vote, but not to count: %+v", v)
+		}
+	})
+}

@@ -98,7 +98,7 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	}
 	inTable := e.HeldOut.SortByKey(unseen.Rows)[:min(len(unseen.Rows), maxTableRows)]
 	rows := e.tableRows(v, inTable)
-	votes := e.onLentMeans(ctx, v, rows, inTable)
+	votes := e.onLentMeans(ctx, v, needs, rows, inTable)
 	for k, row := range inTable {
 		for j, b := range byGroup[e.groupOf(row)] {
 			if b.Abstain == "" {
@@ -121,10 +121,10 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 
 // onLentMeans collects votes from lent answers, for when their owners cannot be asked about this node's means. Each row gets
 // the answer to the owner's nearest mean.
-func (e *Examiner) onLentMeans(ctx context.Context, v *team.View, rows question.Rows, inTable []int) [][]vote.Ballot {
+func (e *Examiner) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows question.Rows, inTable []int) [][]vote.Ballot {
 	q := collect.Questions{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
 	q.Answerers = func(m *team.Member) []*team.Member {
-		if rough := m.ByNearestGroup(); rough != nil && judge.OnTable(m) == vote.OtherRows {
+		if rough := m.ByNearestGroup(); rough != nil && needs[m] {
 			return []*team.Member{rough}
 		}
 		return nil
