@@ -59,7 +59,7 @@ type pair struct {
 
 // Scenes groups near-duplicates among pictures of one label: rotated, mirrored or shifted copies, or frames of one video.
 // It returns each picture's group as the index of the group's first picture. At most leafSize pictures are compared
-// pairwise. docs/figures.md reports its accuracy.
+// pairwise. docs/decisions reports its accuracy.
 func Scenes(pictures []*Descriptor, leafSize int) []int {
 	const (
 		copyByEmbedding, copyByRings, stillClose = 0.35, 0.25, 0.8 // thresholds for pair.ratio

@@ -1,6 +1,6 @@
 package compare
 
-// These thresholds detect a member whose data is coded unlike this node's, which can cost it its vote. docs/figures.md
+// These thresholds detect a member whose data is coded unlike this node's, which can cost it its vote. docs/decisions
 // describes the benchmarks quoted below.
 const (
 	// Thresholds for comparing two model cards. On the ten tables of "make owners", they wrongly exclude a vote in none of

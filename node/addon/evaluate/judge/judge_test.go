@@ -229,7 +229,7 @@ func TestSeededTeams(t *testing.T) {
 	}
 }
 
-// docs/figures.md has these counts.
+// docs/decisions has these counts.
 func TestHowOftenNewRowsSettleItWrongly(t *testing.T) {
 	const teams = 200
 	for _, c := range []struct {
