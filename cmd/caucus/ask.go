@@ -110,7 +110,7 @@ func ask[T any](cmd *cobra.Command, a *asker, request func(context.Context, *api
 // countingFlags declares the flags that say how votes are combined into one answer.
 func countingFlags(cmd *cobra.Command, o *api.Options) {
 	cmd.Flags().StringVar(&o.Method, "method", "", "`HOW` to count: auto, majority, soft or learnt (default: auto)")
-	cmd.Flags().Func("for", "`WHOM` the rows belong to: me, so your model may count more, or anyone (default: as the node is set)", func(whom string) error {
+	cmd.Flags().Func("for", "`WHOM` the rows belong to: me, so your model may get more weight, or anyone (default: as the node is set)", func(whom string) error {
 		if o.For = whom; whom != api.ForMe && whom != api.ForAnyone {
 			return errors.New("use --for me or --for anyone")
 		}

@@ -166,9 +166,9 @@ func showConsensus(c api.Consensus) {
 // weightText formats a vote's weight, and the columns that its model lacked.
 func weightText(v api.Vote) string {
 	if v.Lacks != nil {
-		return fmt.Sprintf("counts %s, lacked %s", percent(v.Weight), strings.Join(v.Lacks, ", "))
+		return fmt.Sprintf("weight %s, lacked %s", percent(v.Weight), strings.Join(v.Lacks, ", "))
 	}
-	return "counts " + percent(v.Weight)
+	return "weight " + percent(v.Weight)
 }
 
 // showWhy prints the result of --why: how the answer would change if each feature had a different value.

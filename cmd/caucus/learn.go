@@ -48,7 +48,7 @@ func labelCommand(a *asker) *cobra.Command {
 		Aliases: []string{"feedback"},
 		Short:   "Tell the node the right answers of some rows",
 		Long: `Tell the node the right answers of some rows. It learns from them which votes should
-count more. The rows go to the members. A model answers a row that it has learnt from as it
+get more weight. The rows go to the members. A model answers a row that it has learnt from as it
 did while that row was held out.`,
 		Example: `  caucus label labelled.csv
   caucus label 5.1 3.5 1.4 0.2 --answer setosa

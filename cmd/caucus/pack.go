@@ -53,7 +53,7 @@ func showPack(path string, p api.Pack) {
 	rare := 0
 	for _, m := range p.Members {
 		rare += m.Rare
-		content := fmt.Sprintf("its card, and the means of %d groups of its rows", m.Groups)
+		content := fmt.Sprintf("a summary of its table, and the means of %d groups of its rows", m.Groups)
 		rows = append(rows, []string{m.Name, m.Model + ", " + size(m.Bytes), content})
 	}
 	printTable(os.Stdout, rows)
@@ -64,6 +64,6 @@ func showPack(path string, p api.Pack) {
 		fmt.Println("Not in it is", clean(missing))
 	}
 	fmt.Printf("\nThe models can hold exact ranges of their tables. The number of rare words that they hold is %d.\n", rare)
-	fmt.Println("It has no key, no token, no address and no labelled row. Ask the lenders before you give it to others.")
-	fmt.Printf("It answers for anyone's rows: no vote counts more for being your own.\nTo use it: %s serve --model-file %s\n", programName(), quote(path))
+	fmt.Println("It has no key, no link, no address and no labelled row. Ask the lenders before you give it to others.")
+	fmt.Printf("It answers for anyone's rows: no vote has more weight for being your own.\nTo use it: %s serve --model-file %s\n", programName(), quote(path))
 }

@@ -272,7 +272,7 @@ func TestBothAnswersAreShown(t *testing.T) {
 		reply         any
 	}{
 		{"consensus 1", "1 For anyone's, 0. bo Survived: 1", api.Consensus{Target: "Survived", Label: "1", Anyone: anyone, Votes: votes}},
-		{"consensus 1", "1 For anyone's, 0. bo 1 counts 90%", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, SelfWeight: 0.8, Anyone: anyone, Votes: votes}},
+		{"consensus 1", "1 For anyone's, 0. bo 1 weight 90%", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, SelfWeight: 0.8, Anyone: anyone, Votes: votes}},
 		{"consensus 1", "1 The votes are close together.", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, Close: true}},
 		{"weights", "Much. No labels.", api.Weights{Reason: "No labels.", Worth: api.Worth{Text: "Much."}}},
 		{"evaluate new.csv", "NAME RIGHT LIKELY together 100% 34 to 100% together, for anyone 50% 9 to 91%", api.Evaluation{

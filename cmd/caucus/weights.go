@@ -16,9 +16,9 @@ import (
 func weightsCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "weights [VALUES...]",
-		Short: "Show what the team is worth to you, and how much each vote counts",
+		Short: "Show what the team is worth to you, and the weight of each vote",
 		Long: `Show what the team is worth on your own rows, and the scoreboard of "caucus evaluate".
-With a row, it shows who knows rows like that one, and how much each vote counts there.`,
+With a row, it shows who knows rows like that one, and the weight of each vote there.`,
 		Example: `  caucus weights
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -77,7 +77,7 @@ func showWeights(w api.Weights, votes []api.Vote) {
 	if w.Labels > 0 {
 		rows[0] = append(rows[0], "LABELLED ROWS")
 	}
-	if rows[0] = append(rows[0], "COUNTS"); votes != nil {
+	if rows[0] = append(rows[0], "WEIGHT"); votes != nil {
 		rows[0] = append(rows[0], "KNOWS ROWS LIKE THIS ONE")
 	}
 	for _, m := range w.Members {

@@ -95,7 +95,7 @@ func (s *Server) addCoreRoutes() {
 	s.Route("GET /rounds", Owner, s.rounds).Doc(nil, []api.Round{},
 		"Recent questions of the whole team, without their features.")
 	s.Route("GET /weights", Owner, s.weights).Doc(nil, api.Weights{},
-		"How much each vote counts, and what the team is worth.")
+		"The weight of each vote, and what the team is worth.")
 	s.Route("GET /phone", Owner, s.phone).Doc(nil, api.Phone{},
 		"Where phones can ask this node, also as a QR code.")
 	s.Route("GET /privacy", Owner, s.sheet).Doc(nil, api.Sheet{},

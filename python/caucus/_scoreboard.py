@@ -18,7 +18,7 @@ TITLES = {
     "right, with decimal": "right",
     "usually off by": "usually off by",
     "likely": "likely",
-    "counts": "counts",
+    "weight": "weight",
     "for anyone": "for anyone",
 }
 
@@ -86,7 +86,7 @@ def _table_of_old_node(reply: dict[str, Any]) -> list[list[str]]:
     if joint and "anyone" in reply:
         joint.append({**reply["anyone"], "name": "together, for anyone"})
     mean = [reply["mean"]] if "mean" in reply and _figures(reply["mean"])[0] != _figures(reply["joint"])[0] else []
-    shares = {"counts": "counts"} if len(members) > 1 else {}
+    shares = {"counts": "weight"} if len(members) > 1 else {}
     if shares and "counts_anyone" in members[0]:
         shares["counts_anyone"] = "for anyone"
     table = [["name", "usually off by" if "number" in reply["joint"] else "right", "likely", *shares.values()]]

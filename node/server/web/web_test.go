@@ -96,7 +96,7 @@ func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
 	p := open(t, startNodes(t, small, 1, large, large)[0].PageLink())
 	p.see("#decided", "long") // the page asks about typical values without a click
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
-	p.see("#map-area", "Who counts most")
+	p.see("#map-area", "Who has most weight")
 	p.wait(`document.getElementById("map-x").selectedOptions[0].text === "length"`) // the most important feature
 
 	p.enter("#value-0", "15") // is long for one, and short for those who only know 100 and more

@@ -20,8 +20,8 @@ const (
 	rmse         = "RMSE"
 	r2           = "R²"
 	rowCount     = "rows"
-	counts       = "counts"
-	countsAnyone = "for anyone"
+	weight       = "weight"
+	weightAnyone = "for anyone"
 )
 
 // AddCells builds the scoreboard's table from the figures in e, and stores it in e.Cells.
@@ -32,10 +32,10 @@ func AddCells(e *api.Evaluation) {
 	add := func(kind, name string, s api.Score, optional bool) {
 		text := formatScore(s, e.Joint)
 		if kind == api.LineMember {
-			text[counts] = fmt.Sprintf("%.0f%%", 100*s.Counts)
+			text[weight] = fmt.Sprintf("%.0f%%", 100*s.Counts)
 		}
 		if s.CountsAnyone != nil {
-			text[countsAnyone] = fmt.Sprintf("%.0f%%", 100**s.CountsAnyone)
+			text[weightAnyone] = fmt.Sprintf("%.0f%%", 100**s.CountsAnyone)
 		}
 		cells.Lines = append(cells.Lines, api.CellLine{Kind: kind, Name: name, Model: s.Model, Text: text, Optional: optional})
 		scores = append(scores, s)
@@ -81,10 +81,10 @@ func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
 	rowsDiffer := slices.ContainsFunc(scores, func(s api.Score) bool { return s.Counted > 0 && s.Counted != e.Joint.Counted })
 	all = append(all, api.CellColumn{Title: rowCount, Optional: !rowsDiffer})
 	if members := e.Ranking(); len(members) > 1 {
-		hasCounts := slices.ContainsFunc(members, func(s api.Score) bool { return s.Counts > 0 })
-		all = append(all, api.CellColumn{Title: counts, Optional: !hasCounts})
+		hasWeights := slices.ContainsFunc(members, func(s api.Score) bool { return s.Counts > 0 })
+		all = append(all, api.CellColumn{Title: weight, Optional: !hasWeights})
 		if members[0].CountsAnyone != nil {
-			all = append(all, api.CellColumn{Title: countsAnyone, Optional: !hasCounts})
+			all = append(all, api.CellColumn{Title: weightAnyone, Optional: !hasWeights})
 		}
 	}
 	return all

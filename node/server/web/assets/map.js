@@ -156,11 +156,11 @@ function draw(map) {
   const tell = (i) => [
     results[i].label ? [task.target, classes?.length ? results[i].label : grouped(results[i].label)].filter(Boolean).join(": ") : "No answer",
     map.axes.map(({ column }) => `${columns[column].name} ${map.rows[i][column]}`).join(", "),
-    leaders[i] >= 0 && `${team[leaders[i]].text} counts ${percent(weights[i][leaders[i]])}`,
+    leaders[i] >= 0 && `${team[leaders[i]].text} has ${percent(weights[i][leaders[i]])} of the weight`,
   ].filter(Boolean);
   const little = 0.5 / voters.length;
   const varies = leaderNames.length > 0 && new Set(leaders).size > 1; // else a map of the leaders would have one colour
-  const note = weights.flat().some((weight) => weight < little) ? "Faded: its vote counts little there" : leaders.every((k) => k < 0) && "All count about the same";
+  const note = weights.flat().some((weight) => weight < little) ? "Faded: its vote has little weight there" : leaders.every((k) => k < 0) && "All have about the same weight";
   const each = voters.length > 1 && el("figure", null, caption("What each says", note),
     el("div", { class: voters.length > 6 ? "smalls many" : "smalls" }, voters.slice(0, mostMembers).map((vote) => el("div", null, member(vote.name),
       plot(vote.name, layerOf(vote), kinds, (i) => little - vote.weights[i])))));
@@ -170,8 +170,8 @@ function draw(map) {
     el("figure", null, caption(rest.checked ? title : `${title} from two columns`, results.some((_, i) => split(i) > 0) && "Faded: we disagree"),
       large("say", plot(title, joint, kinds, split), names(joint.points, kinds), map, tell),
       legend(kinds.filter((_, k) => joint.points.includes(k)), !classes?.length)),
-    !varies ? each : el("figure", null, caption("Who counts most", leaders.includes(-1) && "Faded: all count the same"),
-      large("who", plot("Who counts most", heaviest, team, even), leaderNames, map, tell)));
+    !varies ? each : el("figure", null, caption("Who has most weight", leaders.includes(-1) && "Faded: all have the same weight"),
+      large("who", plot("Who has most weight", heaviest, team, even), leaderNames, map, tell)));
   byId("each").hidden = !varies;
   fill("each-area", varies && each);
   const missing = votes.filter((vote) => vote.outcome !== "ok").map((vote) => `${vote.name} (${vote.outcome})`);

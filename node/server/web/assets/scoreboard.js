@@ -42,7 +42,7 @@ export function scoreboard(reply) {
     reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
     reply.joint.counted > 0 && scores(reply, titles),
     el("p", { class: "muted small" }, reply.about, reply.joint.counted > 0 && " With other rows, the figures would be different. The thin line on each bar shows by how much.",
-      reply.joint.counted > 0 && titles.includes("counts") && " \u201cCounts\u201d is how much a member\u2019s vote weighs in the joint answer.",
+      reply.joint.counted > 0 && titles.includes("weight") && " \u201cWeight\u201d is a member\u2019s share in the joint answer.",
       titles.includes("for anyone") && " \u201cFor anyone\u201d is the same for other people\u2019s rows."),
     rareNotes(reply).map((note) => el("p", null, `${note}.`)),
     (reply.cells.remarks ?? []).map((remark) => el("p", { class: "small" }, prose(remark))),
@@ -55,7 +55,7 @@ export function scoreboard(reply) {
  * @param {Cells} cells
  * @returns {string[]}
  */
-const shownTitles = ({ columns }) => columns.filter((c) => c.title === "counts" || (!c.optional && c.title !== "rows")).map((c) => c.title);
+const shownTitles = ({ columns }) => columns.filter((c) => c.title === "weight" || (!c.optional && c.title !== "rows")).map((c) => c.title);
 
 /**
  * scores lays out the cells of a reply as a table with bars.
