@@ -40,6 +40,16 @@ caucus() {
 	serve) stop ;; # this is how one starts the next day
 	serve*--hand-out*) stop ;; # and this, another lesson
 	serve*--with=) stop ;; # and this, a lab without its files
+	up\ --data*) stop ;; # and this, another demo
+	aggregate*) # the reader tries it with the demo, and then starts three apps in its place
+		command caucus "$@" 2>&1
+		stop
+		type flask || { echo "this test needs Flask: apt-get install python3-flask"; return 1; }
+		for port in 5001 5002 5003; do flask --app app run --port $port >/dev/null 2>&1 & done
+		for port in 5001 5002 5003; do curl --retry 60 --retry-delay 1 --retry-connrefused localhost:$port/predict; done
+		command caucus "$@" 2>&1
+		return
+		;;
 	up* | serve*) ;;
 	export* | privacy*.caucus) command caucus "$@"; return ;; # these need no node
 	*)
@@ -53,6 +63,8 @@ caucus() {
 	for _ in $(seq 600); do
 		if [[ $* == *--hand-out* ]]; then
 			if link=$(grep -o 'http://[^ "]*#join=[^ "]*' "node$nodes"); then return; fi
+		elif [[ $* == *--upstream*--join* ]]; then
+			if grep -q 'You are in' "node$nodes"; then return; fi
 		elif grep -q 'Ctrl-C' "node$nodes"; then return; fi
 		sleep 0.1
 	done
@@ -72,6 +84,18 @@ for clinic in south west; do
 	caucus export $clinic.csv --label diagnosis --drop birthday --groups 20 --members-only --model linear --save $clinic.caucus
 done
 `}
+
+// wantedOutput has patterns that the output of a document's commands must match.
+var wantedOutput = map[string][]string{"README.md": {
+	`Caucus itself answers at localhost:5001, localhost:5002, localhost:5003`,
+	`localhost:5003 says 1 \(versicolor\)\nConsensus Prediction: 1`, // the apps get no such note
+	`all 3 say versicolor\n(  (knn|forest|svm) .*\n){3}`,
+}}
+
+const flaskApp = `import flask
+app = flask.Flask(__name__)
+app.add_url_rule("/predict", view_func=lambda: {"prediction": 1})
+`
 
 func TestCommandsInTheHandbook(t *testing.T) {
 	for _, tool := range []string{"bash", "curl"} {
@@ -124,6 +148,11 @@ func TestCommandsInTheHandbook(t *testing.T) {
 			t.Logf("%s", out)
 			if err != nil {
 				t.Error(err)
+			}
+			for _, pattern := range wantedOutput[document] {
+				if !regexp.MustCompile(pattern).Match(out) {
+					t.Errorf("the output lacks %s", pattern)
+				}
 			}
 		})
 	}
@@ -212,6 +241,7 @@ func writeFiles(t *testing.T, folder string) {
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
 		"patients.csv": patients + rows[:half], "new-patients.csv": patients + rows[half:],
 		"credit.csv": "Id,Status,Class,Sex,Age,Income\n" + rows,
+		"app.py":     flaskApp,
 		"houses.csv": sold, "sold.csv": "area,rooms,town,price\n" + more,
 		"labelled.csv": header + rows[half:], "forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
 	} {

@@ -85,21 +85,28 @@ func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 func printMajority(ctx context.Context, names, urls []string, row ml.Row) error {
 	iris := dataset.Iris()
 	options := upstream.Options{Target: iris.Target, Labels: iris.Labels, Columns: iris.Columns}
-	predictions, problems := make([]ml.Prediction, len(urls)), make([]error, len(urls))
+	answers, problems := make([]serverAnswer, len(urls)), make([]error, len(urls))
 	var all sync.WaitGroup
 	for i, url := range urls {
-		all.Go(func() { predictions[i], problems[i] = askServer(ctx, url, options, row) })
+		all.Go(func() { answers[i], problems[i] = askServer(ctx, url, options, row) })
 	}
 	all.Wait()
 
 	var ballots []vote.Ballot
-	for i, p := range predictions {
+	var nodes []string
+	for i, p := range answers {
+		if p.isLocalNode {
+			nodes = append(nodes, urls[i])
+		}
 		if problems[i] != nil {
 			say("%s does not vote: %v", names[i], problems[i])
 		} else {
 			say("%s says %d (%s)", names[i], p.Label, iris.Labels[p.Label])
 			ballots = append(ballots, vote.Ballot{Label: p.Label, Probabilities: p.Probabilities})
 		}
+	}
+	if nodes != nil { // "caucus up" takes the ports that Flask apps often have
+		say(`Note: Caucus itself answers at %s. If you meant your own apps, stop it with Ctrl-C, and start them.`, strings.Join(nodes, ", "))
 	}
 	if len(ballots) == 0 {
 		return errors.New("none of the servers gave an answer")
@@ -112,19 +119,26 @@ func printMajority(ctx context.Context, names, urls []string, row ml.Row) error 
 	return nil
 }
 
-func askServer(ctx context.Context, url string, o upstream.Options, row ml.Row) (ml.Prediction, error) {
+type serverAnswer struct {
+	ml.Prediction
+	isLocalNode bool // the server is a Caucus node with a model on this machine
+}
+
+func askServer(ctx context.Context, url string, o upstream.Options, row ml.Row) (serverAnswer, error) {
 	server, err := upstream.Open(ctx, url, o)
 	if err != nil {
-		return ml.Prediction{}, err
+		return serverAnswer{}, err
 	}
+	answer := serverAnswer{isLocalNode: server.IsCaucus() && server.Card().Asks == ""}
 	predictions, err := server.Predict(ctx, []ml.Row{row})
 	if err != nil {
-		return ml.Prediction{}, err
+		return answer, err
 	}
 	if why := predictions[0].Abstain; why != "" {
-		return ml.Prediction{}, errors.New(why)
+		return answer, errors.New(why)
 	}
-	return predictions[0], nil
+	answer.Prediction = predictions[0]
+	return answer, nil
 }
 
 func prompt(in *bufio.Reader, question string) (string, error) {

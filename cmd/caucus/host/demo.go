@@ -112,6 +112,9 @@ func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.
 			return err
 		}
 		defer last.Close()
+		if i == 0 && !strings.HasSuffix(last.URL(), ":"+ports[0]) {
+			h.Terminal.Say("Note: another program has port %s. Where an example has that port, use %s.", ports[0], last.URL())
+		}
 		if err := <-last.Joined(); err != nil {
 			return err
 		}

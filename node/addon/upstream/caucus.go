@@ -10,6 +10,16 @@ import (
 // /predict takes {"instances":[[5.1,3.5]]}.
 type caucus struct{ card ml.Card }
 
+// IsCaucus reports whether the server has turned out to be a Caucus node or a shared notebook.
+func (s *Server) IsCaucus() bool {
+	f := s.format.Load()
+	if f == nil {
+		return false
+	}
+	_, ok := f.format.(caucus)
+	return ok
+}
+
 func findCard(ctx context.Context, base endpoint) (caucus, error) {
 	var card struct {
 		ml.Card
