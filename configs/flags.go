@@ -77,7 +77,7 @@ func table(m *Model, n *Node) []setting {
 		{"tunnel", &c.Tunnel, sharing, "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= ends it"},
 		{"for", &c.For, 0, "`WHOSE` rows you ask about: me or anyone. Without it, or with --for=, a row counts as yours if it is like those of your table"},
 		{"nearby", &c.Nearby, 0, "find teammates in the same network, and be found there"},
-		{"here", &c.Here, backedUp, "let no question and no labelled row leave: only your model and lent copies answer"},
+		{"here", &c.Here, inExport | backedUp, "let no question and no labelled row leave: only your model and lent copies answer"},
 		{"members-only", &c.MembersOnly, inExport | backedUp, "answer nobody without a password, here and at teammates' nodes"},
 		{"labels-from", &c.LabelsFrom, 0, "also learn from the labelled rows of these members: `NAMES`, or members for everyone"},
 		{"allow-origin", &c.Origins, 0, "let web pages of other sites ask this node: `ORIGINS` such as https://ana.github.io, or * for all"},
@@ -125,6 +125,7 @@ func ExportFlags(fs *pflag.FlagSet, m *Model, n *Node) {
 	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures"
 	fs.Lookup("name").Usage = "`NAME` that the others see (default: that of the saved file)"
 	fs.Lookup("answers").Usage = "save no model, but its answers to the rows of this `FILE`; any model can do that"
+	fs.Lookup("here").Hidden = true // it is inherited from a node, and then answers need --allow-guessing
 	fs.Lookup("members-only").Usage = "at teammates' nodes, answer nobody without a password"
 }
 

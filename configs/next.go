@@ -154,7 +154,8 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		if fs.Changed(name) {
 			continue
 		}
-		if otherTask && (name == "tunnel" || name == "lend") && all[name] != fs.Lookup(name).DefValue {
+		sharesTask := name == "tunnel" || name == "lend" || name == "answers" && !fs.Changed("lend") // else the model would be lent
+		if otherTask && sharesTask && all[name] != fs.Lookup(name).DefValue {
 			next.Settings[name] = fs.Lookup(name).DefValue
 			notes = append(notes, fmt.Sprintf("--%s was for another table or model, so it is off now. Type it again if you want it", name))
 		} else if err := set(fs, name, all[name]); err != nil {

@@ -100,6 +100,22 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 	return taken
 }
 
+// HidesRowsOf reports whether the node keeps rows of the given table back as a test.
+func (l *Last) HidesRowsOf(given Settings) bool {
+	return l.Effective["hand-out"] == "true" && l.Effective.hasTableOf(given)
+}
+
+// SharesBeyond returns the settings that share something, and that a start with the given ones would take from last time.
+func (l *Last) SharesBeyond(given Settings) Settings {
+	all, more := given.over(l.Effective), Settings{}
+	for _, name := range namesWith(sharing) {
+		if _, isGiven := given[name]; !isGiven && all[name] != "" && all[name] != "false" {
+			more[name] = all[name]
+		}
+	}
+	return more
+}
+
 // overridesInvitation reports whether the user's own --groups (the fewest rows that a shared statistic may describe) is
 // more private than the one in a pasted --join command. Invitations include --groups only if it is stricter than the
 // default.

@@ -39,8 +39,8 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		{"dates-day-first-below-12", "[19362 8]", 0.95, ""},
 		{"months-day-first", "[18262 581]", 0, ""},
 		{"label-in-three-spellings", "[20 1.1 north]", 0, "count as the same one: No, NO, Yes and YES."},
-		{"part-with-row-numbers", "[13]", 0, "Left out (it counts the rows): column1."},
-		{"few-rows-with-id", "[12]", 0, "Left out (different in nearly every row): id."},
+		{"part-with-row-numbers", "[13]", 0, "Not used by the model (it counts the rows): column1."},
+		{"few-rows-with-id", "[12]", 0, "Not used by the model (different in nearly every row): id."},
 		{"list-in-a-cell", "[beans|nuts|salt|flour 3]", 0.95, ""},
 		{"polish-from-excel", "[Gdynia 6.7]", 0.8, "not UTF-8"},
 	} {

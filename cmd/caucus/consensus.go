@@ -153,7 +153,7 @@ func showConsensus(c api.Consensus) {
 		}
 	}
 	if c.Method != api.Majority && c.Counted > 1 { // Shares are not probabilities in a majority vote
-		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure"})
+		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure", ""})
 	}
 	printTable(os.Stderr, rows)
 	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // otherwise the output above has its own caveat

@@ -75,7 +75,7 @@ func saveSheet(sheet api.Sheet, path string) error {
 	if err := privacy.Page.Execute(&page, sheet); err != nil {
 		return err
 	}
-	if err := state.Replace(path, page.Bytes()); err != nil {
+	if err := state.Replace(path, []byte(clean(page.String()))); err != nil {
 		return err
 	}
 	say("Saved %s. Open it in a browser to print it.", path)

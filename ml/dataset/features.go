@@ -58,7 +58,7 @@ func (f *file) selectFeatures(t *Dataset) {
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	for _, why := range slices.Sorted(maps.Keys(out)) {
 		reason := strings.Replace(why, exampleMark, fmt.Sprintf("%.40q", examples[why]), 1)
-		f.note("Left out (%s): %s.", reason, phrase.List(out[why]))
+		f.note("Not used by the model (%s): %s.", reason, phrase.List(out[why]))
 	}
 	var notes phrase.ColumnNotes
 	if t.Numbers != nil {

@@ -2,6 +2,7 @@ package privacy
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,12 +13,20 @@ import (
 
 func columnsTable(list []ml.Column) [][]string {
 	rows := [][]string{{"column", "rare words", "predicts alone", "values"}}
+	isMeasured := slices.ContainsFunc(list, func(c ml.Column) bool { return c.Tells > 0 }) // notebooks and servers measure nothing
 	for _, c := range list {
+		rare, tells := strconv.Itoa(c.Hidden), "-"
+		if c.IsFreeText() { // its words are neither listed nor counted
+			rare = "-"
+		}
+		if isMeasured {
+			tells = fmt.Sprint(c.Tells, "%")
+		}
 		values := append([]string{formatRange(c)}, c.Unknown...)
 		if c.Text {
 			values = c.Values
 		}
-		rows = append(rows, []string{c.Name, strconv.Itoa(c.Hidden), fmt.Sprint(c.Tells, "%"), strings.Join(values, ", ")})
+		rows = append(rows, []string{c.Name, rare, tells, strings.Join(values, ", ")})
 	}
 	return rows
 }

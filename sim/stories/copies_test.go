@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,11 +19,7 @@ import (
 func (s *story) export(p *person, words []string) {
 	exported, err := laptop.Call[api.Export](p.Laptop, "GET /export", nil)
 	if len(words) > 0 {
-		s.file(p, "own")
-		exported.File, err = p.Export(p.Name, p.path("own"), "--label=result", "--model=tree", "--drop="+secretColumns)
-		if err != nil && !p.isEdited {
-			s.broken("a table is not exported", "%s: %v", p.Name, err)
-		}
+		exported.File, err = s.exportTable(p)
 	} else if p.Runs() && (err == nil) != p.lends() {
 		s.broken("a copy is saved or refused against the settings", "%s: %v", p.Name, err)
 	}
@@ -31,6 +28,27 @@ func (s *story) export(p *person, words []string) {
 			s.t.Fatal(err)
 		}
 	}
+}
+
+// exportTable runs "caucus export", which must keep back what the person's node with that table does.
+func (s *story) exportTable(p *person) ([]byte, error) {
+	s.file(p, "own")
+	last := configs.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
+	isServed := last["data"] == p.path("own") // an upload is another file
+	args := []string{p.path("own"), "--label=result", "--model=tree"}
+	if !isServed || last["drop"] == "" {
+		args = append(args, "--drop="+secretColumns)
+	}
+	file, err := p.Export(p.Name, args...)
+	switch hidesRows := isServed && last["hand-out"] == "true"; {
+	case err == nil && hidesRows:
+		s.broken("an exported model has learnt hidden rows", "%s", p.Name)
+	case err != nil && !hidesRows && !p.isEdited:
+		s.broken("a table is not exported", "%s: %v", p.Name, err)
+	case bytes.Contains(append(unpack(file), file...), []byte(secretOf(p))):
+		s.broken("a dropped column was exported", "%s", p.Name)
+	}
+	return file, err
 }
 
 func (p *person) mailPath() string { return filepath.Join(p.folder, p.Name+".caucus") }

@@ -165,6 +165,24 @@ func TestAKillDuringAChangeLeavesNoDropBehind(t *testing.T) {
 	`)
 }
 
+func TestADroppedColumnStaysDroppedInAnotherTable(t *testing.T) {
+	play(t, `
+		ana types data=own drop=true model=tree lend=true
+		bo types join=ana
+		ana types data=other
+		ana types
+	`)
+}
+
+func TestAnExportKeepsBackWhatTheNodeDoes(t *testing.T) {
+	play(t, `
+		ana types data=own drop=true model=tree
+		ana exports table
+		ana types hand-out=true yes
+		ana exports table
+	`)
+}
+
 func TestARefusedChangeLeavesNoDropBehind(t *testing.T) {
 	play(t, `
 		ana types data=own hand-out=true lend=true

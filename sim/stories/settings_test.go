@@ -110,6 +110,9 @@ func (s *story) typeCommand(p *person, words []string) {
 	case errors.Is(err, laptop.ErrKilled):
 		s.wasKilled(p, asked)
 	case err == nil:
+		if asked["data"] != "" && asked["drop"] == "" && p.settings.isOn("drop") && p.unsure == nil {
+			asked["drop"] = "true" // dropped columns stay dropped in another table
+		}
 		s.confirm(p, asked, mustWork)
 		if p.isFull { // the terminal warns that the settings were not saved
 			p.doubt(asked)

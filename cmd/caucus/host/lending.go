@@ -11,19 +11,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
-	"github.com/spf13/pflag"
-
-	"caucus/cluster/identity"
-	"caucus/cmd/caucus/describe"
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml/table"
-	"caucus/ml/train"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/lend/answers"
-	"caucus/node/privacy"
 	"caucus/node/question"
 )
 
@@ -126,35 +118,3 @@ func (h *Host) lendAnswersTo(ctx context.Context, d *draft, settings configs.Mod
 		return chunk.Rows, nil
 	})
 }
-
-// Export returns the file of "caucus export". It opens no port, and leaves no state behind.
-func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, defaultName string) ([]byte, error) {
-	if err := configs.Load(flags); err != nil {
-		return nil, terminal.WithCode(terminal.ExitUsage, err)
-	}
-	if s.model.Data.File+s.model.File+s.model.Upstream == "" {
-		return nil, terminal.UsageError("name your table, such as: caucus export site.csv --save north.caucus")
-	}
-	if !flags.Changed("model") {
-		s.model.Kind = train.Auto
-	}
-	config, err := h.configure(&s.node)
-	if err != nil {
-		return nil, err
-	}
-	config.Name, s.model.Lend = cmp.Or(config.Name, defaultName), true
-	d, err := h.openModelAndTest(ctx, config, s.model, history{}, false)
-	if err := cmp.Or(err, d.notLent); err != nil {
-		return nil, err
-	}
-	config = h.assemble(d, s.model)
-	h.Terminal.Printf("%s\n", strings.Join(describe.About(d.Model.Card(), d.Model, describe.LeftOut{Columns: config.Drop}), "\n"))
-	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
-		h.Terminal.Say("Note: %s", note)
-	}
-	h.Terminal.Say("%s", config.InCopy())
-	return config.Export(identity.Generate())
-}
-
-// ExportFlags declares the settings of "caucus export".
-func (s *Command) ExportFlags(flags *pflag.FlagSet) { configs.ExportFlags(flags, &s.model, &s.node) }

@@ -100,3 +100,12 @@ func TestSwappedLabelsAreFoundInLentAnswersFromTheSameRows(t *testing.T) {
 		}
 	})
 }
+
+func TestLentAnswersEndWithTheirTask(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana := newPerson(t, "ana")
+		ana.serve(ana.garden(1), "--model=tree", "--lend", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"}))
+		ana.serve("--data=iris").shows("--answers was for another table")
+		ana.want(200, `"lend":true`, "PATCH /settings", `{"lend":true}`)
+	})
+}

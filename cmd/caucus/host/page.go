@@ -25,8 +25,9 @@ var switches = map[string]string{
 	"lend":         "Each teammate gets a copy of your model, which votes while you are away, and they may keep it. They pass it on to later members.",
 	"here":         "No question and no labelled row leaves this machine: only your model and lent copies answer you.",
 	"members-only": "Only members of your team get answers from your model, and no guest or phone without the password.",
-	"hand-out":     "Everybody with your link gets your table with its answers, except the rows of a hidden test and the columns that you have left out.",
-	"tunnel":       "Everybody on the Internet can reach this node through srv.us, which sees the questions of guests and their answers.",
+	"hand-out": "Everybody with your link gets your table with its answers, except the rows of a hidden test and the columns that you have left out. " +
+		"They also get names, ids and phone numbers that your model does not use.",
+	"tunnel": "Everybody on the Internet can reach this node through srv.us, which sees the questions of guests and their answers.",
 }
 
 // pageFields returns a pointer to each field of s, by the name of its flag.

@@ -3,9 +3,11 @@ package host
 import (
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -65,6 +67,13 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 		facts.File = filepath.Base(s.model.Data.File) // name the user's file, not the training split made from it for students
 	}
 	ofNode := facts.Sheet()
+	request := configs.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
+	if last := configs.Choose(h.savedNodes(), request); last != nil && !request.OtherTask(last) {
+		if more := last.SharesBeyond(typed); len(more) > 0 {
+			const text = "Careful: this sheet is only about what you have typed. Your node would also start with%s, as last time, and more would leave."
+			ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, resume.AsTyped(more))})
+		}
+	}
 	ofNode.Sections = append(sheet.Sections, ofNode.Sections...)
 	return ofNode, nil
 }

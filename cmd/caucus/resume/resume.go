@@ -124,6 +124,9 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 	if !s.isNew {
 		_, otherTask = request.ChangesTask(s.Last)
 	}
+	if s.terminal.Interactive { // a script says all that it wants, and relies on --data ending --drop
+		s.keepDropped(flags, typed, request.Given)
+	}
 	next, notes := s.Last.Repeat(flags, typed, otherTask)
 	next.Script = s.script
 	if name := typed["name"]; next.KeepsName && name == s.Last.Folder && name != next.Name {

@@ -25,7 +25,7 @@ var (
 	// terminalOnly matches "FILE: TEXT" if the page never shows that text. It belongs to a command, or to a setting that
 	// only a command line has.
 	terminalOnly = regexp.MustCompile(strings.Join([]string{
-		`^cmd/caucus/(\w+\.go|resume/|terminal/|host/(screen|upstream|demo)\w*\.go)`,
+		`^cmd/caucus/(\w+\.go|resume/|terminal/|host/(screen|upstream|demo|export)\w*\.go)`,
 		`^configs/(args|configs|flags|token)\.go`,
 		`^node/(addon/(batch|pack|upstream)/|config\.go|listen\.go)`,
 		`^ml/onnx/`,

@@ -26,8 +26,8 @@ const pageModule = `void import(document.querySelector("script[type=module]").sr
 // A countingProxy stands where a tunnel would. Unlike page.requests, it does not see what the browser has cached.
 type countingProxy struct {
 	*httptest.Server
-	isFull atomic.Bool   // refuse streams, as a node with too many guests does
-	closed chan struct{} // gets a value when a stream has ended
+	streamStatus atomic.Int32  // if set, a stream gets this status and no event
+	closed       chan struct{} // gets a value when a stream has ended
 
 	mu    sync.Mutex
 	paths []string
@@ -42,8 +42,8 @@ func newCountingProxy(t *testing.T, n *node.Node) *countingProxy {
 		proxy.mu.Unlock()
 		if strings.HasSuffix(r.URL.Path, "/events") {
 			defer func() { proxy.closed <- struct{}{} }()
-			if proxy.isFull.Load() {
-				w.WriteHeader(http.StatusTooManyRequests)
+			if status := proxy.streamStatus.Load(); status != 0 {
+				w.WriteHeader(int(status))
 				return
 			}
 		}
@@ -113,13 +113,15 @@ func TestAGuestSendsFewRequests(t *testing.T) {
 
 func TestAGuestWithoutAStreamAsksRarely(t *testing.T) {
 	teacher, _ := startClass(t)
-	proxy := newCountingProxy(t, teacher)
-	proxy.isFull.Store(true)
-	p := openWithQuickTimers(t, teacher, proxy)
-	p.see("#ranking", "ana")
-	p.wait(`document.getElementById("map-draw").offsetParent`)
-	p.skipHalfAMinute()
-	proxy.expect(t, "/ /board /board/events /card /consensus /page.css /page.js /theme.js")
+	for _, status := range []int32{http.StatusTooManyRequests, http.StatusOK} { // too many guests, and a proxy that passes no events
+		proxy := newCountingProxy(t, teacher)
+		proxy.streamStatus.Store(status)
+		p := openWithQuickTimers(t, teacher, proxy)
+		p.see("#ranking", "ana")
+		p.wait(`document.getElementById("map-draw").offsetParent`)
+		p.skipHalfAMinute()
+		proxy.expect(t, "/ /board /board/events /card /consensus /page.css /page.js /theme.js")
+	}
 }
 
 func TestAHiddenTabClosesItsStream(t *testing.T) {

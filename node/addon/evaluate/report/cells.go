@@ -100,7 +100,7 @@ func formatScore(s, joint api.Score) map[string]string {
 	text := map[string]string{rowCount: fmt.Sprint(s.Counted)}
 	if n := s.Number; n != nil && joint.Number != nil {
 		round := func(x float64) string { return ml.Thousands(ml.Round(x, joint.Number.Error/10)) }
-		text[offBy], text[rmse], text[r2] = round(n.Error), round(n.RMSE), fmt.Sprintf("%.2f", n.R2)
+		text[offBy], text[rmse], text[r2] = round(n.Error), round(n.RMSE), strings.Replace(fmt.Sprintf("%.2f", n.R2), "-0.00", "0.00", 1)
 		if n.High != 0 {
 			text[likely] = round(n.Low) + " to " + round(n.High)
 		}

@@ -53,18 +53,21 @@ export function setBoard(board) {
 export async function followAsGuest() {
   for (let pause = firstPause; ; pause = Math.min(2 * pause, longestPause)) {
     await untilVisible();
+    let needsBoard = true; // also if a proxy holds the stream back until it ends
     try {
       for await (const [, board] of listen("/board/events")) {
         setBoard(board);
         pause = firstPause;
+        needsBoard = false;
       }
     } catch (problem) {
       const { status } = /** @type {{status?: number}} */ (problem);
       if (status === 401) setBoard(null); // the node is for members only by now
-      if (status === 429) { // too many guests have a stream
-        await call("/board").then(setBoard, console.error);
-        pause = longestPause;
-      }
+      needsBoard = status === 429; // too many guests have a stream
+    }
+    if (needsBoard && !document.hidden) {
+      await call("/board").then(setBoard, console.error);
+      pause = longestPause;
     }
     if (!document.hidden) await new Promise((done) => setTimeout(done, pause));
   }

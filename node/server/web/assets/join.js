@@ -29,7 +29,7 @@ export function teamPart() {
   return el("section", { id: "my-team", class: "stack" },
     el("h2", null, "Your team"),
     el("div", { class: "actions" },
-      el("p", { class: "muted" }, el("span", { class: "if-alone" }, "Your node works alone."), el("span", { class: "in-team" }, "Your node is in a team.")),
+      el("p", { class: "muted" }, el("span", { class: "if-alone" }, "No teammate is online."), el("span", { class: "in-team" }, "Your node is in a team.")),
       el("button", { id: "team-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join ", el("span", { class: "if-alone" }, "a"), el("span", { class: "in-team" }, "another"), " team"),
       el("button", { id: "team-invite", "aria-haspopup": "dialog", onclick: () => byId("invite").click() }, "Invite")),
     nameForm("team"),

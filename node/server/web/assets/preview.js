@@ -101,7 +101,8 @@ export async function openPreview(name, settings) {
 
 /** @param {import("./settings.js").Settings} settings as they would be */
 function showWhereItStays(settings) {
-  fill("preview-stays", whereItStays(settings), reading["hand-out"] === false && " Handing out will be switched off.");
+  fill("preview-stays", whereItStays(settings));
+  fill("learn", reading["hand-out"] === false ? "Learn from it, and stop the hidden test" : "Learn from it");
 }
 
 /**

@@ -1,0 +1,81 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
+	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/resume"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/ml/train"
+	"caucus/node/privacy"
+)
+
+// Export returns the file of "caucus export". It opens no port, and leaves no state behind.
+func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, defaultName string) ([]byte, error) {
+	if err := configs.Load(flags); err != nil {
+		return nil, terminal.WithCode(terminal.ExitUsage, err)
+	}
+	if s.model.Data.File+s.model.File+s.model.Upstream == "" {
+		return nil, terminal.UsageError("name your table, such as: caucus export site.csv --save north.caucus")
+	}
+	if !flags.Changed("model") {
+		s.model.Kind = train.Auto
+	}
+	if err := h.inheritPrivacy(flags); err != nil {
+		return nil, err
+	}
+	config, err := h.configure(&s.node)
+	if err != nil {
+		return nil, err
+	}
+	config.Name, s.model.Lend = cmp.Or(config.Name, defaultName), true
+	if err := state.CheckName(config.Name); err != nil {
+		return nil, fmt.Errorf("%w. Choose one with --name", err)
+	}
+	d, err := h.openModelAndTest(ctx, config, s.model, history{}, false)
+	if err := cmp.Or(err, d.notLent); err != nil {
+		return nil, err
+	}
+	config = h.assemble(d, s.model)
+	h.Terminal.Printf("%s\n", strings.Join(describe.About(d.Model.Card(), d.Model, describe.LeftOut{Columns: config.Drop}), "\n"))
+	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
+		h.Terminal.Say("Note: %s", note)
+	}
+	h.Terminal.Say("%s", config.InCopy())
+	return config.Export(identity.Generate())
+}
+
+// inheritPrivacy makes an export keep back all that the user's nodes with the same table do.
+func (h *Host) inheritPrivacy(flags *pflag.FlagSet) error {
+	nodes, given := h.savedNodes(), configs.Given(flags)
+	for _, l := range nodes {
+		if l.HidesRowsOf(given) {
+			return fmt.Errorf(`your node %s hides rows of this table as a test, and the model would learn them. `+
+				`Export the handed-out rows instead: "caucus table" saves them`, l.NameAmong(nodes))
+		}
+	}
+	if taken := new(configs.Last).Inherit(flags, given, nodes); len(taken) > 0 {
+		h.Terminal.Say("As your node with this table:%s", resume.AsTyped(taken))
+	}
+	return nil
+}
+
+// savedNodes returns the user's nodes, the newest first.
+func (h *Host) savedNodes() []*configs.Last {
+	root, err := h.Machine.Folder("nodes")
+	if err != nil {
+		return nil // without a home folder, there are none
+	}
+	return configs.ReadAll(root)
+}
+
+// ExportFlags declares the settings of "caucus export".
+func (s *Command) ExportFlags(flags *pflag.FlagSet) { configs.ExportFlags(flags, &s.model, &s.node) }

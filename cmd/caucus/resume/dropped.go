@@ -1,0 +1,51 @@
+package resume
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"caucus/configs"
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+// keepDropped carries --drop over to a new table, as far as that has the columns. It adds them to typed. A --drop
+// of this start wins, unless it begins with "+".
+func (s *Selection) keepDropped(flags *pflag.FlagSet, typed, given configs.Settings) {
+	last := s.Last.Effective
+	more, adds := strings.CutPrefix(typed["drop"], "+")
+	if last["drop"] == "" || given["data"] == last["data"] || flags.Changed("drop") && !adds {
+		return
+	}
+	dropped := strings.Split(last["drop"], ",")
+	isFree := func(name string) bool {
+		isNotDropped := func(piece string) bool { return ml.FindName(dropped, piece) < 0 }
+		return ml.ColumnKey(name) == ml.ColumnKey(given["label"]) || slices.ContainsFunc(strings.Split(name, ","), isNotDropped)
+	}
+	kept := strings.Join(slices.DeleteFunc(columnsOf(given["data"], given["sheet"]), isFree), ",")
+	if kept != "" {
+		typed["drop"] = "+" + strings.TrimSuffix(kept+","+more, ",")
+		s.terminal.Say("As with your last table:%s. To use all columns, add --drop=", AsTyped(configs.Settings{"drop": kept}))
+	}
+}
+
+// columnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an
+// unreadable file, which is reported when the node starts.
+func columnsOf(path, sheet string) []string {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	reader, err := table.Open(file, table.Layout{Sheet: sheet})
+	if err != nil {
+		return nil
+	}
+	return reader.Names()
+}
