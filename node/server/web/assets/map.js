@@ -170,7 +170,7 @@ function draw(map) {
     el("figure", null, caption(rest.checked ? title : `${title} from two columns`, results.some((_, i) => split(i) > 0) && "Faded: we disagree"),
       large("say", plot(title, joint, kinds, split), names(joint.points, kinds), map, tell),
       legend(kinds.filter((_, k) => joint.points.includes(k)), !classes?.length)),
-    !varies ? each : el("figure", null, caption("Who has most weight", leaders.includes(-1) && "Faded: all have the same weight"),
+    !varies ? each : el("figure", null, caption("Who has most weight", leaders.includes(-1) && "Faded: all the same"),
       large("who", plot("Who has most weight", heaviest, team, even), leaderNames, map, tell)));
   byId("each").hidden = !varies;
   fill("each-area", varies && each);
