@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -19,7 +18,7 @@ import (
 // to be dialled through the user's web proxy.
 func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	own, _ := c.config.Folder.Token()
-	token, before := own, c.teamList().Members
+	token, before := own, c.teamList()
 	if link.Token != nil {
 		token = *link.Token
 	}
@@ -37,7 +36,7 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	}
 	if token != own {
 		err := c.adoptToken(id, token, number)
-		c.reconcileMembers(ctx, id, before)
+		c.reconcileMembers(ctx, id, number, before)
 		if err != nil {
 			return err
 		}
@@ -116,22 +115,36 @@ func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, e
 	return json.Marshal(c.teamList())
 }
 
-// reconcileMembers decides which earlier teammates (before) to forget after joining a peer (id) with a new token. If the
-// peer is or knows one of them, the team is the same, and only removed members are forgotten. Otherwise all of them are.
-func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, before []identity.ID) {
+// isSameTeam reports whether the list of a peer, whose token has the given number, has a token in common with l. Releases
+// before 0.7.0 keep no tags. If the peer lacks some for that reason, a common member is enough.
+func (l teamList) isSameTeam(theirs teamList, peer identity.ID, number uint64) bool {
+	if slices.ContainsFunc(l.Tags, func(tag TeamTag) bool { return slices.Contains(theirs.Tags, tag) }) {
+		return true
+	}
+	lacksTags := uint64(len(theirs.Tags)) <= number
+	return lacksTags && slices.ContainsFunc(l.Members, func(id identity.ID) bool { return id == peer || slices.Contains(theirs.Members, id) })
+}
+
+// reconcileMembers forgets earlier teammates (before) after joining a peer (id) with a new token. In the same team, these
+// are the removed members. In another team, they are all who have not proved the new token.
+func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, number uint64, before teamList) {
 	ctx, cancel := context.WithTimeout(ctx, session.HandshakeTimeout)
 	defer cancel()
 	var theirs teamList // stays empty if the peer runs 0.1.0 or 0.2.0
 	if answer, err := c.sessions.Ask(ctx, id, topicTeam, nil); err == nil && len(answer) < 64<<10 {
 		json.Unmarshal(answer, &theirs)
 	}
-	same := slices.ContainsFunc(before, func(old identity.ID) bool { return old == id || slices.Contains(theirs.Members, old) })
-	gone := slices.DeleteFunc(theirs.Removed, func(back identity.ID) bool { return c.sessions.Program(back) != "" })
+	isConnected := func(other identity.ID) bool { return other == id || c.sessions.Program(other) != "" }
+	isSame := before.isSameTeam(theirs, id, number)
+	gone, leftBehind := slices.DeleteFunc(theirs.Removed, isConnected), slices.DeleteFunc(before.Members, isConnected)
 	c.mu.Lock()
 	defer c.unlockAndSave()
-	if !same {
+	if !isSame {
 		c.removed = nil
-		maps.DeleteFunc(c.known, func(old identity.ID, _ *peerState) bool { return slices.Contains(before, old) })
+		for _, old := range leftBehind {
+			delete(c.known, old)
+			c.running.Go(func() { c.sessions.Drop(old) }) // if it has connected just now, it must do so again to be known
+		}
 	}
 	c.tags = theirs.Tags
 	for _, removed := range gone {
