@@ -38,6 +38,15 @@ type contact struct {
 // HasMembers reports whether the node with this folder was in a team.
 func HasMembers(folder *state.Folder) bool { return len(savedContacts(folder)) > 0 }
 
+// HasHadToken reports whether a token is, or was, that of the team in a state folder.
+func HasHadToken(folder *state.Folder, token identity.Token) bool {
+	var tags []TeamTag
+	text, _ := os.ReadFile(folder.Path(tagsFile)) // ignore the error: most teams have had only one token
+	json.Unmarshal(text, &tags)
+	own, _ := folder.Token()
+	return token == own || slices.Contains(tags, tagOf(own)) && slices.Contains(tags, tagOf(token))
+}
+
 // MemberURLs returns the URLs of all members that are saved in a state folder.
 func MemberURLs(folder *state.Folder) (urls []string) {
 	for _, saved := range savedContacts(folder) {

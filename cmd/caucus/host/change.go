@@ -181,7 +181,7 @@ func (h *runner) setProgress(what string, part float64) {
 }
 
 // leftBehind returns the question to ask if a change would cut the node off from its teammates or labelled rows, or "".
-func (h *Host) leftBehind(ctx context.Context, request configs.Request, links []identity.Link, last *configs.Last) string {
+func (h *runner) leftBehind(ctx context.Context, request configs.Request, links []identity.Link, last *configs.Last) string {
 	var left []string
 	if n := len(last.Teammates); n == 1 {
 		left = append(left, "your teammate "+last.Teammates[0].Name)
@@ -198,7 +198,11 @@ func (h *Host) leftBehind(ctx context.Context, request configs.Request, links []
 	switch what := strings.Join(left, " and "); {
 	case left == nil:
 	case slices.ContainsFunc(links, leadsAway):
-		return "This link leads to another team. That may leave " + what + " behind. Join it anyway?"
+		warning := "This link leads to another team. That may leave " + what + " behind. "
+		if h.mayLeaveCopy(ctx, h.selected.Folder, links) {
+			warning += copyStays + ". To take it back, first switch off lending while a teammate is online. "
+		}
+		return warning + "Join it anyway?"
 	case request.LeavesTask(last):
 		return fmt.Sprintf("Your node would no longer predict %s from the same columns. That leaves %s behind. Change it anyway?", last.Task.Target, what)
 	}

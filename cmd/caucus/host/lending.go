@@ -12,8 +12,12 @@ import (
 	"path/filepath"
 	"slices"
 
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/configs"
 	"caucus/ml/table"
+	"caucus/node"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/lend/answers"
 	"caucus/node/question"
@@ -47,8 +51,22 @@ func (h *Host) openLending(ctx context.Context, d *draft, settings configs.Model
 			d.notes = append(d.notes, note)
 		}
 	}
+	if h.mayLeaveCopy(ctx, d.Folder, d.Join) {
+		d.notes = append(d.notes, "this link may lead to another team. "+copyStays)
+	}
 	h.Terminal.Notes(d.notes)
 	return nil
+}
+
+const copyStays = "If your old team still has your copy, that keeps voting there until a member removes you"
+
+// mayLeaveCopy reports whether links may lead a node away from a team that has its copy. folder may be nil.
+func (h *Host) mayLeaveCopy(ctx context.Context, folder *state.Folder, links []identity.Link) bool {
+	isForeign := func(link identity.Link) bool {
+		token := node.LinkVariants(ctx, h.Machine, link)[0].Token
+		return token != nil && !cluster.HasHadToken(folder, *token)
+	}
+	return folder != nil && lend.HasLent(folder) && cluster.HasMembers(folder) && slices.ContainsFunc(links, isForeign)
 }
 
 var errNeedsConsent = errors.New("your answers stay here, because of your privacy settings: whoever guesses a row " +

@@ -7,11 +7,15 @@ import (
 	"time"
 
 	"caucus/cluster"
+	"caucus/cluster/state"
 	"caucus/node/team"
 )
 
 // runFile, in the state folder, has the Edition.Run of the last start. It exists once the node has lent something.
 const runFile = "lent-run"
+
+// HasLent reports whether the node of a state folder has ever lent something.
+func HasLent(folder *state.Folder) bool { return state.Exists(folder.Path(runFile)) }
 
 // A lender signs what this node lends or, if it lent something earlier, that it no longer does.
 type lender struct {
