@@ -15,6 +15,9 @@ import (
 	"caucus/cluster/session"
 )
 
+// ErrNoMember is wrapped by Remove if nobody has the name.
+var ErrNoMember = errors.New("there is no member")
+
 // newToken is the message that a node sends to the others when it removes a member.
 type newToken struct {
 	Token   string      `json:"token"`
@@ -76,7 +79,7 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 	}
 	switch {
 	case len(found) == 0:
-		return Member{}, fmt.Errorf("there is no member named %q", nameOrID)
+		return Member{}, fmt.Errorf("%w named %q", ErrNoMember, nameOrID)
 	case len(found) > 1:
 		return Member{}, fmt.Errorf("%d members are named %q. Type the letters of the one that you mean: %s", len(found), nameOrID, strings.Join(which, ", "))
 	case found[0].ID == c.self:

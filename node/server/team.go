@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"syscall"
 	"time"
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/cluster"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -17,11 +19,13 @@ func (s *Server) members(c *gin.Context) (any, error) {
 	return s.Members(c.Request.Context()), nil
 }
 
+const takeOutFile = "To take out a file, start your node with only the others in --with, or none with --with="
+
 func (s *Server) remove(c *gin.Context) (any, error) {
 	before := s.Team.Now()
 	for _, m := range before.Members {
 		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.Knows(m.ID) {
-			return nil, fmt.Errorf("%s votes from a file. Start your node without that file in --with", m.Name)
+			return nil, fmt.Errorf("%s votes from a file. %s", m.Name, takeOutFile)
 		}
 	}
 	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"))
@@ -29,6 +33,8 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 		return nil, diskProblem(err)
 	} else if err != nil && s.forget(c.Param("name")) { // the member has left already, but an add-on still listed it
 		removed.Name = c.Param("name")
+	} else if errors.Is(err, cluster.ErrNoMember) && slices.ContainsFunc(before.Members, (*team.Member).IsMailed) {
+		return nil, fmt.Errorf("%w. %s", err, takeOutFile)
 	} else if err != nil {
 		return nil, err
 	}

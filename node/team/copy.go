@@ -148,7 +148,11 @@ func (f Facts) withLenders() []cluster.Member {
 
 // chooseLentModel lets the copy c vote for m if it matches m's card p, unless m is online and may have a newer model.
 func (m *Member) chooseLentModel(c *Copy, p *Profile) {
-	if c == nil || !c.Mailed && !p.IsLender() || !Fits(c.Model, p.Card.Card) {
+	if c == nil || !c.Mailed && !p.IsLender() {
+		return
+	}
+	if !Fits(c.Model, p.Card.Card) {
+		m.hasUnfitCopy = true
 		return
 	}
 	m.Lent = c

@@ -35,6 +35,7 @@ type Member struct {
 	Unseen       []int    // indexes of the Classes that it was not trained on
 	CardPending  bool     // the member's current card has not arrived yet
 	restarted    bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
+	hasUnfitCopy bool     // Lent is nil because the copy has other columns or labels than the card
 }
 
 // An Answerer is the model that produces a member's votes.

@@ -71,6 +71,8 @@ func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 	switch {
 	case m.Profile != nil && m.Asks != "" && m.Lent == nil:
 		return m, "it sends the rows to " + m.Asks
+	case m.hasUnfitCopy:
+		return m, "its node now has other columns or labels than its copy"
 	case m.ID != v.Self.ID && m.Lent == nil:
 		return m, "it has lent no copy"
 	}

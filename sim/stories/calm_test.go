@@ -71,6 +71,7 @@ func (s *story) calm(*person, []string) {
 		s.checkTaught(p, teams[p])
 		s.checkVersions(p, teams[p])
 		s.checkCopies(p, teams[p])
+		s.checkCopiesAreOfTeam(p, teams[p])
 		s.checkPassedOn(p, teams)
 		s.checkStranger(p, teams[p])
 		for _, m := range teams[p].Members[1:] {
@@ -182,7 +183,11 @@ func (s *story) checkStranger(p *person, team api.Members) {
 		s.broken("a stranger is let in or kept out against the settings", "%s: %v", p.Name, err)
 	}
 	for _, vote := range answer.Votes {
-		if vote.Outcome == api.OK && slices.Contains(online(team), vote.Name) && s.person(vote.Name).settings.isOn("members-only") {
+		isClosed := keptLoanOf(p, vote.Node).Card.MembersOnly
+		if slices.Contains(online(team), vote.Name) {
+			isClosed = s.person(vote.Name).settings.isOn("members-only")
+		}
+		if vote.Outcome == api.OK && isClosed {
 			s.broken("a stranger gets a vote that is for members only", "%s gives %+v", p.Name, vote)
 		}
 	}

@@ -45,6 +45,8 @@ type story struct {
 	cutSince time.Time              // zero while all lines work
 	hasMoved bool                   // somebody has gone to another team, where the copies of the old one are not passed on
 	planted  int                    // counts the values that were planted in questions and labelled rows
+
+	firstTags map[string]string // for the tag of each token that a removal has made, see teamOf
 }
 
 // A person has a laptop, some files, and beliefs about the node: these are the model.
@@ -57,6 +59,8 @@ type person struct {
 	atHome   bool
 	isFull   bool // the disk
 	mayCrash bool // a crash is planned for one of the next writes
+
+	mayHaveLostWrites bool // isFull or mayCrash was set at some time
 
 	link        string   // the join link that the node showed last
 	isJoining   bool     // the node keeps trying a link, so its team may change at any time
@@ -75,7 +79,7 @@ type person struct {
 // play plays a story, and fails the test at the first rule that is broken. It ends each story with a calm minute.
 func play(t *testing.T, text string) {
 	sim.Run(t, func(t *sim.T) {
-		s := &story{t: t, meetings: map[[2]*person]meeting{}}
+		s := &story{t: t, meetings: map[[2]*person]meeting{}, firstTags: map[string]string{}}
 		start := time.Now()
 		steps := parse(text)
 		if len(steps) > 0 && steps[len(steps)-1].verb != "calm" {

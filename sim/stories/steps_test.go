@@ -102,11 +102,13 @@ func (s *story) openTunnel(p *person, _ []string) {
 
 func (p *person) fillDisk(isFull bool) {
 	p.isFull = isFull
+	p.mayHaveLostWrites = p.mayHaveLostWrites || isFull
 	p.FillDisk(isFull)
 }
 
 func (p *person) crashAt(write int) {
 	p.mayCrash = write > 0
+	p.mayHaveLostWrites = p.mayHaveLostWrites || p.mayCrash
 	p.CrashAtWrite(write)
 }
 
@@ -179,6 +181,11 @@ func (s *story) remove(p *person, words []string) {
 	s.forget(other)
 	p.contest.board = nil
 	team, ok := s.members(p)
+	after := p.token()
+	if !ok {
+		after = p.storedToken()
+	}
+	s.firstTags[tagOf(after)] = s.teamOf(tagOf(before))
 	if !ok || err != nil || p.isFull {
 		return
 	}

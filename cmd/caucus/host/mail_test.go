@@ -86,6 +86,46 @@ func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
 		}
 		ana.want(200, "The file of cy still votes", "POST /members/cy/remove", "{}")
 		ana.want(400, "cy votes from a file", "POST /members/cy/remove", "{}")
+		ana.want(400, "none with --with=", "POST /members/cy.caucus/remove", "{}")
+		ana.Stop()
+		ana.check(os.Remove(cy.path("cy.caucus")))
+		ana.has(fmt.Sprint(ana.try()), "no file .*cy.caucus.* none with --with=")
+		ana.serve("--with=")
+	})
+}
+
+func TestAFileThatDoesNotVoteHasATrueReason(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
+		answersTo := func(row string) string {
+			return cy.export(row[:4]+".caucus", cy.garden(2), "--model=tree", "--drop=grower", "--answers", cy.write("asked.csv", []string{"height,water", row}))
+		}
+		ana.serve(ana.garden(1), "--model=linear", "--lend", "--with", answersTo("8000,5")+","+answersTo("7000,5"))
+		ana.want(200, "of the files of cy, only the newest votes", "GET /consensus?height=8000&water=5", "")
+
+		cy.serve(cy.garden(2), "--model=tree", "--drop=grower,water", "--join", ana.link().String())
+		ana.eventually("GET /consensus?height=7000&water=5&here=true", "other columns or labels than its copy")
+
+		ana.check(os.WriteFile(ana.path("own.caucus"), replyOf[api.Export](ana, "GET /export?name=first", "").File, 0o600))
+		ana.serve("--model=tree", "--with", ana.path("own.caucus"))
+		ana.want(200, "the file of first comes from this node", "GET /consensus?height=8000&water=5", "")
+	})
+}
+
+func TestALenderWhoJoinsAnotherTeamReadsThatHerCopyStays(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		const stays = "keeps voting there until a member removes you"
+		bo, cy, di := newPerson(t, "bo").serve(), newPerson(t, "cy"), newPerson(t, "di")
+		oldLink := bo.link().String()
+		di.serve("--join", oldLink)
+		cy.serve("--model=tree", "--lend", "--join", oldLink).eventually("GET /lending", "bo")
+		bo.send("POST /members/di/remove", "{}")
+		if text := cy.serve("--join", oldLink).Terminal(); strings.Contains(text, stays) {
+			t.Errorf("with an old link of her own team: %s", text)
+		}
+		di.send("POST /leave", "{}")
+		cy.want(409, stays, "PATCH /settings", joining(di, ""))
+		cy.serve("--lend=false", "--join", di.link().String()).shows(stays)
 	})
 }
 

@@ -66,9 +66,7 @@ func Start(s *server.Server, c Config) error {
 	e := &exchange{team: t, own: newLender(t, c), copies: copies}
 	e.heard, e.told = map[identity.ID]map[identity.ID]heardOffer{}, map[identity.ID]told{}
 	for _, p := range c.Mailed {
-		copied := p.asCopy(c.HeldOut)
-		copied.Mailed = true
-		e.mailed = append(e.mailed, mailedCopy{p.owner, copied})
+		e.mailed = append(e.mailed, newMailedCopy(p.owner, p.asCopy(c.HeldOut)))
 	}
 	// The newest file comes first, so that the order of --with does not decide who votes.
 	slices.SortFunc(e.mailed, func(a, b mailedCopy) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.owner, b.owner)) })

@@ -1,6 +1,7 @@
 package lend
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -16,22 +17,43 @@ import (
 type mailedCopy struct {
 	owner identity.ID
 	*team.Copy
+	membersOnly *team.Copy // votes in place of Copy if the owner has lent the team a copy with --members-only
+}
+
+func newMailedCopy(owner identity.ID, c *team.Copy) mailedCopy {
+	c.Mailed = true
+	closed, profile := *c, *c.Profile
+	profile.MembersOnly = true
+	closed.Profile = &profile
+	return mailedCopy{owner, c, &closed}
 }
 
 // addMailed adds the members from files to the team's copies, so that each owner counts once. Of two copies, the newer wins,
-// unless the owner is online. The notes name the files that count as one with a member who may be somebody else.
+// unless the owner is online. The notes name the files that never vote, or count as one with who may be somebody else.
 func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string) {
-	v := e.team.Now()
+	v, loans := e.team.Now(), e.copies.snapshot()
 	for _, mailed := range e.mailed {
 		owner, note := mailed.ownerAmong(e.possibleOwners(copies))
-		old := copies[owner]
-		if note == "" && old != nil && old.Mailed && old.Name != mailed.Name {
+		old, m := copies[owner], v.Member(owner)
+		switch {
+		case note != "":
+		case m == v.Self && (mailed.Name != e.team.Folder.Name() || !mailed.hasModelOf(&m.Card)):
+			note = fmt.Sprintf("the file of %s comes from this node, which votes only with the model that it has now", mailed.Name)
+		case old == nil || !old.Mailed:
+		case old.Name != mailed.Name:
 			note = fmt.Sprintf("the files of %s and %s come from one node, so they count once", old.Name, mailed.Name)
+		case !bytes.Equal(old.File, mailed.File):
+			note = fmt.Sprintf("of the files of %s, only the newest votes. Take out the others", mailed.Name)
+			if old.IsAnswers() && mailed.IsAnswers() {
+				note += ", or ask for one file with the answers to all rows"
+			}
 		}
-		m := v.Member(owner)
 		lendsNow := old != nil && !old.Mailed && m != nil && m.Online
 		if m != v.Self && !lendsNow && (old == nil || mailed.replaces(old)) {
 			copies[owner] = mailed.Copy
+			if lent := loans[owner].newest; lent != nil && lent.Card.MembersOnly {
+				copies[owner] = mailed.membersOnly
+			}
 		}
 		if note != "" && !slices.Contains(notes, note) {
 			notes = append(notes, note)

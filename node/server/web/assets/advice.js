@@ -46,7 +46,7 @@ export const catalogue = [
   [/Name another one with --answers, .+/, "Put it back, or switch off “Lend my answers”."],
   [/Name the files of your teammates with --with, .+/, "Press “Take out” beside it, under “Files of teammates”."],
   [/Or leave this file out of --with/, "Or do without this file: if it is under “Files of teammates”, press “Take out”."],
-  [/Start your node without that file in --with/, "Press “Take out” beside that file, under “My node”."],
+  [/start your node with only the others in --with, .+/, "press “Take out” beside it, under “My node”."],
 
   // Contests
   [/Add --hand-out, or --test FILE/, `Switch on ${handOut}, or press “Choose a test file”.`],
