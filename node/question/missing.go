@@ -80,5 +80,5 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	if len(names) == len(own.Columns) { // don't suggest --drop: no column would be left
 		return note
 	}
-	return note + ". To learn without them, stop the node and add this to its command: --drop " + shell.Quote("+"+strings.Join(names, ","))
+	return note + ". To learn without them, add this to the command that trains the model: --ignore " + shell.Quote(strings.Join(names, ","))
 }

@@ -64,6 +64,7 @@ func TestWhatAMemberGets(t *testing.T) {
 	kg, categories := card(ml.Column{Name: "w", Form: table.Form{Unit: "kg"}}), card(ml.Column{Name: "w", Text: true}, ml.Column{Name: "label", Text: true})
 	sheet, text := learnt(workbook()), learnt("rebate,label\n0%,a\n30.5%,b\n59%,b\n")
 	oldSheet, oldText := card(ml.Column{Name: "rebate", Max: 0.59}), card(ml.Column{Name: "rebate", Max: 59})
+	pandas, unnamed := card(ml.Column{Name: "Unnamed: 0"}, age), card(ml.Column{Name: "column1"}, age)
 	times := card(ml.Column{Name: "w", Form: table.Form{Notation: "minutes"}})
 	for name, test := range map[string]struct {
 		own, member ml.Card
@@ -71,6 +72,10 @@ func TestWhatAMemberGets(t *testing.T) {
 	}{
 		"lists and names": {people, people, `["male",30],{"age":40},[17,"male",50]`, `["male",30],[null,40],["male",50]`},
 		"other spellings": {people, card(age), `{"Age":30},{"AGE":40,"town":"Lund"}`, `[30],[40]`},
+		"to pandas":       {people, pandas, ",age\n7,30\n", `[7,30]`},
+		"from pandas":     {pandas, unnamed, `{"Unnamed: 0":7,"age":30}`, `[7,30]`},
+		"saved twice":     {people, pandas, ",Unnamed: 0,age\n0,7,30\n", `[7,30]`},
+		"no header":       {pandas, pandas, "7,30\n8,40\n", `[7,30],[8,40]`},
 		"the old apps":    {people, people, `{"feature0":"male","feature1":30}`, `["male",30]`},
 		"unknown words":   {people, card(age), "age,x\nRefused,1\ninf,1\n30,1\n", `[null],[null],[30]`},
 		"to dummies":      {people, dummies, `["Female",30],["male",30],["other",30],[null,30]`, `[1,"False",null],[0,"True",null],[0,"False",null],[null,null,null]`},
@@ -128,8 +133,8 @@ func TestColumnsThatAFileLacks(t *testing.T) {
 		file += fmt.Sprintf("%d,%d,%d\n", i%2, i/2, 3*(i/2))
 	}
 	for names, want := range map[string]string{
-		"wind,x":          `lacks 1 of the 2 columns .* \(all guests\). all guests alone explains 9\d% of rides.* --drop "\+all guests"$`,
-		"AllGuests,x":     `less than 5% of rides.* --drop \+wind$`,
+		"wind,x":          `lacks 1 of the 2 columns .* \(all guests\). all guests alone explains 9\d% of rides.* --ignore "all guests"$`,
+		"AllGuests,x":     `less than 5% of rides.* --ignore wind$`,
 		"wind,all_guests": `^$`,
 	} {
 		if got := strings.Join(must(question.Open(learnt(file), names+"\n1,2\n", nil)).Notes, ""); !regexp.MustCompile(want).MatchString(got) {

@@ -116,9 +116,11 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
 		return &TableReader{Reader: reader, names: names, forms: forms, own: own, target: names.Find(own.Target), labels: map[string]string{}}, nil
 	}
+	// pandas' "Unnamed: 0" matches column1, so it is no sign of a header.
+	named := NamesOf(slices.DeleteFunc(slices.Clone(own.Columns), func(c ml.Column) bool { return strings.HasPrefix(c.Name, "Unnamed: ") }))
 	var notes []string
 	if forms == nil {
-		clean := NewNames(reader.Names()).Overlaps(ownNames) // trust line 1 as the header only if it names a column of the model
+		clean := NewNames(reader.Names()).Overlaps(named) // trust line 1 as the header only if it names a column of the model
 		if reader, forms, notes, err = detectFormats(text, table.Layout{Clean: clean}); err != nil {
 			return nil, err
 		}
@@ -128,7 +130,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		return nil, fmt.Errorf("the part has %d columns, and the file has %d", len(names), len(forms))
 	}
 	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
-	if names[0] == "column1" && !rows.names.Overlaps(ownNames) { // the file has no header
+	if names[0] == "column1" && !rows.names.Overlaps(named) { // the file has no header
 		indexes := own.Indexes(len(names))
 		if indexes == nil {
 			return nil, fmt.Errorf("the first line must have the names of the columns. Without them, the file needs the %d columns of this node, not %d: %s", len(ownNames.List), len(names), ListNames(ownNames.List))

@@ -21,7 +21,7 @@ export const catalogue = [
   [/(won't know (\S+) when you ask): --\S+ .+/, `$1, leave $2 out under ${columns}.`],
   [/(on new ones\.) Try --\S+ (.+)/, `$1 Leave out $2 under ${columns}.`],
   [/To keep some here: --drop/, `To keep some here, leave them out under ${columns}.`],
-  [/stop the node and add this to its command: --drop .*/, `leave them out under “My node”, with ${columns}.`],
+  [/add this to the command that trains the model: --ignore .*/, `leave them out under “My node”, with ${columns}.`],
   [/, so --drop, --label and --sheet do nothing/, ""],
   [/Name your table with --data FILE/, "Bring yours with “Choose a table”."],
   [/Say where it is with --data, .+/, "Bring it with “Use other data”."],
