@@ -26,6 +26,8 @@ func TestAYearWithItsPartIsADate(t *testing.T) {
 		{"year,weekofyear", func(i int) string { return fmt.Sprint(2020+i/12, ",", 1+i%12*4) }, "year and weekofyear"},
 		{"year,quarter", func(i int) string { return fmt.Sprint(2020+i/12, ",Q", 1+i%12/3) }, "year and quarter"},
 		{"year,month", func(i int) string { return fmt.Sprint("2024,", 1+i/6) }, "year and month"},
+		{"arrival", func(i int) string { return fmt.Sprintf("14:%02d:00", i) }, ""},
+		{"arrival,day", func(i int) string { return fmt.Sprintf("14:%02d:00,%d-03-01", i, 1901+i) }, "day"},
 		{"birth_year,birth_month", numbers, ""},
 		{"YearBuilt,MoSold", numbers, ""},
 		{"year,model", numbers, ""},
@@ -53,5 +55,17 @@ func TestLaterMonthsGetAWiderInterval(t *testing.T) {
 		if off, most := math.Abs(ask(t, m, later)[0].Number-213), card.ErrorBoundFor(later); most < 0.6*off {
 			t.Errorf("half a year later it is off by %.1f, and says at most %.1f", off, most)
 		}
+	}
+}
+
+func TestAMissingDateIsNoHourOrWeekday(t *testing.T) {
+	table := read(t, madeUp("day,x,label", 200, func(i int, r *rand.Rand) string {
+		if i%10 == 0 {
+			return ",1,lost"
+		}
+		return fmt.Sprintf("%s,%d,%v", time.Date(2020, 1, 5*i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly), r.IntN(3), r.IntN(2) == 0)
+	}), dataset.Options{})
+	if c := table.Columns[0]; c.Date == "" || c.Cycles != nil {
+		t.Errorf("the column is %+v", c)
 	}
 }

@@ -11,16 +11,19 @@ import (
 // findCycles selects for each date column the cycles (such as hour or month) on which the target depends, alone or together
 // with another column. The other cycles would only add noise, which harms knn and svm.
 func (s *sample) findCycles(t *Dataset) {
-	var partners [][]int
 	for j := range t.Columns {
 		c := &t.Columns[j]
 		if c.Date == "" {
 			continue
 		}
-		for k := len(partners); k < min(len(t.Columns), 20); k++ {
-			partners = append(partners, s.bins(t.cells[k], 4))
+		s := s.withValue(t.cells[j]) // a missing date may say much about the target, but it has no hour
+		if s == nil {
+			continue
 		}
-		others := slices.Clone(partners)
+		var others [][]int
+		for k := range min(len(t.Columns), 20) {
+			others = append(others, s.bins(t.cells[k], 4))
+		}
 		if j < len(others) {
 			others[j] = s.steps(t.cells[j], ml.Hour, 8)
 		}
@@ -35,6 +38,21 @@ func (s *sample) findCycles(t *Dataset) {
 			}
 		}
 	}
+}
+
+// withValue returns the part of s that has a value in a numeric column, or nil if no row has one.
+func (s *sample) withValue(c *table.Column) *sample {
+	part := &sample{width: s.width}
+	for i, row := range s.rows {
+		if !math.IsNaN(c.Numbers[row]) {
+			part.rows, part.labels, part.answers = append(part.rows, row), append(part.labels, s.labels[i]), append(part.answers, s.answers[i])
+		}
+	}
+	if part.rows == nil {
+		return nil
+	}
+	part.total, _ = part.withinSquares(make([]int, len(part.rows)))
+	return part
 }
 
 // steps puts the rows into at most n bins by their position in a cycle, such as the hour of the day.

@@ -10,16 +10,15 @@ import (
 
 // Dates returns the date of each row in days since 1970 (NaN if unknown) and the column's name, or nil if there are no
 // dates. It picks the date column with the latest median, since others may be birthdays. Without a date column it combines
-// a year with its month, week or quarter; see ml.Period. The caller must not modify days.
+// a year with its month, week or quarter; see ml.Period. A time of day is no date. The caller must not modify days.
 func (t *Dataset) Dates() (days []float64, name string) {
 	column := -1
 	for j, c := range t.Columns {
-		if c.Date != "" && !c.Empty && (column < 0 || c.Typical > t.Columns[column].Typical) {
+		if c.Date != "" && !table.IsClock(c.Date) && !c.Empty && (column < 0 || c.Typical > t.Columns[column].Typical) {
 			column = j
 		}
 	}
-	isClock := column >= 0 && table.IsClock(t.Columns[column].Date)
-	if period, ok := ml.FindPeriod(slices.Concat(t.Columns, t.Constant)); ok && (column < 0 || isClock) {
+	if period, ok := ml.FindPeriod(slices.Concat(t.Columns, t.Constant)); ok && column < 0 {
 		days = make([]float64, t.Len())
 		for i := range days {
 			days[i] = period.Day(t.valueAt(i, period.Year), t.valueAt(i, period.Part))
