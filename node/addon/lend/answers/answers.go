@@ -5,7 +5,7 @@
 //
 //	"caucus answers\n"
 //	32 bytes    salt, so that a row has other keys in a file for other rows
-//	4 bytes     number of rows; equal rows share a record
+//	4 bytes     number of rows with an answer; equal rows share a record
 //	1 byte      number of groups
 //	1 per column of the card: 1 if the column is part of the key, else 0
 //	a record for the mean of each group on the owner's card, with the key 0: see groups.go

@@ -115,8 +115,8 @@ func TestACutFileIsRefused(t *testing.T) {
 	}
 }
 
-func TestEqualRowsAreAllCounted(t *testing.T) {
-	if file, _ := lend(t, []ml.Row{row(1, "a"), row(1, "a"), row(2, "a")}); answers.Count(file) != 3 {
+func TestEachAnsweredRowIsCounted(t *testing.T) {
+	if file, _ := lend(t, []ml.Row{row(1, "a"), row(1, "a"), row(2, "a"), row(-1, "a")}); answers.Count(file) != 3 {
 		t.Errorf("3 rows are counted as %d", answers.Count(file))
 	}
 }

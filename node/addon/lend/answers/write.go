@@ -125,6 +125,6 @@ func (w *Writer) File() ([]byte, error) {
 	for _, j := range w.keyed {
 		isKeyed[j] = 1
 	}
-	counts := append(binary.LittleEndian.AppendUint32(nil, uint32(w.Len())), byte(len(w.means)))
+	counts := append(binary.LittleEndian.AppendUint32(nil, uint32(w.Len()-w.abstained)), byte(len(w.means)))
 	return slices.Concat([]byte(magic), salt[:], counts, isKeyed, bytes.Join(w.means, nil), bytes.Join(sorted, nil)), nil
 }
