@@ -104,6 +104,8 @@ func TestFormats(t *testing.T) {
 		"European":           strings.ReplaceAll(strings.ReplaceAll(plain, ",", ";"), ".", ","),
 		"Windows line ends":  strings.ReplaceAll(plain, "\n", "\r\n"),
 		"old Mac line ends":  strings.ReplaceAll(plain, "\n", "\r"),
+		"Mac, with a mark":   "\ufeff" + strings.ReplaceAll(plain, "\n", "\r"),
+		"Mac, in UTF-16":     strings.ReplaceAll(utf16, "\n", "\r"),
 		"comma in line 1":    strings.Replace(plain, "\n", ",\n", 1),
 		"empty last columns": strings.ReplaceAll(plain, "\n", ",,\n"),
 	} {

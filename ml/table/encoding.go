@@ -60,14 +60,12 @@ func (z *limitedGzip) Read(b []byte) (int, error) {
 func decode(in *bufio.Reader) (io.Reader, error) {
 	start, _ := in.Peek(4096)
 	if bytes.HasPrefix(start, []byte("\xff\xfe")) || bytes.HasPrefix(start, []byte("\xfe\xff")) {
-		return transform.NewReader(in, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder()), nil
+		in = bufio.NewReader(transform.NewReader(in, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder()))
+		return withNewlines(in), nil
 	}
 	if bytes.HasPrefix(start, []byte("\xef\xbb\xbf")) {
 		_, err := in.Discard(3)
-		return in, err
-	}
-	if bytes.IndexByte(start, '\n') < 0 && bytes.IndexByte(start, '\r') >= 0 {
-		return macLines{in}, nil // classic Mac OS ends lines with \r
+		return withNewlines(in), err
 	}
 	trimmed := bytes.ToLower(bytes.TrimSpace(start))
 	switch {
@@ -78,7 +76,15 @@ func decode(in *bufio.Reader) (io.Reader, error) {
 	case bytes.IndexByte(start, 0) >= 0:
 		return nil, errors.New("this is not a text file: save the table as CSV")
 	}
-	return in, nil
+	return withNewlines(in), nil
+}
+
+// withNewlines converts the line ends of classic Mac OS, which are a bare \r.
+func withNewlines(in *bufio.Reader) io.Reader {
+	if start, _ := in.Peek(4096); bytes.IndexByte(start, '\n') < 0 && bytes.IndexByte(start, '\r') >= 0 {
+		return macLines{in}
+	}
+	return in
 }
 
 // toUTF8 decodes invalid UTF-8 as Windows-1252, which most Windows programs write. It normalises valid UTF-8 to NFC,
