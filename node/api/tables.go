@@ -35,6 +35,9 @@ type ScoredTable struct {
 	Differ  int         `json:"differ,omitempty"` // rows whose answer changes if this node's own vote gets no extra weight
 }
 
+// MemberSuffix ends the name of a member's column in a ScoredTable if another added column, such as prediction, has that name.
+const MemberSuffix = " (member)"
+
 // A Doubt is a row that a person should check.
 type Doubt struct {
 	Row  int     `json:"row"`  // row index in this table, from 0

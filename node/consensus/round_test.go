@@ -196,3 +196,10 @@ func TestAColumnSaysHowSure(t *testing.T) {
 		}
 	}
 }
+
+func TestAMembersNameDoublesNoColumn(t *testing.T) {
+	got, err := score(t, teamOf(0, 0.6), api.Table{Members: []string{"a", "prediction"}})
+	if err != nil || got.Header != "x,prediction,agreement,a,prediction (member)\n" {
+		t.Errorf("got %+v and %v", got, err)
+	}
+}

@@ -108,7 +108,11 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	}
 	line = append(line, "prediction", "agreement")
 	for _, name := range w.Members {
-		line = append(line, table.EscapeFormula(name))
+		column := table.EscapeFormula(name)
+		if slices.Contains(line[len(names):], column) {
+			column += api.MemberSuffix
+		}
+		line = append(line, column)
 		w.voters = append(w.voters, slices.IndexFunc(view.Voters, func(m *team.Member) bool { return m.Name == name }))
 	}
 	w.Write(line)

@@ -111,9 +111,14 @@ func (s *sample) unknownColumn(column int) error {
 	case len(s.labels) > 0:
 		wants += ". The labels are " + listOf(s.labels)
 	}
-	const advice = "If it is a second column to predict: a team predicts only %s. Take %[2]s out of the sample, " +
-		"predict it in another run with --label %[2]q --drop %[1]q, and put the two files together"
-	return fmt.Errorf("%s.\n%s", wants, fmt.Sprintf(advice, cmp.Or(s.card.Target, "one"), name))
+	target := cmp.Or(s.card.Target, "one column")
+	advice := fmt.Sprintf("If it is for %s too: make one sample for each column with answers, and put the results together.", target)
+	if len(s.labels) == 2 {
+		advice += " Add --probabilities where you need these."
+	}
+	const second = "If your training table has %[2]s: a team predicts only %[1]s. Take %[2]s out of the sample. " +
+		"Predict it in another run with --label %[2]q --drop %[1]q, and put the two files together"
+	return fmt.Errorf("%s.\n%s\n%s", wants, advice, fmt.Sprintf(second, target, name))
 }
 
 // listOf joins words with commas, and shortens a long list.

@@ -88,3 +88,26 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatASampleAsksFor(t *testing.T) {
+	for text, want := range map[string]string{
+		"id,y|7, 0.5":     "7,0.1",
+		"id,y|7,5E-01":    "7,0.1",
+		"id,y|7,0E+00":    "7,0\n",
+		"id,F1,AUC|7,0,0": "If it is for sold too: make one sample for each",
+	} {
+		names, row, _ := strings.Cut(text, "|")
+		s := sample{excerpt: *newExcerpt(strings.Split(names, ","), ',')}
+		s.Say, s.card.Target = func(string, ...any) {}, "sold"
+		s.add(strings.Split(row, ","))
+		var got strings.Builder
+		if err := s.makePlan([]string{"id"}, []string{"0", "1"}); err != nil {
+			got.WriteString(err.Error())
+		} else {
+			s.write(&got, [][]string{{"7", "0.9", "0.1", "0"}}, false)
+		}
+		if !strings.Contains(got.String(), want) {
+			t.Errorf("%s: got %s, want %s", text, &got, want)
+		}
+	}
+}

@@ -122,6 +122,9 @@ func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 		j.labels = append(j.labels, strings.TrimPrefix(name, "probability_"))
 	}
 	for _, name := range header[end+2:] {
+		if bare := strings.TrimSuffix(name, api.MemberSuffix); slices.Contains(header[inputs:end+2], bare) {
+			name = bare
+		}
 		j.summary.members = append(j.summary.members, table.UnescapeFormula(name))
 	}
 	j.header, j.Probabilities = header, j.labels != nil

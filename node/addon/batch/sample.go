@@ -226,11 +226,11 @@ func (s *sample) pictureNamer(column int) func(path string) string {
 }
 
 func parseNumber(cell string) (float64, error) {
-	return strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
+	return strconv.ParseFloat(strings.Replace(strings.TrimSpace(cell), ",", ".", 1), 64)
 }
 
-// isFraction reports whether a cell is a number with a decimal point or comma.
+// isFraction reports whether a cell is a number with a decimal point or comma, or one between 0 and 1 such as 5E-01.
 func isFraction(cell string) bool {
-	_, err := parseNumber(cell)
-	return err == nil && strings.ContainsAny(cell, ".,")
+	x, err := parseNumber(cell)
+	return err == nil && (strings.ContainsAny(cell, ".,") || 0 < x && x < 1)
 }
