@@ -77,7 +77,7 @@ func TestACopyThatIsLeftBehindEndsWithARemoval(t *testing.T) {
 func TestAFileDoesNotOpenAPassedOnCopyToStrangers(t *testing.T) {
 	play(t, `
 		bo types data=shared model=tree
-		cy types data=own model=tree lend=true members-only=true join=bo
+		cy types data=shared model=tree lend=true members-only=true join=bo
 		all calm
 		cy exports table
 		cy stops
