@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"unicode"
 
@@ -114,31 +113,6 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 		return x, words, "no known value was given"
 	}
 	return x, words, ""
-}
-
-// WithoutStrayNumbers makes a number in a column of words unknown, if another of the rows has a known word there. Without
-// such a word, the numbers may be codes, such as 0 and 1 for male and female, which Encode refuses. rows is not modified.
-func (e *Encoder) WithoutStrayNumbers(rows []Row) []Row {
-	copied := false
-	for j, choices := range e.categories {
-		hasKnownWord := func(row Row) bool {
-			code, ok := e.category(j, row.At(j))
-			return ok && !math.IsNaN(code)
-		}
-		if choices == nil || !slices.ContainsFunc(rows, hasKnownWord) {
-			continue
-		}
-		for i := range rows {
-			if _, ok := e.category(j, rows[i].At(j)); ok {
-				continue
-			}
-			if !copied {
-				rows, copied = CloneRows(rows), true
-			}
-			rows[i][j] = Value{}
-		}
-	}
-	return rows
 }
 
 // value encodes one cell, or says what is wrong with it. A value of the wrong type gives NaN. The range check uses the

@@ -155,15 +155,3 @@ func TestManyColumns(t *testing.T) {
 		t.Error("it judges a row with many strange values")
 	}
 }
-
-func TestANumberAmongKnownWordsIsAnUnknownWord(t *testing.T) {
-	m := fitted(t, read(t, passengers(200), dataset.Options{Label: "Survived"}), "linear")
-	row := func(sex string) ml.Row { return ml.Row{ml.Number(1), ml.Parse(sex), ml.Number(29)} }
-	stray := row("3")
-	if got := ask(t, m, stray, row("three"), row("male")); fmt.Sprint(got[0]) != fmt.Sprint(got[1]) || stray[1].IsUnknown() {
-		t.Errorf("it answers %v, and the row is now %v", got, stray)
-	}
-	if got := ask(t, m, row("0"), row("1"), row("other"), row("")); got[0].Abstain == "" {
-		t.Error("it votes on a column of codes")
-	}
-}

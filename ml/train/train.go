@@ -203,7 +203,6 @@ func (m *Model) DistinctRows() int { return len(m.trained) }
 
 // Predict predicts a label or a number for each row.
 func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	rows = m.encoder.WithoutStrayNumbers(rows)
 	out := make([]ml.Prediction, len(rows))
 	err := inParts(ctx, len(rows), func(start, end int) { m.predict(rows[start:end], out[start:end]) })
 	return out, err
