@@ -10,6 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/team"
 	"caucus/node/vote"
 )
 
@@ -107,4 +108,23 @@ func (t tally) confidence() float64 {
 		return t.Agreement
 	}
 	return t.Shares[t.Label]
+}
+
+// unmeasuredNote warns in a submission of members who lend answers and have other training rows. Nothing compares them with
+// this node's model, so in a contest one deleted row can cost the best model all its weight.
+func (r *Round) unmeasuredNote() []string {
+	if r.options.For != api.ForAnyone || r.Labelled > 0 {
+		return nil
+	}
+	var names []string
+	for _, v := range r.voters {
+		if v.outcome == api.OK && v.LentAnswers > 0 && v.Match == team.OtherTable {
+			names = append(names, v.Name)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"your training table differs from that of " + withAnd(names) + ", so a better model gets no more weight. " +
+		"In a contest, all should share the same rows"}
 }

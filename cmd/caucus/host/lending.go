@@ -44,8 +44,9 @@ func (h *Host) openLending(ctx context.Context, d *draft, settings configs.Model
 		if err := file.checkTarget(d.Model.Card()); err != nil {
 			return err
 		}
-		if d.Mailed = append(d.Mailed, file.Members...); len(d.Mailed) > lend.MaxCopies {
-			return fmt.Errorf("the files have more than %d models. Leave out %s", lend.MaxCopies, filepath.Base(path))
+		d.Mailed = append(d.Mailed, file.Members...)
+		if err := lend.CheckRoom(d.Mailed); err != nil {
+			return fmt.Errorf("%w. Leave out %s", err, filepath.Base(path))
 		}
 		if note := file.Note(); note != "" {
 			d.notes = append(d.notes, note)

@@ -149,3 +149,13 @@ func TestLentAnswersEndWithTheirTask(t *testing.T) {
 		ana.want(200, `"lend":true`, "PATCH /settings", `{"lend":true}`)
 	})
 }
+
+func TestASubmissionNamesWhoHasOtherRows(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, bo, cy := newPerson(t, "ana"), newPerson(t, "bo"), newPerson(t, "cy")
+		args := []string{"--model=knn", "--drop=grower", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"})}
+		files := bo.export("bo.caucus", append(args, bo.garden(1))...) + "," + cy.export("cy.caucus", append(args, cy.garden(2))...)
+		ana.serve(ana.garden(1), "--model=linear", "--drop=grower", "--with", files)
+		ana.want(200, "table differs from that of cy, so", "POST /consensus", `{"instances":[{"height":8000,"water":5}],"for":"anyone"}`)
+	})
+}

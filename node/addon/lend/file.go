@@ -103,6 +103,22 @@ func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Pa
 	return Unsigned(name, saved, card, file, model), card.Check()
 }
 
+// CheckRoom says why a node cannot hold all these members from files.
+func CheckRoom(mailed []*Parcel) error {
+	const maxTotal = 8 * maxSize // a node needs several times that, since old and new files are loaded during a change
+	total := 0
+	for _, p := range mailed {
+		total += len(p.file) + len(p.votes)
+	}
+	switch {
+	case len(mailed) > MaxCopies:
+		return fmt.Errorf("the files have more than %d models", MaxCopies)
+	case total > maxTotal:
+		return fmt.Errorf("the files unpack to more than %d MB together", maxTotal>>20)
+	}
+	return nil
+}
+
 // Model returns the model or the answers in the parcel.
 func (p *Parcel) Model() ml.Model { return p.model }
 

@@ -7,8 +7,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
@@ -129,5 +131,15 @@ func TestACopyWithRowsInsideIsRefused(t *testing.T) {
 	file, _ := lend.WriteFile(identity.Generate(), "north", team.Card{Card: knn.Card().Redacted(0), Lends: true}, model.Bytes(), nil)
 	if _, err := lend.ReadFile(file); err == nil || !strings.Contains(err.Error(), "rows inside") {
 		t.Errorf("it is read: %v", err)
+	}
+}
+
+func TestFilesHaveALimitTogether(t *testing.T) {
+	large := []*lend.Parcel{lend.Unsigned("bo", time.Time{}, team.Card{}, make([]byte, 8<<20), nil)}
+	if err := lend.CheckRoom(slices.Repeat(large, 32)); err != nil {
+		t.Error(err)
+	}
+	if err := lend.CheckRoom(slices.Repeat(large, 33)); err == nil || !strings.Contains(err.Error(), "256 MB") {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }

@@ -87,6 +87,17 @@ func TestAFileHasNoCellAndNoDroppedColumn(t *testing.T) {
 	}
 }
 
+func TestRowsThatOnlyADroppedColumnTellsApartAreRefused(t *testing.T) {
+	lend(t, []ml.Row{row(1, "a"), row(11, "a")}, "x") // their answers are equal
+	w := answers.NewWriter(echo{card}, card, []string{"x"})
+	if err := w.Add(t.Context(), question.Rows{Names: question.NamesOf(card.Columns), Values: []ml.Row{row(1, "a"), row(2, "a")}}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.File(); err == nil || !strings.Contains(err.Error(), "dropped column") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
 func TestHalfAMillionRowsWithTenLabels(t *testing.T) {
 	rows := make([]ml.Row, 500_000)
 	for i := range rows {

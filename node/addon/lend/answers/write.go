@@ -120,11 +120,25 @@ func (w *Writer) File() ([]byte, error) {
 		copy(record, keyOf(salt, w.hashes[i]))
 	}
 	sorted := slices.SortedFunc(slices.Values(w.records), bytes.Compare)
-	sorted = slices.CompactFunc(sorted, func(a, b []byte) bool { return bytes.Equal(a[:keySize], b[:keySize]) })
+	sorted, err := w.onePerKey(sorted)
+	if err != nil {
+		return nil, err
+	}
 	isKeyed := make([]byte, len(w.card.Columns))
 	for _, j := range w.keyed {
 		isKeyed[j] = 1
 	}
 	counts := append(binary.LittleEndian.AppendUint32(nil, uint32(w.Len()-w.abstained)), byte(len(w.means)))
 	return slices.Concat([]byte(magic), salt[:], counts, isKeyed, bytes.Join(w.means, nil), bytes.Join(sorted, nil)), nil
+}
+
+// onePerKey removes the records of repeated rows. It fails if rows that differ only in dropped columns have different answers.
+func (w *Writer) onePerKey(sorted [][]byte) ([][]byte, error) {
+	sorted = slices.CompactFunc(sorted, bytes.Equal)
+	distinct := len(sorted)
+	sorted = slices.CompactFunc(sorted, func(a, b []byte) bool { return bytes.Equal(a[:keySize], b[:keySize]) })
+	if len(sorted) < distinct && len(w.keyed) < len(w.card.Columns) {
+		return nil, errors.New("the answers depend on a dropped column, so teammates could not tell some rows apart. Train the model without it, or don't drop it")
+	}
+	return sorted, nil
 }
