@@ -105,7 +105,9 @@ func showTests(all []api.Marks) {
 func showBoard(b *api.Board) {
 	fmt.Printf("%s:\n\n", report.Title(b))
 	printTable(os.Stdout, report.Entries(b))
-	if b.Note != "" {
-		fmt.Printf("\nNote: %s.\n", clean(b.Note))
+	for _, note := range []string{b.Note, b.WhyNoTogether} {
+		if note != "" {
+			fmt.Printf("\nNote: %s.\n", clean(note))
+		}
 	}
 }

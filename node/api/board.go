@@ -16,6 +16,8 @@ type Board struct {
 	// Since 0.7.0. Either may be missing.
 	Together *Reference `json:"together,omitempty"` // the joint answer of the ranked models, out of fold
 	Always   *Reference `json:"always,omitempty"`   // the same answer for every row
+
+	WhyNoTogether string `json:"why_no_together,omitempty"` // set if Together is withheld; a rounded board says it in Note
 }
 
 // A Reference is a score to compare the entries of a Board with. It has no rank, and is nobody's mark.

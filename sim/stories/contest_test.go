@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 
 	"caucus/cluster/identity"
 	"caucus/node/addon/hiddentest"
@@ -27,13 +28,17 @@ type contestModel struct {
 
 	board []string        // the members that had a mark for hiddenNow; nil after she has changed her team
 	marks map[string]bool // all that she was ever shown: the number of a test and a member
+
+	table   string             // what she handed out last
+	test    string             // the hidden rows with their answers, and the columns
+	figures map[string]float64 // on that test, of the members who have not started again since a calm
 }
 
 // agree notes that she has read what would leave, and said yes.
-func (c *contestModel) agree() { c.isKeptBack, c.board = nil, nil }
+func (c *contestModel) agree() { c.isKeptBack, c.board, c.figures = nil, nil, nil }
 
 // loseTrack notes that the node may have handed out a table at which the model could not look.
-func (c *contestModel) loseTrack() { c.isUnwatched = true }
+func (c *contestModel) loseTrack() { c.isUnwatched, c.table, c.test, c.figures = true, "", "", nil }
 
 // checkHandedOut takes the table that a node hands out now, as a student would, and holds it against the model.
 func (s *story) checkHandedOut(p *person) {
@@ -55,6 +60,7 @@ func (s *story) checkHandedOut(p *person) {
 		return
 	}
 	var hidden []string
+	answers := map[string]string{}
 	note := func(what, key string, isHandedOut bool) {
 		switch {
 		case isHandedOut && c.isKeptBack[key]:
@@ -69,7 +75,7 @@ func (s *story) checkHandedOut(p *person) {
 	for _, r := range p.read {
 		isHandedOut := strings.Contains(text, r.size)
 		if note("a row", r.size, isHandedOut); !isHandedOut {
-			hidden = append(hidden, r.size)
+			hidden, answers[r.size] = append(hidden, r.size), r.answer
 		}
 		if c.isKeptBack[r.size] {
 			c.hiddenAnswers = append(c.hiddenAnswers, r.answer)
@@ -78,7 +84,32 @@ func (s *story) checkHandedOut(p *person) {
 	if slices.Sort(hidden); !slices.Equal(hidden, c.hiddenNow) || p.settings["test"] != "" {
 		c.hiddenNow, c.board = hidden, nil
 	}
+	if text != c.table && slices.Equal(slices.Sorted(strings.Lines(text)), slices.Sorted(strings.Lines(c.table))) {
+		s.broken("the same rows are handed out as another table", "%s", p.Name)
+	}
+	c.table = text
+	if test := fmt.Sprint(answers, p.settings["drop"], p.settings["test"]); test != c.test {
+		c.test, c.figures = test, nil
+	}
 	s.checkMarks(p, false)
+}
+
+// checkFigures checks at a calm that an unchanged model has kept its figure, as it would have if it were absent.
+func (s *story) checkFigures(p *person, board *api.Board) {
+	c := &p.contest
+	if board == nil || c.test == "" || p.settings["test"] != "" {
+		return
+	}
+	before := c.figures
+	c.figures = map[string]float64{}
+	for _, e := range board.Entries {
+		if figure, ok := before[e.Name]; ok && figure != e.Figure {
+			s.broken("an edit has changed the mark of an unchanged model", "%s shows %+v, and showed %v", p.Name, e, figure)
+		}
+		if e.Rank > 0 && !e.Away && e.Note == "" {
+			c.figures[e.Name] = e.Figure
+		}
+	}
 }
 
 func with(set map[string]bool, key string) map[string]bool {
@@ -111,14 +142,17 @@ func (s *story) take(p *person) (csv string, ok bool) {
 func (s *story) checkMarks(p *person, isCalm bool) {
 	c := &p.contest
 	if board, ok := get[*api.Board](s, p, "/board"); ok && p.settings.isOn("hand-out") {
-		names := marked(board)
+		names := marked(board, true)
 		for _, name := range c.board {
 			if !slices.Contains(names, name) {
 				s.broken("a mark has gone from the board", "%s shows %v, and showed %v", p.Name, names, c.board)
 			}
 		}
+		if isCalm {
+			s.checkFigures(p, board)
+		}
 		if isCalm && !p.isJoining { // a pending join could still lead to another team
-			c.board = names
+			c.board = marked(board, false)
 		}
 	}
 	type test struct {
@@ -131,7 +165,7 @@ func (s *story) checkMarks(p *person, isCalm bool) {
 	}
 	now := map[string]bool{}
 	for _, t := range tests {
-		for _, name := range marked(t.Board) {
+		for _, name := range marked(t.Board, true) {
 			now[fmt.Sprint(t.Number, " ", name)] = true
 		}
 	}
@@ -145,14 +179,14 @@ func (s *story) checkMarks(p *person, isCalm bool) {
 	}
 }
 
-// marked returns the names of those on a board who have been measured.
-func marked(board *api.Board) (names []string) {
+// marked returns the ids of those on a board who have been measured. A copy may be from a file, and go with that.
+func marked(board *api.Board, withCopies bool) (ids []string) {
 	for i := 0; board != nil && i < len(board.Entries); i++ {
-		if board.Entries[i].Tries > 0 {
-			names = append(names, board.Entries[i].Name)
+		if e := board.Entries[i]; e.Tries > 0 && (withCopies || e.Rank > 0 && !strings.Contains(e.Note, "its copy")) {
+			ids = append(ids, e.Node)
 		}
 	}
-	return names
+	return ids
 }
 
 // checkTaken looks into the folders of all others: they may have only rows of a person that she has handed out.
@@ -172,5 +206,20 @@ func (s *story) checkTaken(p *person) {
 				}
 			}
 		}
+	}
+}
+
+func TestAnEditLeavesTheClassAlone(t *testing.T) {
+	for _, edit := range []string{"unit", "sort"} {
+		t.Run(edit, func(t *testing.T) {
+			play(t, `
+				all have numbers ids
+				ana types data=own hand-out=true model=linear
+				bo types join=ana model=linear
+				all calm
+				ana edits `+edit+`
+				ana types hand-out=true
+			`)
+		})
 	}
 }

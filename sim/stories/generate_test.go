@@ -136,7 +136,7 @@ func (w *writer) changeSwitch(who string) {
 }
 
 func (w *writer) edit(who string) {
-	w.step(who, "edits", w.pick("sort", "shuffle", "delete", "add", "answers", "ages", "undo"))
+	w.step(who, "edits", w.pick("sort", "shuffle", "delete", "add", "answers", "ages", "unit", "undo"))
 }
 
 func (w *writer) changeTable(who string) {

@@ -95,6 +95,9 @@ func play(t *testing.T, text string) {
 			}
 			verbs[step.verb](s, s.person(step.who), step.words)
 			for _, p := range s.people {
+				if step.verb == "types" || step.verb == "clicks" || step.verb == "renames" {
+					delete(p.contest.figures, step.who)
+				}
 				s.checkSent(p, p.settings)
 				s.checkNoCopyIsBack(p)
 			}

@@ -147,6 +147,10 @@ func (s *story) edit(p *person, words []string) {
 		for i := 0; i < len(rows); i += 7 {
 			rows[i].age++
 		}
+	case "unit":
+		for i := range rows {
+			rows[i].age *= 2
+		}
 	case "undo":
 		rows = t.earlier[max(0, len(t.earlier)-2)]
 	}

@@ -28,6 +28,9 @@ type change struct {
 	done      chan error
 }
 
+// errTableLeft ends a change that was planned before the handed-out table was first downloaded.
+var errTableLeft = errors.New("a member has just got your table. Try the change again")
+
 // setup returns the callbacks behind GET and PATCH /settings. A PATCH that is still queued when ctx ends gets an error.
 func (h *runner) setup(ctx context.Context) server.Setup {
 	now := func() api.Setup {
@@ -59,7 +62,12 @@ func (h *runner) watch(ctx context.Context) error {
 			return err
 		}
 		h.progress.Store(&api.Progress{What: "reading"})
+		asked := h.asked
 		err = h.change(ctx, *c)
+		if errors.Is(err, errTableLeft) && h.node != nil { // happens only once for a table
+			h.asked = asked
+			err = h.change(ctx, *c)
+		}
 		h.progress.Store(nil)
 		h.files.Use(h.plan.files()...)
 		if _, hasStatus := errors.AsType[*api.Problem](err); err != nil && !hasStatus {
@@ -75,7 +83,7 @@ func (h *runner) watch(ctx context.Context) error {
 // change restarts the node with new settings. The old node runs until the new model is ready, and is restarted if the new
 // node fails. If that restart fails too, h.node is nil.
 func (h *runner) change(ctx context.Context, c change) error {
-	old := h.plan
+	old, sent := h.plan, hiddentest.LastSent(h.selected.Folder)
 	if !c.confirmed {
 		h.asked = ""
 	}
@@ -105,7 +113,9 @@ func (h *runner) change(ctx context.Context, c change) error {
 		next.config.Join = old.config.Join
 	}
 	h.node.Close()
-	if err = h.start(ctx, next); err == nil && c.to.Join != nil {
+	if hiddentest.LastSent(h.selected.Folder) != sent {
+		h.node, err = nil, errTableLeft
+	} else if err = h.start(ctx, next); err == nil && c.to.Join != nil {
 		awaitJoin(ctx, h.node) // CheckLinks has just passed; if joining fails now, the node reports it and retries
 		err = ctx.Err()
 	}

@@ -70,7 +70,10 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
 		c.Taken, old.KeeperName = old, keeperName(old.Offer, offer, config.Folder)
 	}
-	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
+	// While her teacher is in the team, a student takes another member's table only with that member's own link.
+	isChosen := len(config.Join) > 0 && !offer.IsRelayed
+	keepsTable := c.Taken != nil && offer.Keeper != c.Taken.Keeper && !isChosen && teammateName(c.Taken.Keeper, config.Folder) != ""
+	if offer.Digest != "" && !keepsTable && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
 		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
 		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
 			c.Taken = t
@@ -93,12 +96,17 @@ func keeperName(old, now hiddentest.Offer, folder *state.Folder) string {
 	if now.Keeper == old.Keeper {
 		return now.KeeperName
 	}
+	return cmp.Or(teammateName(old.Keeper, folder), old.KeeperName)
+}
+
+// teammateName returns the name of a member of the node's team at its last run, or "".
+func teammateName(id identity.ID, folder *state.Folder) string {
 	for _, m := range configs.ReadLast(folder.Path("")).Teammates {
-		if m.ID == string(old.Keeper) {
+		if m.ID == string(id) {
 			return m.Name
 		}
 	}
-	return old.KeeperName
+	return ""
 }
 
 // learnFrom saves t, the training table given to students, in dir, and makes it the model's training data.

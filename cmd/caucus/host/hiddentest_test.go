@@ -130,7 +130,7 @@ func testANewContestNeedsAYesAndKeepsTheMarks(t *sim.T) {
 	teacher.has(teacher.send("GET /marks/1.csv", ""), regexp.QuoteMeta(marks))
 	teacher.has(teacher.send("GET /marks/3.csv", ""), "^404")
 	teacher.has(teacher.send("PATCH /settings", `{"hand-out":true}`), "^200")
-	teacher.has(teacher.send("GET /board", ""), `"note":"the keeper's model may have learnt`)
+	teacher.has(teacher.send("GET /board", ""), `"note":"handing out was off.*may have learnt`)
 	teacher.has(teacher.send("GET /marks/2.html", ""), "may have learnt")
 }
 

@@ -124,6 +124,7 @@ func testOnlyTriesBuyNewJointFigures(t *sim.T) {
 		t.Errorf("no try has paid for these three models: %+v", now)
 	}
 	ana.want(200, "is hidden until", "GET /board", "")
+	teacher.want(200, "is hidden until", "GET /evaluate", "")
 	if together(bo, "boost") == nil || replyOf[api.Board](ana, "GET /board", "").Note != "" {
 		t.Error("a try does not bring the figure back")
 	}

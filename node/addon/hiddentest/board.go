@@ -85,8 +85,8 @@ func (k *keeper) board(to Audience) *api.Board {
 		if to == Guests && membersOnly || !isOwner && isEarlier || to != archive && r.IsRemoved {
 			continue
 		}
-		if column := k.test.lacks(r.Columns); column != "" && to != archive {
-			r.Figure, r.Reason = 0, "it was measured while the test still had the column "+column
+		if why := k.test.whyNotComparable(r); why != "" && to != archive {
+			r.Figure, r.Reason = 0, why
 		}
 		if id == v.Self.ID { // it may have a new name, and not be measured yet
 			r.Name = board.Keeper
@@ -98,6 +98,17 @@ func (k *keeper) board(to Audience) *api.Board {
 	rank(board, string(v.Self.ID), isOwner)
 	k.references.addTo(board, isOwner)
 	return board
+}
+
+// whyNotComparable says why an edit of the test has cost r its rank, or returns "". The archive still has its figure.
+func (t *Test) whyNotComparable(r result) string {
+	if column := t.lacks(r.Columns); column != "" {
+		return "it was measured while the test still had the column " + column
+	}
+	if r.HadOtherNumbers {
+		return "it was measured before most answers of the test were changed"
+	}
+	return ""
 }
 
 func (r result) entry(id identity.ID) api.Entry {
@@ -122,7 +133,12 @@ func (r result) note() string {
 	if r.HadOtherAnswers {
 		notes = append(notes, "most answers of the test have changed since it has voted")
 	}
-	if r.IsRemoved {
+	if r.Lacks != "" {
+		notes = append(notes, "its model uses the column "+r.Lacks+", which the test does not have")
+	}
+	if r.IsRemoved && r.IsMailed {
+		notes = append(notes, "its file was replaced or taken out")
+	} else if r.IsRemoved {
 		notes = append(notes, "it was removed from the team")
 	}
 	if r.NotNow != "" {

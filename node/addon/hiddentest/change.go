@@ -8,6 +8,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
+	"caucus/node/question"
 )
 
 // Settings says which training table a starting node gives to the members, and what it tests their models on.
@@ -245,10 +246,26 @@ func (c *change) begin() error {
 	return nil
 }
 
+// orderRows sorts the indexes of the rows to hand out. Another order gives other models, so the file's order counts only
+// when a row is new.
+func (c *change) orderRows(out []int) {
+	rows := c.table.Rows
+	if slices.ContainsFunc(out, func(i int) bool { return rows[i].Position == 0 }) {
+		for i := range rows {
+			rows[i].Position = 0
+		}
+		for k, i := range out {
+			rows[i].Position = int32(k + 1)
+		}
+	}
+	slices.SortFunc(out, func(a, b int) int { return int(rows[a].Position - rows[b].Position) })
+}
+
 // makeOffer builds the members' training table (c.Offered) and the hidden test (c.Hidden), and stores c.table in the state.
 func (c *change) makeOffer() {
 	s, whole, shared := &c.State, c.Source.whole, c.Source.shared()
 	out, hiddenRows, withheldRows := c.table.indexes(row.isHandedOut), c.table.indexes(row.isHidden), c.table.indexes(row.isWithheld)
+	c.orderRows(out)
 	t := &HandOut{Offer: Offer{Target: c.answer, As: asOf(whole.Numbers != nil)}, CSV: shared.pick(out).text(',')}
 	t.Digest, t.Rows, t.Withheld, t.Columns = t.digest(), len(out), len(withheldRows), shared.names
 	if t.Digest != s.Digest {
@@ -273,7 +290,7 @@ func (c *change) makeOffer() {
 	}
 	c.Hidden = &Test{
 		IsHidden: true, path: c.Source.path, file: shared.pick(hiddenRows).clone(), label: c.answer, drawn: c.table.Drawn,
-		version: c.table.version(c.answer), lastVersion: c.old.version(c.answer),
+		version: c.table.version(c.answer), lastVersion: c.old.version(c.answer), columns: question.NewNames(c.table.Names),
 	}
 	for _, name := range c.old.Targets {
 		if c.NewName(name) == c.answer {
@@ -284,6 +301,6 @@ func (c *change) makeOffer() {
 		c.Hidden.ids = append(c.Hidden.ids, r.ID)
 	}
 	c.Hidden.units = table.Pick(whole.Units, hiddenRows)
-	c.Hidden.noteLearnt(t)
+	c.Hidden.setOffered(t)
 	c.News.IsLearnt = t.isLearnt
 }

@@ -139,7 +139,7 @@ func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
 		first := k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
 		slices.Reverse(rows)
 		second := k.take(k.settings(text(headerWithoutID, rows, line), "", byStatus))
-		if slices.Reverse(first); !slices.Equal(first, firstCells(second.Offered)) || second.News.Question() != nil {
+		if !slices.Equal(first, firstCells(second.Offered)) || second.News.Question() != nil {
 			t.Errorf("%s: %+v", name, second.News)
 		}
 	}

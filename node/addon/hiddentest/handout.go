@@ -34,6 +34,8 @@ type Offer struct {
 	Keeper     identity.ID `json:"keeper,omitempty"`
 	KeeperName string      `json:"keeper_name,omitempty"`
 	Digest     string      `json:"digest,omitempty"` // hash of the table
+
+	IsRelayed bool `json:"relayed,omitempty"` // since 0.7.0, in the reply to FetchOffer: the link is not that of Keeper
 }
 
 // A HandOut is the training table that the hidden test's owner, such as a teacher, gives to the other members.
@@ -83,7 +85,7 @@ func (t *HandOut) saveAsTaken(dir string) error {
 	if _, err := t.Save(dir); err != nil {
 		return err
 	}
-	text, _ := json.Marshal(t.Offer) // cannot fail: an Offer has only strings
+	text, _ := json.Marshal(t.Offer) // cannot fail: an Offer has only plain values
 	return write(filepath.Join(dir, takenFile), text)
 }
 

@@ -119,7 +119,7 @@ func (c *Contest) StartMeasuring() {
 }
 
 // keeperOf returns the member that runs the team's contest, or nil. If several own a hidden test, the one that supplied
-// this node's training table wins; while it is offline the result is nil, so that nobody can take over. Otherwise it
+// this node's training table wins; nobody can take over while it is offline, nor with another table while it pauses. Otherwise it
 // prefers a member that offers a table, and then the first one seen.
 func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
@@ -135,6 +135,9 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 		}
 	}
 	if m := v.Member(last); c.team.Cluster.Knows(last) && (m == nil || !m.Online || m.CardPending) {
+		return nil
+	}
+	if found != nil && found.HandsOut != "" && c.team.Cluster.Knows(last) {
 		return nil
 	}
 	if found != nil && !c.team.Cluster.Knows(c.firstKeeper) {
@@ -161,6 +164,9 @@ func (c *Contest) seal() ([]byte, error) {
 	if c.sealed == nil {
 		if err := c.Offered.noteSent(c.team.Folder); err != nil {
 			c.team.Log.Warn("the table is not handed out", "error", err)
+			return nil, err
+		}
+		if err := c.team.Context().Err(); err != nil { // too late: the next node may have read LastSent already
 			return nil, err
 		}
 	}
@@ -191,6 +197,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if m.HandsOut != "" {
 		offer.Keeper, offer.KeeperName, offer.Digest = m.ID, m.Name, m.HandsOut
+		offer.IsRelayed = m != v.Self
 	}
 	var err error
 	switch {

@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/ml/table"
 	"caucus/node/api"
+	"caucus/node/question"
 	"caucus/node/team"
 )
 
@@ -45,31 +47,48 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 	return s
 }
 
-// findTest returns the index of the latest test with the same rows as t, or -1. A test file still matches after sorting,
-// corrections or losing up to half of its rows. The rows of t then get their earlier ids.
+// findTest returns the index of the test with the same rows as t, or -1. A test file still matches after sorting,
+// corrections or losing up to half of its rows. The rows of t then get their earlier ids. Of several tests, the exact match
+// wins, then the one that has lost the fewest rows, and then the latest.
 func (s State) findTest(t *Test) int {
 	keyBeforeRenaming := t.keyFor(cmp.Or(t.formerTarget, t.target))
+	found := -1
+	var closest *matching
 	for i, kept := range slices.Backward(s.Tests) {
-		if kept.Cells == nil || t.cells == nil || kept.Target != t.target || kept.IsNumber != t.isNumber {
-			if kept.Key == t.key || kept.Key == keyBeforeRenaming || kept.Key == 0 && kept.Board == t.board {
-				return i
-			}
-			continue
+		isExact := kept.Key == t.key || kept.Key == keyBeforeRenaming || kept.Key == 0 && kept.Board == t.board
+		m := kept.match(t)
+		if isExact {
+			found, closest = i, m
+			break
 		}
-		m := newMatching(kept.Cells, t.cells)
-		if !m.IsRelated() || 2*len(t.cells.Rows) < len(kept.Cells.Rows) {
-			continue
-		}
-		if m.FindRows(t.answer, t.unused); !slices.Contains(m.From, -1) {
-			t.cells, t.key = m.merged(), kept.Key
-			for k, row := range t.inFile {
-				t.ids[k] = t.cells.Rows[row].ID
-			}
-			t.setVersion()
-			return i
+		if m != nil && (closest == nil || len(m.old.Rows) < len(closest.old.Rows)) {
+			found, closest = i, m
 		}
 	}
-	return -1
+	if closest != nil {
+		t.cells, t.key = closest.merged(), s.Tests[found].Key
+		t.columns = question.NewNames(t.cells.Names)
+		for k, row := range t.inFile {
+			t.ids[k] = t.cells.Rows[row].ID
+		}
+		t.setVersion()
+	}
+	return found
+}
+
+// match pairs each row of the test file t with one of kept. It returns nil if t is no version of that file.
+func (kept keptTest) match(t *Test) *matching {
+	if kept.Cells == nil || t.cells == nil || kept.Target != t.target || kept.IsNumber != t.isNumber {
+		return nil
+	}
+	m := newMatching(kept.Cells, t.cells)
+	if !m.IsRelated() || 2*len(t.cells.Rows) < len(kept.Cells.Rows) {
+		return nil
+	}
+	if m.FindRows(t.answer, t.unused); slices.Contains(m.From, -1) {
+		return nil
+	}
+	return m
 }
 
 // withhold keeps a test file's rows from being given to members as training data, by marking them in every known table. It
@@ -107,11 +126,15 @@ type result struct {
 	Team        teamID   `json:"team,omitzero"`     // this node's team at scoring time; members see only their own team's results
 	IsEarlier   bool     `json:"earlier,omitempty"` // scored while this node was in another team; only 0.6.0 sets it
 	IsRemoved   bool     `json:"removed,omitempty"` // the member was removed from the team; only "caucus marks" lists it
+	IsMailed    bool     `json:"mailed,omitempty"`  // the model came as a file (--with)
 
 	// Hashes that identify what was measured. Added in 0.7.0.
 	Version uint64 `json:"version,omitempty"` // version of the test
 	Order   uint64 `json:"order,omitempty"`   // hash of the test's questions, in order
 	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
+	Table   string `json:"table,omitempty"`   // digest of the table that was handed out
+
+	Latest sitting `json:"latest,omitzero"` // newer than Figure if that has outlasted an edit
 
 	// Going back to an earlier model is no new try. Added in 0.7.0.
 	Earlier []uint64 `json:"earlier_answers,omitempty"` // earlier values of Answers
@@ -124,7 +147,16 @@ type result struct {
 	ByCopy          bool   `json:"by_copy,omitempty"`
 	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be rescored
 	HadOtherAnswers bool   `json:"other_answers,omitempty"` // rescored after most of the right answers had changed
+	HadOtherNumbers bool   `json:"other_numbers,omitempty"` // outdated, and perhaps in another unit
+	Lacks           string `json:"lacks,omitempty"`         // a column that the model needs, and did not get
 	NotNow          string `json:"not_now,omitempty"`       // why the member's current model has no score
+}
+
+// A sitting identifies what a model was asked, and what it answered.
+type sitting struct {
+	Test    uint64 `json:"test"`    // hash of the questions, their answers and the handed-out table
+	Model   uint32 `json:"model"`   // the member's Version
+	Answers uint64 `json:"answers"` // hash of the predictions
 }
 
 // results has each member's result on one test.
@@ -146,7 +178,7 @@ func readResults(path string) (results, error) {
 }
 
 // recordResult puts r on the leaderboard. The previous score stays if m did not answer, or if that score came from m's node
-// and r comes only from the local copy of m's model.
+// and r comes only from the local copy of m's model. It also stays if it outlasts an edit.
 func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered bool) {
 	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
@@ -155,8 +187,13 @@ func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered 
 	}
 	r.Model, r.Tries = m.Kind, old.Tries
 	r.Version, r.Order, r.Card = k.test.version, k.test.order, hashCard(0, m)
+	r.Table, r.IsMailed = k.test.table, m.IsMailed()
+	r.Latest = sitting{table.Hash(r.Version+r.Order, r.Table), m.Version, r.Answers}
 	if old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy) {
 		old.NotNow = r.Reason
+		r = old
+	} else if hasAnswered && k.outlastsEdit(old, r) && k.isUnchanged(m, old, r) {
+		old.NotNow, old.Latest = "", r.Latest
 		r = old
 	} else if hasAnswered {
 		k.saveVotes(k.test.paperFile(m.ID), said)
@@ -172,9 +209,33 @@ func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered 
 	k.save()
 }
 
+// outlastsEdit reports whether an unchanged model keeps its old result, as it would if it were away. It has learnt the
+// table as that was, so its answers to the edited rows do not show how good it is.
+func (k *keeper) outlastsEdit(old, now result) bool {
+	switch {
+	case old.Reason != "" || old.ByCopy || k.test.lacks(old.Columns) != "" || len(now.Columns) > len(old.Columns):
+		return false // old is no full measurement on the test's columns
+	case old.IsOutdated:
+		return old.Table != now.Table
+	}
+	return old.Answers != now.Answers && (old.Table != now.Table || k.test.IsHidden && old.Order != now.Order)
+}
+
+// isUnchanged reports whether m is a teammate that still has the model of its old result. Two models of a notebook can
+// have the same card, so a notebook must also have kept running.
+func (k *keeper) isUnchanged(m *team.Member, old, now result) bool {
+	switch {
+	case old.Card != now.Card || m.ID == k.team.Folder.Key().ID():
+		return false
+	case old.Latest.Test == now.Latest.Test:
+		return old.Latest.Answers == now.Answers
+	}
+	return m.IsBuiltIn() || old.Latest.Model == m.Version
+}
+
 // isNewTry reports whether the predictions changed because of the member's model, and not because the test changed.
 func (k *keeper) isNewTry(old, now result) bool {
-	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version
+	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version || old.Table != now.Table && old.Card != 0
 	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // 0.6.0 did not store the card's hash
 	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
 }

@@ -39,6 +39,10 @@ type votes struct {
 	Predictions []ml.Prediction // nil if the model was not asked or did not answer
 	IsTooGood   bool            // the score suggests leakage, so it must not raise the member's voting weight
 	Key         uint64          // hash of the questions and the model's card; see keyOf
+
+	// Since 0.7.0, so that the votes outlast deleting rows of the test.
+	Card      uint64   // hash of the model's card
+	Questions []uint64 // hash of the row of each prediction
 }
 
 type reply struct {
@@ -96,6 +100,13 @@ func (k *keeper) measureDue(_ context.Context, v *team.View) {
 	defer k.mu.Unlock()
 	// Keep the reply of a member that restarts: it comes back with its old version for a moment.
 	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil && !k.team.Cluster.Knows(id) })
+	for id, r := range k.results {
+		if r.IsMailed && !r.IsRemoved && !k.team.Knows(id) {
+			r.IsRemoved = true
+			k.results[id] = r
+			k.save()
+		}
+	}
 	for _, m := range v.Members {
 		if k.isDue(v, m) && !k.busy[m.ID] {
 			k.busy[m.ID] = true
@@ -105,7 +116,7 @@ func (k *keeper) measureDue(_ context.Context, v *team.View) {
 	k.followToken(false)
 }
 
-// answerer chooses who takes the hidden test for m: m itself or, with localOnly, a model on this machine. If nobody can,
+// answerer chooses who takes the hidden test for m: m itself, its mailed file or, with localOnly, its copy. If nobody can,
 // whyNot says why. Unlike other evaluations, the test does not fall back to a lent copy of m's model when m fails.
 // It also asks a member for which View.IsShutOut holds: unlike labelled rows, the test has no teammate's data.
 func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
@@ -115,7 +126,7 @@ func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot 
 	case m.MaxRows > 0:
 		return m, "it answers too few rows in a minute"
 	}
-	answerers, whyNot := collect.Answerers(v, m, k.localOnly)
+	answerers, whyNot := collect.Answerers(v, m, k.localOnly || m.IsMailed())
 	if whyNot != "" {
 		return m, whyNot
 	}
@@ -144,7 +155,7 @@ func modelOf(m *team.Member) modelID { return modelID{m.Version, m.Copy, m.Other
 
 // isDue reports whether m can be asked now and its current model has not been measured yet.
 func (k *keeper) isDue(v *team.View, m *team.Member) bool {
-	if m.CardPending || !m.CanVote() || !m.Online && !k.localOnly {
+	if m.CardPending || !m.CanVote() || !m.Online && !k.localOnly && !m.IsMailed() {
 		return false
 	}
 	by, _ := k.answerer(v, m)
@@ -166,6 +177,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
 	}
 	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
+	now.Card, now.Questions = hashCard(0, m), k.test.hashes
 	if !m.IsLender() && m.Lent == nil {
 		_ = k.team.Folder.Remove(votesFile(m.ID)) // ignore the error: usually there is no file
 	} else if now.Predictions != nil && by.Copy == nil && m.ID != v.Self.ID {
@@ -208,6 +220,9 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	r = k.test.score(v, m, ballots, said)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
 	r.ByCopy = m.Copy != nil
+	if !m.IsPictures() {
+		r.Lacks = reach.Printable(m.Lacks(k.test.asked.Names), 60)
+	}
 	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them
 		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
@@ -215,7 +230,7 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	return predictions, said, r, nil
 }
 
-// keyOf hashes the test's questions and m's card. Saved votes with another key are stale.
+// keyOf hashes the test's questions and m's card. Saved votes with this key fit as they are.
 func (k *keeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
 
 func hashCard(start uint64, m *team.Member) uint64 {
@@ -242,10 +257,19 @@ func (k *keeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 	} else if wasAsked {
 		return r.votes
 	}
-	if !collect.Load(k.team.Folder, votesFile(m.ID), &saved) || saved.Key != k.keyOf(m) {
+	if !collect.Load(k.team.Folder, votesFile(m.ID), &saved) {
+		return votes{}
+	} else if saved.Key == k.keyOf(m) {
+		return saved
+	}
+	var indexes []int
+	for _, hash := range k.test.hashes {
+		indexes = append(indexes, slices.Index(saved.Questions, hash))
+	}
+	if saved.Card != hashCard(0, m) || slices.Contains(indexes, -1) {
 		return votes{}
 	}
-	return saved
+	return votes{Predictions: table.Pick(saved.Predictions, indexes), IsTooGood: saved.IsTooGood}
 }
 
 // Evidence returns the hidden test as data for fitting the voting weights: its rows, their right answers, and the votes by

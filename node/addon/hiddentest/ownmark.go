@@ -1,6 +1,7 @@
 package hiddentest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -52,8 +53,8 @@ func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
 	if !wasAsked || !isListed || hasFailed || fmt.Sprint(last.version) != version {
 		return nil
 	}
-	if r.NotNow != "" {
-		r.Figure, r.Reason = 0, r.NotNow
+	if why := cmp.Or(r.NotNow, k.test.whyNotComparable(r)); why != "" {
+		r.Figure, r.Reason = 0, why
 	}
 	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id)}}
 	rank(board, "", false)

@@ -23,6 +23,7 @@ type row struct {
 	ID       uint64 // hash of the row's cells when first seen; unchanged by later edits
 	Side     side
 	Offer    int32 // first version (from 1) of the table offered to members that had this row, or 0; see State.wasSent
+	Position int32 // orders the rows of the offered table, from 1; 0 for a row that has no place there
 	IsAbsent bool  // the row was deleted from the file
 	IsLearnt bool  // the test's owner trained their own model on the row while --hand-out was off
 }

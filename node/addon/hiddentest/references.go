@@ -63,7 +63,9 @@ func (r references) addTo(board *api.Board, isExact bool) {
 	if r.Members != nil && !slices.ContainsFunc(r.Members, isMissing) {
 		board.Together = reference("together", r.Together, len(r.Members))
 	}
-	if r.isWithheld && !isExact { // the note of an exact board is copied into everybody's marks
+	if r.isWithheld && isExact { // the note of an exact board is copied into everybody's marks
+		board.WhyNoTogether = withheldNote
+	} else if r.isWithheld {
 		board.Note = strings.TrimPrefix(board.Note+"; "+withheldNote, "; ")
 	}
 	if r.Answer == "" {
@@ -95,7 +97,7 @@ func (k *keeper) contributors() (counted results, key jointKey) {
 	})
 	for id, r := range k.results {
 		if r.Tries > 0 {
-			key.paid += table.Hash(r.Order, fmt.Sprint(id, r.Updates, r.Asked, r.IsRemoved, r.Team == k.teams[0]))
+			key.paid += table.Hash(r.Order, fmt.Sprint(id, r.Updates, r.Asked, r.Table, r.IsRemoved, r.Team == k.teams[0]))
 		}
 	}
 	for id, r := range counted {

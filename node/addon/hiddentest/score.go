@@ -114,6 +114,7 @@ func (t *Test) paperFile(id identity.ID) string {
 // and is flagged as outdated.
 func (k *keeper) rescore(id identity.ID, r result) result {
 	r.Version = cmp.Or(r.Version, k.test.lastVersion, k.test.version)
+	r.HadOtherNumbers = false
 	if r.IsOutdated = r.Version != k.test.version && r.Reason == ""; !r.IsOutdated {
 		return r
 	}
@@ -121,9 +122,14 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
 		return r
 	}
+	hadOtherAnswers := 2*k.test.countCorrected(p) > k.test.Len()
+	if hadOtherAnswers && (k.test.isNumber || r.Table != k.test.table) { // the model may have learnt another unit or coding
+		r.HadOtherNumbers = k.test.isNumber
+		return r
+	}
 	if figure := k.test.grade(p); k.test.canGrade(p) && !math.IsInf(figure, 0) {
 		r.Figure, r.Version, r.IsOutdated = figure, k.test.version, false
-		r.HadOtherAnswers = 2*k.test.countCorrected(p) > k.test.Len()
+		r.HadOtherAnswers = hadOtherAnswers
 	}
 	return r
 }
@@ -131,7 +137,7 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 // countCorrected returns how many of the test's right answers have changed since p was saved.
 func (t *Test) countCorrected(p paper) (rows int) {
 	for i, id := range distinct(t.ids) {
-		if p.Right[id] != t.answers[i] {
+		if right, ok := p.Right[id]; ok && right != t.answers[i] {
 			rows++
 		}
 	}

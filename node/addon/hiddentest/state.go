@@ -181,6 +181,13 @@ func (t *HandOut) noteSent(folder *state.Folder) error {
 	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
 }
 
+// LastSent returns a value that changes when a version of the table is downloaded for the first time. A State that was
+// loaded before that takes rows for secret that have left.
+func LastSent(folder *state.Folder) string {
+	text, _ := os.ReadFile(filepath.Join(folder.Path(Dir), sentFile)) // ignore the error: most nodes have sent no table
+	return string(text)
+}
+
 // writeIn writes a file into this package's subdirectory of the node's state folder.
 func writeIn(folder *state.Folder, name string, content []byte) error {
 	_ = os.MkdirAll(folder.Path(Dir), 0o700) // ignore the error: Write then fails with a better message

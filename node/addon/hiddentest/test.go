@@ -27,12 +27,14 @@ type Test struct {
 	IsHidden bool     // the test was split off the contest's training table, and is not a separate file
 
 	path     string
-	file     *sheet   // the raw rows; nil after Prepare
-	label    string   // name of the target column; if empty, it is guessed as "caucus evaluate" does
-	pictures []string // a link to each row's picture; nil for a table
-	ids      []uint64 // private ID of each row; unaffected by --drop, so dropping a column counts as no new test or submission
-	version  uint64   // hash of the test's rows and their answers
-	warnings []string // shown to everyone on the leaderboard
+	file     *sheet         // the raw rows; nil after Prepare
+	label    string         // name of the target column; if empty, it is guessed as "caucus evaluate" does
+	pictures []string       // a link to each row's picture; nil for a table
+	ids      []uint64       // private ID of each row; unaffected by --drop, so dropping a column counts as no new test or submission
+	version  uint64         // hash of the test's rows and their answers
+	table    string         // digest of the table that is handed out with the test, or ""
+	columns  question.Names // the columns that the file has or once had, under their latest names
+	warnings []string       // shown to everyone on the leaderboard
 
 	// Set only if IsHidden.
 	drawn        []uint64 // IDs of the rows that were hidden when the contest began
@@ -53,6 +55,7 @@ type Test struct {
 // questions holds a test's rows in the form and order in which members are asked.
 type questions struct {
 	asked    question.Rows
+	hashes   []uint64 // of each row of asked
 	answers  []string
 	target   string
 	labels   []string // the class labels of this node's model
@@ -67,7 +70,7 @@ type questions struct {
 // model card (own), and the training table that members get (offered), which may be nil.
 func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *HandOut) (t *Test, err error) {
 	t = &Test{path: path}
-	t.noteLearnt(offered)
+	t.setOffered(offered)
 	switch isFolder := picture.IsFolder(path) && table.Parts(path) == nil; {
 	case isFolder && !own.IsPictures():
 		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Name a file such as test.csv", path)
@@ -93,6 +96,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 		return err
 	}
 	t.cells = recordOf(file, file.counters())
+	t.columns = question.NewNames(file.names)
 	t.ids, t.file = t.cells.keys(), file.without(drop...)
 	for i, id := range t.ids {
 		t.cells.Rows[i].ID = id
@@ -119,10 +123,14 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	return nil
 }
 
-// noteLearnt adds a warning to the leaderboard if this node's own model may have been trained on test rows.
-func (t *Test) noteLearnt(offered *HandOut) {
-	if offered != nil && offered.isLearnt {
-		t.warn("the keeper's model may have learnt rows of this test while handing out was off. Who has its copy, or has asked it, may know their answers")
+// setOffered notes which table is handed out, if any. It adds a warning if this node's own model may have been trained on test rows.
+func (t *Test) setOffered(offered *HandOut) {
+	if offered == nil {
+		return
+	}
+	t.table = offered.Digest
+	if offered.isLearnt {
+		t.warn("handing out was off for a while, so the teacher's model may have learnt the test. Students could have got right answers from that model")
 		t.Notes = append(t.Notes, "your model may have learnt rows of the test while handing out was off, and the board says so")
 	}
 }
@@ -216,8 +224,8 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	indexes = indexes[:min(len(indexes), maxTested)]
 	t.asked, t.answers = all.Pick(indexes)
 	t.ids, t.inFile, t.file = table.Pick(t.ids, indexes), table.Pick(t.file.rows, indexes), nil
-	t.units = table.Pick(t.units, indexes)
-	for _, key := range table.Pick(keys, indexes) {
+	t.units, t.hashes = table.Pick(t.units, indexes), table.Pick(keys, indexes)
+	for _, key := range t.hashes {
 		t.order = table.Mix(t.order + key)
 	}
 	if len(t.answers) == 0 {
@@ -257,10 +265,10 @@ func HasKeptATest(dir string) bool {
 	return boards != nil
 }
 
-// lacks returns the first of columns that the test no longer has, or "".
+// lacks returns the first of columns that was dropped or deleted from the test, or "". A renamed column is still there.
 func (t *Test) lacks(columns []string) string {
 	for _, name := range columns {
-		if !t.asked.Has(name) {
+		if !t.asked.Has(name) && t.columns.Has(name) {
 			return name
 		}
 	}

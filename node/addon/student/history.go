@@ -44,7 +44,7 @@ func (h *history) use(try api.Try) {
 	h.Tries = append(h.Tries, try)
 	for len(h.Tries) > hiddentest.MaxTries {
 		oldest := 0
-		if h.Tries[0].Number == h.best() {
+		if h.Tries[0].Number == h.best(false) {
 			oldest = 1
 		}
 		h.Tries = slices.Delete(h.Tries, oldest, oldest+1)
@@ -59,10 +59,11 @@ func (h *history) isOutdated(try api.Try) bool {
 	return try.Table != h.current().Table || try.Mark != nil && try.Mark.Test != h.Test
 }
 
-// best returns the number of the try with the best mark, or 0. Marks are rounded, so cross-validation breaks their ties.
-func (h *history) best() int {
+// best returns the number of the try with the best mark, or 0. Outdated tries count only if withOutdated is set.
+// Marks are rounded, so cross-validation breaks their ties.
+func (h *history) best(withOutdated bool) int {
 	marked := slices.DeleteFunc(slices.Clone(h.Tries), func(try api.Try) bool {
-		return try.Mark == nil || try.Mark.Reason != "" || h.isOutdated(try)
+		return try.Mark == nil || try.Mark.Reason != "" || h.isOutdated(try) && !withOutdated
 	})
 	if len(marked) == 0 {
 		return 0
@@ -76,11 +77,11 @@ func (h *history) best() int {
 	}).Number
 }
 
-// list returns the tries by number, with their flags set.
+// list returns the tries by number, with their flags set. None is the best while an outdated try has a better mark.
 func (h *history) list() []api.Try {
-	all, best := []api.Try{}, h.best()
+	all, best := []api.Try{}, h.best(true)
 	for i, try := range h.Tries {
-		try.IsCurrent, try.IsOutdated, try.IsBest = i == len(h.Tries)-1, h.isOutdated(try), try.Number == best
+		try.IsCurrent, try.IsOutdated, try.IsBest = i == len(h.Tries)-1, h.isOutdated(try), try.Number == best && !h.isOutdated(try)
 		try.IsOnBoard = try.Number == h.OnBoard && try.Mark != nil
 		all = append(all, try)
 	}

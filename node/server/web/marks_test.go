@@ -46,10 +46,10 @@ func TestATeacherBeginsANewContestAndSavesTheOldMarks(t *testing.T) {
 	teacher.see("#test-outcome", "A new contest has begun")
 
 	teacher.click("#to-test")
-	teacher.see("#unranked", "may have learnt rows of this test")
+	teacher.see("#unranked", "may have learnt the test")
 	teacher.see("#marks-list", "Test 2 · more.csv · runs now")
 	teacher.look("marks")
-	if marks := teacher.download("#marks-1-csv", "marks-1.csv"); !strings.Contains(marks, "the keeper's model may have learnt") {
+	if marks := teacher.download("#marks-1-csv", "marks-1.csv"); !strings.Contains(marks, "the teacher's model may have learnt") {
 		t.Errorf("the marks are %q", marks)
 	}
 }

@@ -58,6 +58,7 @@ var (
 	Fitting  = Kind{"fitting", "not measured yet: it is still testing its model on its own rows"}
 	NotAsked = Kind{"not_asked", "not measured: has other rows than you, and has lent {{if .answers}}only answers{{else}}no copy{{end}}" +
 		"{{if .swapped}}. Its labels seem swapped, so it does not count{{end}}"}
+	MissedTest  = Kind{"missed_test", "not measured: it is away, and has not been asked about the test as it is now"}
 	NoAnswer    = Kind{"no_answer", "no answer to any row"}
 	Untestable  = Kind{"untestable", "cannot be tested on rows that it has learnt from"}
 	ByCopy      = Kind{"by_copy", "{{if .answers}}its lent answers voted. If its model{{else}}a copy of its model voted. If that{{end}} has learnt from these rows, it looks too good here"}

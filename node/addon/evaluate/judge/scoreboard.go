@@ -271,6 +271,8 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.FewInCommon, nil
 	case len(counts) > 0:
 		return notesOn[origin], nil
+	case !m.Online && !onTable && len(b.Test) > 0 && b.Test[0].Votes[voter].Abstain == NoVote.Abstain:
+		return finding.MissedTest, nil
 	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
 		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers(), "swapped", b.Own.Doubts[m.ID].Swapped}
 	case OnTable(m) == vote.Learnt && b.Table == nil:

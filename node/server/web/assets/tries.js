@@ -68,8 +68,8 @@ function hint(tries) {
   if (tries.length === 1) return "This is your start. Can another kind beat it? How few columns are enough? You can always come back.";
   const onBoard = tries.find((one) => one.is_on_board);
   if (onBoard && onBoard !== now) return `The board still has try ${onBoard.number}. It gets this model when your node and your teacher\u2019s both run.`;
+  if (now?.mark && (!best || now === best) && tries.some((one) => one.is_outdated)) return "The table or test has changed. Go back to an older try to measure it again.";
   if (!now?.mark || !best?.mark) return "The test has given no figure for this model yet.";
-  if (now === best && tries.some((one) => one.is_outdated)) return "The table or test has changed. Go back to an older try to measure it again.";
   if (now === best) return "You use your best model so far.";
   if (now.mark.text === best.mark.text) return `On the test, this model is about as good as try ${best.number}.`;
   return `Try ${best.number} was better. Try something else, or go back to it before you leave.`;

@@ -1,0 +1,180 @@
+package host_test
+
+import (
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/cmd/caucus/host"
+	"caucus/node/api"
+	"caucus/sim"
+)
+
+// replaced returns the lines with each match of a pattern replaced.
+func replaced(lines []string, pattern, with string) []string {
+	return []string{regexp.MustCompile("(?m)"+pattern).ReplaceAllString(strings.Join(lines, "\n"), with)}
+}
+
+func TestAnUnchangedModelKeepsItsMark(t *testing.T) {
+	const height = `(grower \d+,\d+)`
+	for name, edit := range map[string]struct{ label, pattern, with string }{
+		"a column's name":  {"blooms", "height", "size"},
+		"a column's unit":  {"blooms", height, "${1}000"},
+		"a label":          {"blooms", "yes$", "often"},
+		"the answers unit": {"height", height, "${1}000"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sim.Run(t, func(t *sim.T) {
+				testAnUnchangedModelKeepsItsMark(t, edit.label, replaced(plants(1), edit.pattern, edit.with))
+			})
+		})
+	}
+}
+
+func testAnUnchangedModelKeepsItsMark(t *sim.T, label string, edited []string) {
+	teacher := newPerson(t, "teacher")
+	handOut := func(lines []string) api.Board {
+		teacher.serve("--data", teacher.write("plants.csv", lines), "--label", label, "--model", "tree", "--hand-out")
+		time.Sleep(time.Minute)
+		return replyOf[api.Board](teacher, "GET /board", "")
+	}
+	handOut(plants(1))
+	online := newPerson(t, "online").serve("--join", teacher.link().String(), "--model", "linear")
+	absent := newPerson(t, "absent").serve("--join", teacher.link().String(), "--model", "linear")
+	teacher.eventually("GET /board", `"models":3`)
+	first := teacher.markOf(1, "online")
+	absent.Stop()
+	teacher.Stop()
+	online.serve()
+	for _, e := range handOut(edited).Entries {
+		if mark := teacher.markOf(1, e.Name); !e.Own && (mark.Figure != first.Figure || mark.Tries != 1 || (e.Rank == 0) != (label == "height")) {
+			t.Errorf("the board has %+v, the marks have %+v, and had %+v", e, mark, first)
+		}
+	}
+	if board := handOut(plants(1)); board.Together == nil || teacher.markOf(1, "online") != first {
+		t.Errorf("after undoing it: %+v", board)
+	}
+	handOut(edited)
+	online.serve().markedTry()
+	if mark := teacher.markOf(1, "online"); mark.Note != "" || mark.Rank == 0 {
+		t.Errorf("with the new table: %+v", mark)
+	}
+}
+
+func TestSortingMakesNoNewTable(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, _ := lesson(t)
+		first, lines := teacher.handsOut(), plants(1)
+		slices.Reverse(lines[1:])
+		teacher.write("plants.csv", lines)
+		for range 2 {
+			if teacher.serve().handsOut() != first {
+				t.Fatal("the class gets another table")
+			}
+		}
+	})
+}
+
+func TestATestThatIsPartOfALaterOneGetsItsOwnBoardBack(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, week1, week2 := newPerson(t, "teacher"), plants(500)[:61], plants(500)
+		for i, test := range [][]string{week1, week2, week1, week2, week1[:60], week2[:100]} {
+			teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--test", teacher.write("test.csv", test))
+			if all := replyOf[[]api.Marks](teacher, "GET /marks", ""); !all[i%2].IsCurrent {
+				t.Fatalf("start %d: %+v", i+1, all)
+			}
+		}
+	})
+}
+
+// fetchAfterYes is a terminal that fetches the teacher's table between her yes and the training.
+type fetchAfterYes struct{ teacher *person }
+
+func (f fetchAfterYes) Write(text []byte) (int, error) {
+	if strings.Contains(string(text), "agreed") {
+		f.teacher.handsOut()
+	}
+	return len(text), nil
+}
+
+func TestATableThatLeavesDuringAChangeCounts(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher := newPerson(t, "teacher")
+		teacher.Prepare = func(_ *sim.Process, h *host.Host) {
+			h.Terminal.Err = io.MultiWriter(h.Terminal.Err, fetchAfterYes{teacher})
+		}
+		teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out")
+		teacher.want(200, "", "PUT /files/test.csv", strings.Join(plants(1)[:31], "\n"))
+		const change = `{"test":"test.csv","hand-out":true}`
+		teacher.want(409, "", "PATCH /settings", change)
+		teacher.want(400, "members have their answers", "PATCH /settings?confirm=true", change)
+	})
+}
+
+func TestTheBoardHasTheFilesThatVote(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
+		teacher.serve(teacher.garden(1), "--model=tree", "--test", teacher.write("test.csv", plants(1)))
+		for _, here := range []string{"--here=false", "--here"} {
+			teacher.serve(here, "--with", bo.export("bo.caucus", bo.garden(2), "--model=linear"))
+			teacher.eventually("GET /board", `"name":"bo","model":"linear","rank".*"models":2`)
+		}
+		if board := replyOf[api.Evaluation](teacher.serve("--with="), "GET /evaluate", "").Board; len(board.Entries) != 1 {
+			t.Errorf("without the file: %+v", board)
+		}
+	})
+}
+
+func TestAnAbsentLenderKeepsItsVotesOnTheTest(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
+		teacher.serve(teacher.garden(1), "--model=tree", "--test", teacher.write("test.csv", plants(1)))
+		bo.serve(bo.garden(2), "--model=linear", "--lend", "--join", teacher.link().String())
+		time.Sleep(time.Minute)
+		bo.Stop()
+		teacher.write("test.csv", plants(1)[:100])
+		teacher.serve().eventually("GET /evaluate", `"name":"bo"[^}]*"counted":99`)
+		teacher.write("test.csv", plants(500))
+		teacher.serve().want(200, "has not been asked", "GET /evaluate", "")
+	})
+}
+
+func TestTheBoardNamesAColumnThatTheTestLacks(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, _ := lesson(t)
+		bo := newPerson(t, "bo")
+		bo.serve(bo.garden(2, "height", "size"), "--model=linear", "--join", teacher.link().String())
+		teacher.eventually("GET /board", `"name":"bo"[^}]*the column size`)
+	})
+}
+
+func TestAStudentKeepsHerTableWhileTheTeacherPauses(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		first, di := teacher.handsOut(), newPerson(t, "di")
+		di.serve(di.garden(2), "--model=tree", "--hand-out", "--join", teacher.link().String())
+		time.Sleep(time.Minute)
+		teacher.serve("--hand-out=false")
+		time.Sleep(time.Minute)
+		ana.serve().want(200, first, "GET /table.csv", "")
+		ana.serve("--join", teacher.link().String()).want(200, first, "GET /table.csv", "")
+		ana.serve("--join", di.link().String()).shows("the table that di has")
+	})
+}
+
+func TestATryIsNotBestForBeingMeasuredAlone(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		ana.markedTry()
+		ana.train(`{"ignore": ["height"]}`)
+		teacher.write("plants.csv", plants(1)[:90])
+		teacher.serve()
+		ana.until("an outdated try", func() bool { return ana.tries()[0].IsOutdated })
+		if ana.markedTry().IsBest {
+			t.Errorf("got %+v", ana.tries())
+		}
+	})
+}
