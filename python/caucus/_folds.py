@@ -27,6 +27,7 @@ import time
 from typing import Any
 
 PROBED_CELLS = 5_000_000  # of the table that a step of a Pipeline makes
+ROUNDING = 1e-9  # of the range of the predictions. With n_jobs, a forest adds up its trees in any order
 
 
 def start() -> Any:
@@ -86,18 +87,40 @@ def probe(fresh: Any, X: Any, y: Any, model: Any, fold: list[int]) -> dict[str, 
 
 
 def _is_frozen(model: Any, shuffled: Any, asked: Any) -> bool:
-    """Return whether two clones, or a model inside of both, say the same. To say one thing for all rows is no proof."""
-    if type(model).__module__ == "sklearn.dummy":  # with a seed, it guesses the same each time
+    """Return whether two clones, or a model inside of both, say the same."""
+    last = model[-1] if isinstance(getattr(model, "steps", None), list) else model
+    if type(last).__module__ == "sklearn.dummy":  # with a seed, it guesses the same each time
         return False
-    said = answer(model, asked)[:2]
-    if said == answer(shuffled, asked)[:2] and len({str(x) for x in said[1] or said[0]}) > 1:
+    if _say_the_same(answer(model, asked), answer(shuffled, asked)):
         return True
     with contextlib.suppress(Exception):  # an inner model may take other columns
-        if hasattr(model, "steps") and _inner_models(model[-1]):
-            asked = model[:-1].transform(asked) if len(model.steps) > 1 else asked
-            model, shuffled = model[-1], shuffled[-1]
+        if last is not model and (_inner_models(last) or _keeps_its_fit(last)):
+            for step in _transformers(model):  # model[:-1] counts as not fitted if its last step learns nothing
+                asked = step.transform(asked)
+            return _is_frozen(last, shuffled[-1], asked)
         return any(_is_frozen(a, b, asked) for a, b in zip(_inner_models(model), _inner_models(shuffled)))
     return False
+
+
+def _say_the_same(first: list[Any], second: list[Any]) -> bool:
+    """Compare two results of answer. To say one thing for all rows is no proof.
+
+    Probabilities decide if there are any, since a threshold on them may be learnt anew.
+    """
+    import numpy  # the guard runs without it
+
+    a, b = (numpy.asarray(shares or answers) for answers, shares, _ in (first, second))
+    if a.shape == b.shape and a.dtype.kind == "f":
+        return bool(abs(a - b).max() < ROUNDING * numpy.ptp(a, axis=0).max())
+    return bool(numpy.array_equal(a, b) and (a != a[0]).any())
+
+
+def _keeps_its_fit(part: Any) -> bool:
+    return type(part).__name__ == "FrozenEstimator"
+
+
+def _transformers(model: Any) -> list[Any]:
+    return [step for _, step in getattr(model, "steps", [])[:-1] if hasattr(step, "transform")]
 
 
 def _inner_models(model: Any) -> list[Any]:
@@ -107,8 +130,8 @@ def _inner_models(model: Any) -> list[Any]:
 
 
 def _made_by_own_steps(model: Any, X: Any) -> list[Any]:
-    """Return the table after each step of a Pipeline that has a function or a class of its owner."""
-    steps = [step for _, step in getattr(model, "steps", [])[:-1] if hasattr(step, "transform")]
+    """Return the table after each step of a Pipeline that has a function, a class or a frozen part of its owner."""
+    steps = _transformers(model)
     tables = []
     with contextlib.suppress(Exception):  # a step may fail on rows that it has not learnt from
         while any(map(_has_own_code, steps)):
@@ -122,7 +145,8 @@ def _made_by_own_steps(model: Any, X: Any) -> list[Any]:
 def _has_own_code(step: Any) -> bool:
     parts = [step, *(step.get_params(deep=True).values() if hasattr(step, "get_params") else [])]
     steps = [part for part in parts if hasattr(part, "transform")]
-    return any(hasattr(part, "func") or not type(part).__module__.startswith("sklearn.") for part in steps)
+    is_foreign = any(not type(part).__module__.startswith("sklearn.") for part in steps)
+    return is_foreign or any(hasattr(part, "func") or _keeps_its_fit(part) for part in steps)
 
 
 def guard() -> None:

@@ -6,6 +6,7 @@ import time
 import unittest
 import warnings
 from typing import Any
+from unittest import mock
 
 import numpy
 import pandas
@@ -13,10 +14,10 @@ from scipy.sparse import csr_matrix
 from sklearn.base import BaseEstimator, ClassifierMixin, TransformerMixin, clone
 from sklearn.dummy import DummyClassifier
 from sklearn.ensemble import VotingClassifier
-from sklearn.linear_model import LogisticRegression
+from sklearn.linear_model import LogisticRegression, Ridge
 from sklearn.model_selection import KFold
-from sklearn.pipeline import make_pipeline
-from sklearn.preprocessing import FunctionTransformer
+from sklearn.pipeline import Pipeline, make_pipeline
+from sklearn.preprocessing import FunctionTransformer, StandardScaler
 from sklearn.tree import DecisionTreeClassifier
 
 import caucus
@@ -216,12 +217,56 @@ class Teams(unittest.TestCase):
             bo, told = self.play(model, prepare)
             self.assertIn("rank", bo, told)
 
+
+class FrozenEstimator(BaseEstimator):
+    """Stands in for that of scikit-learn 1.6. Its last digits vary, as those of a forest with n_jobs do."""
+
+    __module__ = "sklearn.frozen._frozen"
+
+    def fit(self, rows: Any, y: Any) -> Any:
+        return self
+
+    def predict(self, rows: Any) -> Any:
+        return numpy.asarray(rows)[:, 0] * RANDOM.normal(1, 1e-15, len(rows))
+
+    def transform(self, rows: Any) -> Any:
+        return rows
+
+
+class Tuned(Frozen):
+    """Learns a threshold for the probabilities of a frozen model."""
+
+    def fit(self, rows: Any, y: Any) -> Any:
+        self.threshold_ = len(rows) / 50
+        return self
+
+    def predict(self, rows: Any) -> Any:
+        return self.predict_proba(rows)[:, 1] > self.threshold_
+
+
+class Probes(unittest.TestCase):
+    def probe(self, model: Any, unit: float = 1) -> dict[str, Any]:
+        rows, y = plain(X)[:100], [0, 0, unit, unit] * 25
+        return probe(model, rows, y, clone(model).fit(rows[20:], y[20:]), list(range(20)))
+
+    def test_frozen_parts_are_found(self) -> None:
+        vote = VotingClassifier([("old", Frozen()), ("new", LogisticRegression())], voting="soft")
+        scaled, own = make_pipeline(StandardScaler(), FrozenEstimator()), make_pipeline(FunctionTransformer(), vote)
+        for model in FrozenEstimator(), Tuned(), scaled, own:
+            with self.subTest(model), mock.patch.object(Pipeline, "transform", None):  # 1.9 may call a slice not fitted
+                self.assertIs(self.probe(model)["frozen"], True)
+        self.assertEqual(len(self.probe(make_pipeline(FrozenEstimator(), LogisticRegression()))["tables"]), 1)
+
     def test_seeded_guessing_is_not_frozen(self) -> None:
-        y, fold = [0, 0, 1, 1] * 25, list(range(20))
         guess = DummyClassifier(strategy="stratified", random_state=0)
-        for model in guess, VotingClassifier([("guess", guess), ("real", LogisticRegression())], voting="soft"):
-            rows = plain(X)[:100]
-            self.assertIs(probe(model, rows, y, clone(model).fit(rows[20:], y[20:]), fold)["frozen"], False)
+        vote = VotingClassifier([("guess", guess), ("real", LogisticRegression())], voting="soft")
+        for model in guess, vote, make_pipeline(StandardScaler(), guess):
+            self.assertIs(self.probe(model)["frozen"], False)
+
+    def test_to_learn_little_is_not_frozen(self) -> None:
+        for size in numpy.logspace(6, 15, 37):
+            self.assertIs(self.probe(Ridge(size))["frozen"], False)
+            self.assertIs(self.probe(Ridge(), 1 / size)["frozen"], False)
 
 
 unittest.main()
