@@ -72,9 +72,19 @@ def why_too_good(voter: Any, trials: list[Trial]) -> str:
     """Say that votes on unseen rows are clearly better than the model is on rows that it knows, or nothing."""
     own = [loss(voter, vote, right) for _, vote, right in trials]
     gains = [x - loss(voter, vote, right) for x, (vote, _, right) in zip(own, trials)]
-    if _standard_errors(gains) > CLEARLY and sum(gains) > sum(own) / 20:
+    is_better = _standard_errors(gains) > CLEARLY and sum(gains) > sum(own) / 20
+    if is_better and (not _has_target_encoder(voter.model) or why_unrelated(voter, trials)):
         return "they are better than the model is on X, which it has seen. Was it fitted with weights, or on another y?"
     return ""
+
+
+def _has_target_encoder(model: Any) -> bool:
+    """Such a model learns from out-of-fold means, and predicts X with others. So it may well be worse on X."""
+    try:
+        parts = getattr(model, "best_estimator_", model).get_params(deep=True).values()
+    except Exception:  # this is no model of scikit-learn's kind
+        return False
+    return any(type(part).__name__ == "TargetEncoder" for part in parts)
 
 
 def why_unrelated(voter: Any, trials: list[Trial]) -> str:

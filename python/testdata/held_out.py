@@ -43,6 +43,17 @@ class Slow(LogisticRegression):
         return super().fit(X, y)
 
 
+class TargetEncoder(FunctionTransformer):
+    """Like that of scikit-learn 1.3, it gives the rows that it has learnt from other values than it did in fit."""
+
+    def fit_transform(self, rows: Any, y: Any = None) -> Any:
+        self.known_ = set(rows.a + rows.d * numpy.pi)
+        return rows
+
+    def transform(self, rows: Any) -> Any:
+        return rows.assign(b=rows.b.mask((rows.a + rows.d * numpy.pi).isin(self.known_), 0))
+
+
 class HeldOut(unittest.TestCase):
     def share(self, model: Any, rows: Any = X, y: Any = Y, **settings: Any) -> Any:
         settings.setdefault("name", self._testMethodName[5:40])
@@ -115,6 +126,14 @@ class HeldOut(unittest.TestCase):
             with self.assertWarnsRegex(UserWarning, "better than the model is on X"):
                 (own,) = scores(self.share(model, X, answers, name=answers.name)).values()
             self.assertEqual(own["counted"], 0)
+
+    def test_a_target_encoder_may_be_worse_on_its_own_rows(self) -> None:
+        y = pandas.Series(numpy.exp(3 + (X.a + X.b) / 5), name="price")
+        model = make_pipeline(TargetEncoder(), LinearRegression())
+        (own,) = scores(self.share(model.fit(X, y), X, y)).values()
+        self.assertEqual(own["counted"], 500)
+        with self.assertWarnsRegex(UserWarning, "on another y"):
+            scores(self.share(model.fit(X, numpy.log(y)), X, y))
 
     def test_given_votes_go_by_their_index_and_columns(self) -> None:
         rows, y = X.sample(frac=1, random_state=1), Y.sample(frac=1, random_state=1)
