@@ -107,6 +107,8 @@ def nudged(frame: Any) -> Iterator[Any]:
                 changed[name] = column + numpy.full(len(column), step)  # an array, so that a small type gets wider
             elif column.dtype.kind == "f":
                 changed[name] = column + 1e-4 * column.std()
+            elif column.dtype.kind in "Mm":
+                changed[name] = column + numpy.timedelta64(step, "s")
             elif column.dtype.kind == "O":
                 changed[name] = [pattern.format(cell) if isinstance(cell, str) else cell for cell in column]
         yield changed

@@ -15,7 +15,7 @@ TRIED_ROWS = 300  # to see whether a model uses a column
 EFFECT = "So the model has no rank, and its vote hardly counts until new rows measure it: node.evaluate(X_new, y_new)."
 USE_PIPELINE = (
     "If it is a mean of y for each group, let a Pipeline learn it in fit, and share that: "
-    'make_pipeline(make_column_transformer((TargetEncoder(), ["the key"]), remainder="passthrough"), model). '
+    'make_pipeline(make_column_transformer((TargetEncoder({}), ["the key"]), remainder="passthrough"), model). '
     "TargetEncoder needs scikit-learn 1.3, and docs/contest.md shows another way. Or leave the column out."
 )
 USE_PREPARE = " If you have found the rule behind the answers, make the column in prepare=. There it can be checked."
@@ -70,9 +70,10 @@ class LeakCheck:
             return
         if name is not None:
             self.leak = COLUMN
+            advice = USE_PIPELINE.format('target_type="continuous"' if self.voter.number else "")
             self.warning = (
-                f'The column "{name}" of {where} is computed from the answers of its own rows. '
-                f"New rows will not have that help. {EFFECT} {USE_PIPELINE}{'' if prepare else USE_PREPARE}"
+                f'The column "{name}" of {where} gives away the answers of its own rows. '
+                f"New rows may not have that help. {EFFECT} {advice}{'' if prepare else USE_PREPARE}"
             )
 
     def _is_used(self, name: str) -> bool:

@@ -114,12 +114,16 @@ class Columns(unittest.TestCase):
 
     def test_rules_about_remainders_endings_and_joins_are_no_look_ups(self) -> None:
         rows = X.assign(day=RANDOM.permutation(ROWS).astype("int16"), city=[f"c{n % 50}" for n in range(ROWS)])
+        rows["time"] = pandas.date_range("2020", periods=ROWS, tz="UTC")
+        by_time = dict(zip(rows.time, Y))
         abroad = {f"c{n}": n % 3 == 0 for n in range(50)}
         by_day, by_street = dict(zip(rows.day, Y)), {street: RANDOM.random() < 0.5 for street in rows.street}
         for rule, found in [
             (lambda rows: rows.day % 7 == 6, ""),
             (lambda rows: rows.street.str.endswith(("1", "2")), ""),
             (lambda rows: rows.city.map(abroad), ""),
+            (lambda rows: (rows.time.dt.dayofweek > 4) & (rows.time.dt.year > 2020), ""),
+            (lambda rows: rows.time.map(by_time), "made"),
             (lambda rows: rows.day.map(by_day), "made"),
             (lambda rows: rows.street.map(by_street), "made"),
         ]:
@@ -206,6 +210,11 @@ class Teams(unittest.TestCase):
             self.assertRegex(told, said)
             self.assertNotIn("rank", bo)
             self.assertLess(bo.get("counts", 0), 0.001)
+
+    def test_the_warning_fits_a_raw_column_and_a_number(self) -> None:
+        rows = plain(X).assign(tax=NUMBER / 5)
+        with self.assertWarnsRegex(UserWarning, '"tax" of X gives away .* may not .*target_type="continuous"'):
+            caucus.share(Ridge().fit(rows, NUMBER), rows, NUMBER, name="tax").close()
 
     def test_honest_models_keep_their_rank(self) -> None:
         for model, prepare in [
