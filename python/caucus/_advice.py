@@ -10,6 +10,7 @@ PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": 
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@-]*\w))?)(?![\w-])')
+TERMINAL_ONLY = re.compile(r" Its terminal shows its link\.| To vote with a Flask app, [^.]*\.")
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
@@ -17,7 +18,7 @@ told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
 
 def in_python(text: str) -> str:
     """Write for_="me" in place of --for me. A text may come from a teammate, so it loses its escape codes."""
-    return FLAG.sub(_argument, CONTROL.sub("", text))
+    return FLAG.sub(_argument, TERMINAL_ONLY.sub("", CONTROL.sub("", text)))
 
 
 def _argument(flag: re.Match[str]) -> str:

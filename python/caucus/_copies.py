@@ -4,6 +4,7 @@ import base64
 import os
 import time
 import urllib.parse
+import uuid
 import warnings
 from collections.abc import Iterator
 from pathlib import Path
@@ -60,7 +61,7 @@ class LentRows:
 def with_flag(files: Any) -> str | None:
     """Return one or more paths as the value of --with, which is a line of CSV."""
     paths = [files] if isinstance(files, (str, os.PathLike)) else list(files or [])
-    return ",".join('"' + os.fspath(path).replace('"', '""') + '"' for path in paths) or None
+    return ",".join('"' + os.path.expanduser(path).replace('"', '""') + '"' for path in paths) or None
 
 
 def await_copies(node: Any, with_votes: bool) -> list[str]:
@@ -85,7 +86,8 @@ def tell_holders(holders: list[str]) -> None:
     if holders:
         print(f"Your answers are with {', '.join(holders)}. You can close this notebook.")
     else:
-        print('Nobody has them yet. Stay until a teammate has joined, or send a file: node.save("NAME.caucus")')
+        print("No teammate who is online has your answers.")
+        print('If they are new, stay until a teammate comes, or send a file: node.save("NAME.caucus")')
 
 
 def save(node: Any, file: Any, is_unnamed: bool, not_lent: str) -> None:
@@ -102,7 +104,7 @@ def save(node: Any, file: Any, is_unnamed: bool, not_lent: str) -> None:
         if "lends nothing" not in str(e):
             raise
         raise RuntimeError(f"There is no copy to save: {not_lent or NOT_ASKED}") from None
-    unfinished = path.with_name(path.name + ".tmp")
+    unfinished = path.with_name(f"{uuid.uuid4().hex}.tmp")
     try:
         unfinished.write_bytes(base64.b64decode(reply["file"]))
         unfinished.replace(path)

@@ -98,6 +98,22 @@ class Mail(unittest.TestCase):
         for files, names in ([path, path], ["ana", "bo"]), (None, ["ana"]):
             self.assertEqual([m["name"] for m in self.share("ana", with_=files).members], names)
 
+    def test_a_file_in_the_home_folder_harms_no_other(self) -> None:
+        other = pathlib.Path("home.caucus.tmp")
+        other.write_text("mine")
+        with mock.patch.dict(os.environ, HOME=os.getcwd()):
+            self.share("bo", C=0.01, lend=TEST).save("~/home.caucus")
+            self.assertEqual(other.read_text(), "mine")
+            self.assert_bo_votes(self.share("ana", with_="~/home.caucus"), TRAIN, TEST)
+
+    def test_the_next_day_nobody_is_online(self) -> None:
+        with self.share("bo") as bo:
+            link = bo.join_link
+            self.share("ana", lend=TEST, join=link).close()
+        with mock.patch("builtins.print") as shown, mock.patch("warnings.warn", shown):
+            self.share("ana", lend=TEST, join=link)
+        self.assertNotRegex(str(shown.call_args_list), "Flask|Nobody has")
+
     def test_mistakes_are_refused_in_words(self) -> None:
         for lend, words in [
             ("test.csv", "read_csv"),
