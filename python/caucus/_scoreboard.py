@@ -13,14 +13,8 @@ from ._cells import names_of, rows_of, word
 NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}
 NEW_ROWS = "To measure with new rows here: node.evaluate(X_new, y_new)"
 ANSWER = "the right answer"
-# The columns that a notebook shows: their titles in the reply, and on the screen.
-TITLES = {
-    "right, with decimal": "right",
-    "usually off by": "usually off by",
-    "likely": "likely",
-    "weight": "weight",
-    "for anyone": "for anyone",
-}
+# A notebook shows the columns of the terminal, and these optional ones: their titles in the reply, and on the screen.
+TITLES = {"right, with decimal": "right", "AUC": "AUC", "weight": "weight", "for anyone": "for anyone"}
 
 
 class Scoreboard(dict[str, Any]):
@@ -38,9 +32,10 @@ class Scoreboard(dict[str, Any]):
         if "cells" not in self:
             return _table_of_old_node(self)
         cells = self["cells"]
-        titles = [column["title"] for column in cells["columns"] if column["title"] in TITLES]
+        shown = [c["title"] for c in cells["columns"] if c["title"] in TITLES or not c.get("optional")]
+        titles = [title for title in shown if title != "right" and any(title in x["text"] for x in cells["lines"])]
         lines = [[line["name"], *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
-        return [["name", *(TITLES[title] for title in titles)], *lines]
+        return [["name", *(TITLES.get(title, title) for title in titles)], *lines]
 
     def _sentences(self) -> list[str]:
         if self._shows_board():

@@ -82,6 +82,7 @@ class HeldOut(unittest.TestCase):
         mean = sum(model.predict(NEW_X) for model in models) / 2
         together = caucus.Regressor(node, for_="anyone").predict(NEW_X)
         self.assertLess(((together - new_y) ** 2).mean(), 0.9 * ((mean - new_y) ** 2).mean())
+        self.assertRegex(repr(node.evaluate()), "usually off by +likely +RMSE +R²")
 
     def test_given_votes_are_marked(self) -> None:
         shares = cross_val_predict(TREE, X, Y, method="predict_proba")
@@ -185,6 +186,8 @@ class HeldOut(unittest.TestCase):
         board = node.evaluate(NEW_X, NEW_Y)
         self.assertEqual(board["members"][1]["accuracy"], TREE.score(NEW_X, NEW_Y))
         self.assertIn("<td>together</td>", board._repr_html_())
+        self.assertRegex(repr(board), r"name +right +likely +AUC +weight")
+        board["cells"]["columns"] = [column for column in board["cells"]["columns"] if column["title"] != "AUC"]
         shown = repr(board)
         del board["cells"]  # nodes before 0.7.0 send none
         self.assertEqual(repr(board), shown)
