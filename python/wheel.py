@@ -119,7 +119,7 @@ def licences(*platforms: str) -> str:
     """Return the licences of Go and of all modules in the programs. They must come with them."""
     folders = {run("go", "env", "GOROOT")}
     for system, processor in [platform.split("/") for platform in platforms]:
-        modules = ["go", "list", "-deps", "-f", "{{with .Module}}{{.Dir}}{{end}}", "./cmd/caucus"]
+        modules = ["go", "list", "-tags", "nomsgpack", "-deps", "-f", "{{with .Module}}{{.Dir}}{{end}}", "./cmd/caucus"]
         folders.update(filter(None, run(*modules, GOOS=system, GOARCH=processor).split("\n")))
     files = [file for folder in sorted(folders) for file in sorted(pathlib.Path(folder).iterdir())]
     files = [file for file in files if re.match("licen[cs]e|copying|notice", file.name, re.I)]
