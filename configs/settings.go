@@ -112,7 +112,7 @@ func (s Settings) DefaultKind() string {
 }
 
 // Typed returns the settings to save for the next start: the command line, plus the environment variables for the node's
-// name, model and --config file. Call it before Load.
+// name, model and --config file. Call it before Load, which sets more flags than the user has entered.
 func Typed(fs *pflag.FlagSet) Settings {
 	s := Given(fs)
 	for _, name := range append(namesWith(definesModel|selectsNode), "name") {

@@ -154,5 +154,5 @@ func (k Key) Format(s fmt.State, _ rune) { io.WriteString(s, "key of "+string(k.
 // Seed returns the secret from which KeyFromSeed makes the same key again.
 func (k *Key) Seed() []byte { return k.private.Seed() }
 
-// KeyFromSeed returns the key with a seed, which must have ed25519.SeedSize bytes.
+// KeyFromSeed derives a key from a seed, which must have ed25519.SeedSize bytes.
 func KeyFromSeed(seed []byte) *Key { return &Key{ed25519.NewKeyFromSeed(seed)} }

@@ -41,7 +41,7 @@ type Worth struct {
 	// The scores are set only if the team was evaluated on enough real rows. Cluster means sent in place of rows don't
 	// count.
 	Rows     int     `json:"rows,omitempty"`
-	Alone    float64 `json:"alone,omitempty"`    // accuracy of this node's model, from 0 to 1
+	Alone    float64 `json:"alone,omitempty"`    // accuracy of this node's model from 0 to 1, or its error if Number is set
 	Together float64 `json:"together,omitempty"` // accuracy of the joint answer
 	Anyone   float64 `json:"anyone,omitempty"`   // like Together, but with no extra weight for this node's vote
 	Number   bool    `json:"number,omitempty"`   // regression: the three scores are mean absolute errors

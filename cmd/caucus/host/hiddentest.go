@@ -221,7 +221,7 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Data
 	case config.Here:
 		return nil, terminal.UsageError("handing out gives rows to members, so it cannot go with keeping all rows here. Switch one off (--hand-out=false or --here=false)")
 	case model.Data.File == "" || model.Data.File == configs.Flowers:
-		return nil, terminal.UsageError("--hand-out needs a table of your own, such as: caucus serve credit.csv --label Status --hand-out")
+		return nil, terminal.UsageError("--hand-out needs a table of your own. Name its file, also if you only change --label, as in: caucus serve credit.csv --label Status --hand-out")
 	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
 		return nil, terminal.UsageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
 	}

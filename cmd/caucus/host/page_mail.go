@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// mailed returns the absolute paths of --with, and a unique name for each. Files in different folders may have one base name.
+// mailed returns the absolute paths of teammates' model files (--with), and a unique name for each to show on the page.
 func (p *plan) mailed() (paths, names []string) {
 	names = []string{}
 	for _, path := range p.model.With {

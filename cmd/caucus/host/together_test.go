@@ -162,3 +162,14 @@ func TestNamesOnTheBoard(t *testing.T) {
 		ana.start("--name", "ana").shows("ana keeps the name")
 	})
 }
+
+func TestAlwaysIsTheMedianOfTheHandedOutRows(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, lines := newPerson(t, "teacher"), []string{"size,rating"}
+		for i := range 100 {
+			lines = append(lines, fmt.Sprintf("%d.5,%v", i, []float64{1, 4.3, 4.3, 4.3, 190}[i%5]))
+		}
+		teacher.serve(teacher.write("apps.csv", lines), "--label=rating", "--as=number", "--model=tree", "--hand-out")
+		teacher.has(teacher.exactBoard(1).Always.Name, `^always 4\.3$`)
+	})
+}

@@ -49,7 +49,7 @@ type Config struct {
 	File     string                            // path of the table's file; may be empty
 	Labelled func() (own, others []labels.Row) // returns this node's and its teammates' labelled rows
 	Credits  bool                              // tell teammates how their models score on our rows, which can leak single rows
-	For      string                            // default of api.Options.For: whether answers favour this node's own vote
+	For      string                            // the node's --for setting: api.ForMe, api.ForAnyone or ""
 	Here     bool                              // labelled rows stay on this machine
 	Test     *hiddentest.Contest               // provides the votes on this node's hidden test
 }

@@ -57,8 +57,8 @@ func (c *change) listColumns() {
 	}
 }
 
-// listAnswers adds a warning to c.News for each former target column that members would now get as a feature of the test
-// rows.
+// listAnswers warns in c.News if a change of --label would give the test's answers away: the old target column becomes a
+// feature, and members get the features of the test's rows.
 func (c *change) listAnswers() {
 	shared := c.Source.shared().names
 	isShared := func(name string) bool { return ml.FindName(shared, name) >= 0 }

@@ -117,8 +117,7 @@ func (k *keeper) measureDue(_ context.Context, v *team.View) {
 }
 
 // answerer chooses who takes the hidden test for m: m itself, its mailed file or, with localOnly, its copy. If nobody can,
-// whyNot says why. Unlike other evaluations, the test does not fall back to a lent copy of m's model when m fails.
-// It also asks a member for which View.IsShutOut holds: unlike labelled rows, the test has no teammate's data.
+// whyNot says why. There is no fallback if m fails. The test has no data of teammates, so their --members-only does not matter.
 func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":

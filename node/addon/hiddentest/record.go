@@ -150,7 +150,8 @@ func (m *matching) merged() *record {
 	return out
 }
 
-// endContest retires the hidden test: its rows, even deleted ones, stop being test rows but are still kept from members.
+// endContest retires the hidden test: its rows are no longer asked, but are not handed out either. That includes rows that
+// were deleted from the file, in case they come back.
 func (r *record) endContest() {
 	r.Drawn = nil
 	for i := range r.Rows {

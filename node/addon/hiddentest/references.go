@@ -101,7 +101,7 @@ func (k *keeper) contributors() (counted results, key jointKey) {
 		}
 	}
 	for id, r := range counted {
-		key.models += table.Hash(r.Answers, string(id))
+		key.models += table.Hash(r.Answers, fmt.Sprint(id, r.Order == 0)) // a result of 0.6.0 has no Order, and no stored votes
 	}
 	return counted, jointKey{key.models | 1, key.paid | 1}
 }
@@ -153,7 +153,11 @@ func (k *keeper) measureReferences(v *team.View, counted results) (r references)
 		}
 	}
 	isFinite := func(figure float64) bool { return figure < math.Inf(1) }
-	answer := k.test.fixedAnswer(v.Self.Card.Card, papers[v.Self.ID])
+	card := v.Self.Card.Card
+	if k.test.IsHidden { // members have the training rows, so their median needs no rounding
+		card = v.Self.Model.Card()
+	}
+	answer := k.test.fixedAnswer(card, papers[v.Self.ID])
 	if figure := k.test.gradeFixed(v, answer); isFinite(figure) {
 		r.Answer, r.Always = answer, figure
 	}

@@ -40,7 +40,7 @@ func otherNames(files []*File, f *File) (found []api.Difference) {
 	return found
 }
 
-// oddColumns suggests that two columns are the same if each is the only one that the other file lacks. It skips a pair that
+// oddColumns suggests that two columns are the same if the two files agree in all other column names. It skips a pair that
 // otherNames already reports.
 func oddColumns(files []*File, f *File) []api.Difference {
 	own := files[0]

@@ -209,7 +209,8 @@ func (s *Space) sharesColumn(member int, row []Cell) bool {
 	return false
 }
 
-// location computes a row's Location from its distances to all groups. It overwrites distances.
+// location computes how near a row is to each member's data, from its distances to their cluster means.
+// It overwrites distances.
 func (s *Space) location(distances []float64, row []Cell) Location {
 	n := len(s.members)
 	lists := make([]float64, 2*n)

@@ -138,7 +138,7 @@ func hasCardSince(m *team.Member, version uint32) bool {
 }
 
 // Of returns m's out-of-fold predictions for rows of this node's table. m must be this node, or have the same table. If a
-// copy answers for m, it must have held-out votes.
+// lent copy of m's model answers in its place, that copy must include these predictions.
 func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
 	self := h.team.Now().Self
 	if m.ID == self.ID {

@@ -73,7 +73,7 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 			failed = failed || err != nil && m.MaxRows == 0
 			return predictions, err
 		}
-		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // a public node would expose a --members-only model's value ranges
+		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // adopted columns are shown to strangers, with their ranges
 			others, cards = append(others, upstream.Teammate{Name: m.Name, Card: m.Card.Card, Groups: m.Groups, Predict: predict}), append(cards, m.Profile)
 		}
 	}

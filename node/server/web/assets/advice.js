@@ -51,7 +51,7 @@ export const catalogue = [
   // Contests
   [/Add --hand-out, or --test FILE/, `Switch on ${handOut}, or press “Choose a test file”.`],
   [/\(--hand-out=false or --here=false\)/, `under “Privacy”: ${handOut}, or ${here}.`],
-  [/--hand-out (needs a table of your own), .+/, `${handOut} $1. Bring one under “My node”.`],
+  [/--hand-out (needs a table of your own)\. .+/, `${handOut} $1. Bring one under “My node”.`],
   [/To hand out the new one, add --hand-out\. .+/, `To hand out the new one, switch ${handOut} off, and on again.`],
   [/If you want that, add --hand-out/, `If you want that, switch ${handOut} off, choose the test, and switch it on again.`],
   [/starts their node with --hand-out/, `switches on ${handOut}.`],
