@@ -260,9 +260,9 @@ func (n *Node) joinProblem(here []string) error {
 	return nil
 }
 
-// hasNotJoined reports whether this node is outside the team that it should be in. A member that starts again with its
+// HasNotJoined reports whether this node is outside the team that it should be in. A member that starts again with its
 // link while all others are away is not: its answers name those who are missing.
-func (n *Node) hasNotJoined() bool {
+func (n *Node) HasNotJoined() bool {
 	problem := n.JoinProblem()
 	switch {
 	case problem == nil:

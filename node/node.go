@@ -153,7 +153,7 @@ func (n *Node) newServer(c Config) *server.Server {
 	return &server.Server{
 		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Port: n.port.address().Port,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup,
-		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.hasNotJoined, Sheet: func() api.Sheet { return n.sheet(facts) },
+		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.HasNotJoined, Sheet: func() api.Sheet { return n.sheet(facts) },
 	}
 }
 

@@ -264,7 +264,7 @@ func (h *Host) runChild(ctx context.Context, config node.Config, own draft, left
 	switch problem, err := awaitJoin(ctx, n); {
 	case err != nil || ctx.Err() != nil:
 		return err
-	case problem != nil:
+	case problem != nil && n.HasNotJoined():
 		started.Notes = []string{"NOT joined: " + problem.Error()}
 	default:
 		team := n.Members(ctx)

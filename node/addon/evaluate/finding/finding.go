@@ -70,7 +70,7 @@ var (
 	OtherValues = Kind{"other_values", `not measured: has your rows, with other values in {{printf "%.40s" .column}}. ` + newRows}
 	TooGood     = Kind{"too_good", "too good to be true, and may know the answers of these rows. " + newRows}
 	Leak        = Kind{"leak", "no rank: {{if .frozen}}its model is frozen, so it cannot be tested on rows that it has learnt from" +
-		"{{else}}one of its columns is computed from the answers of its own rows{{end}}." +
+		"{{else}}one of its columns gives away the answers of its own rows{{end}}." +
 		"{{if .silenced}} Its vote hardly counts.{{end}} {{if .measured}}It counts as new rows have shown{{else}}" + newRows + "{{end}}"}
 	Refuted = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
 )
