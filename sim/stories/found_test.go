@@ -273,3 +273,17 @@ func TestALinkMayLeadToAnotherTeamLater(t *testing.T) {
 		bo types
 	`)
 }
+
+func TestAnAbsentLendersVotesOutlastLateLabelledRows(t *testing.T) {
+	play(t, `
+		cy lags ana 250ms
+		ana types data=own model=linear
+		bo types data=own join=ana model=tree lend=true answers=asked
+		cy types data=own join=ana model=tree labels-from=members
+		ana labels 5
+		all calm
+		bo stops
+		all calm
+		cy types
+	`)
+}

@@ -132,14 +132,18 @@ func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Bal
 		})
 	}
 	asking.Wait()
-	c.prune(q)
+	c.prune(v, q)
 	return votes
 }
 
-// prune forgets the votes on rows that are no longer in q, such as labelled rows that were deleted.
-func (c *Cache) prune(q Questions) {
+// prune forgets the votes on rows that are no longer in q, such as labelled rows that were deleted. It keeps those of absent
+// members, who cannot be asked again: after a restart, the labelled rows of teammates are missing for a moment.
+func (c *Cache) prune(v *team.View, q Questions) {
 	asked := rowmatch.Count(q.Keys)
 	for from, r := range c.records {
+		if m := v.Member(from.ID); !from.Copy && (m == nil || !m.Online) {
+			continue
+		}
 		if before := len(r.Votes); from.Set == q.Name {
 			maps.DeleteFunc(r.Votes, func(key uint64, _ ml.Prediction) bool { return asked[key] == 0 })
 			c.unsaved = c.unsaved || len(r.Votes) < before
