@@ -99,7 +99,7 @@ func showTests(all []api.Marks) {
 		})
 	}
 	printTable(os.Stdout, lines)
-	fmt.Printf("\nTo save one: caucus marks %d --save marks.csv\n", len(all))
+	fmt.Printf("\nTo save one: caucus marks %d --save marks-%[1]d.csv\n", len(all))
 }
 
 func showBoard(b *api.Board) {
