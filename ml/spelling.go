@@ -11,20 +11,8 @@ import (
 )
 
 // ColumnKey returns the same key for all spellings of a name: HoursPerWeek, hours_per_week and
-// "Hours per week", or SepalLengthCm, sepal_length and "sepal length (cm)". A first column without a name is column1 here,
-// and "Unnamed: 0" in pandas.
+// "Hours per week", or SepalLengthCm, sepal_length and "sepal length (cm)".
 func ColumnKey(name string) string {
-	key := StoredColumnKey(name)
-	if digits, ok := strings.CutPrefix(key, "unnamed"); ok {
-		if index, err := strconv.Atoi(digits); err == nil && digits == strconv.Itoa(index) { // "Unnamed: 0.1" is not column2
-			return "column" + strconv.Itoa(index+1)
-		}
-	}
-	return key
-}
-
-// StoredColumnKey is ColumnKey without the rule for pandas. It goes into stored and sent hashes, so it must never change.
-func StoredColumnKey(name string) string {
 	key := strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)

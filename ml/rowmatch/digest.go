@@ -91,14 +91,14 @@ func ColumnDigest(t Rows, columns []ml.Column, names []string, order []byte, mem
 	}
 	indexOf := map[string]int{}
 	for j, c := range columns {
-		indexOf[ml.StoredColumnKey(c.Name)] = j
+		indexOf[ml.ColumnKey(c.Name)] = j
 	}
 	var keys []string
 	for _, name := range names {
-		if _, ok := indexOf[ml.StoredColumnKey(name)]; !ok {
+		if _, ok := indexOf[ml.ColumnKey(name)]; !ok {
 			return ""
 		}
-		keys = append(keys, ml.StoredColumnKey(name))
+		keys = append(keys, ml.ColumnKey(name))
 	}
 	slices.Sort(keys)
 	keys = slices.Compact(keys)

@@ -19,7 +19,7 @@ import (
 func FileHashes(rows int, columns []*table.Column, answers *table.Column) []uint64 {
 	hashes := make([]uint64, rows)
 	for _, c := range columns {
-		start, row := table.Hash(0, "column "+ml.StoredColumnKey(c.Name)), 0
+		start, row := table.Hash(0, "column "+ml.ColumnKey(c.Name)), 0
 		if c == answers {
 			start = table.Hash(0, "")
 		}

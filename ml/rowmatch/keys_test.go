@@ -45,13 +45,3 @@ func TestStoredAndSentKeysKeepTheirValues(t *testing.T) {
 	check("%x", rowmatch.OrderDigest(nil, nil, numbers), "df4aa6cfaf0c070903813210835139862b04727bf0dc1c0fdfc40590e36b06f4")
 	check("%s", rowmatch.ColumnDigest(d, d.Columns, []string{"size", "Colour"}, order, "ana"), "0c5d9236fae59331114d9110")
 }
-
-func TestAColumnThatPandasHasNamedKeepsItsHash(t *testing.T) {
-	d, err := dataset.Read(strings.NewReader("Unnamed: 0,x,y\n"+strings.Repeat("1,3,a\n2,4,b\n", 5)), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := fmt.Sprintf("%x", d.Keys()[0]); got != "95d193af562707ad" {
-		t.Errorf("the key is %s", got)
-	}
-}

@@ -126,5 +126,5 @@ func (r *Round) unmeasuredNote() []string {
 		return nil
 	}
 	return []string{"your training table differs from that of " + withAnd(names) + ", so a better model gets no more weight. " +
-		"In a contest, all should share the same rows"}
+		"In a contest, all should share the same rows, in the same order"}
 }

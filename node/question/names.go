@@ -38,10 +38,24 @@ func (n Names) Find(name string) int {
 	if index, ok := n.indexes[name]; ok {
 		return index
 	}
-	if alike := n.alike[ml.ColumnKey(name)]; len(alike) == 1 {
+	if alike := n.spellings(name); len(alike) == 1 {
 		return alike[0]
 	}
 	return -1
+}
+
+// unnamedFirst pairs what Caucus and pandas call a first column that has no name in its file.
+var unnamedFirst = map[string]string{"column1": "Unnamed: 0", "Unnamed: 0": "column1"}
+
+// spellings returns the indexes of the columns that are spelled like name.
+func (n Names) spellings(name string) []int {
+	alike := n.alike[ml.ColumnKey(name)]
+	if other, ok := unnamedFirst[name]; ok && alike == nil {
+		if index, ok := n.indexes[other]; ok {
+			return []int{index}
+		}
+	}
+	return alike
 }
 
 // FindFor returns the index in n of a member's column, or -1. If the member has several columns that are spelled alike,
@@ -77,9 +91,8 @@ func (n Names) Sources(name string, member Names) []int {
 	if index, ok := n.indexes[name]; ok {
 		return []int{index}
 	}
-	key := ml.ColumnKey(name)
-	if len(member.alike[key]) > 1 {
+	if len(member.alike[ml.ColumnKey(name)]) > 1 {
 		return nil
 	}
-	return n.alike[key]
+	return n.spellings(name)
 }

@@ -74,6 +74,7 @@ func TestWhatAMemberGets(t *testing.T) {
 		"other spellings": {people, card(age), `{"Age":30},{"AGE":40,"town":"Lund"}`, `[30],[40]`},
 		"to pandas":       {people, pandas, ",age\n7,30\n", `[7,30]`},
 		"from pandas":     {pandas, unnamed, `{"Unnamed: 0":7,"age":30}`, `[7,30]`},
+		"a real column1":  {people, unnamed, "Unnamed: 0,Column_1,age\n0,7,30\n", `[7,30]`},
 		"saved twice":     {people, pandas, ",Unnamed: 0,age\n0,7,30\n", `[7,30]`},
 		"no header":       {pandas, pandas, "7,30\n8,40\n", `[7,30],[8,40]`},
 		"the old apps":    {people, people, `{"feature0":"male","feature1":30}`, `["male",30]`},

@@ -266,6 +266,8 @@ func (h *Host) runChild(ctx context.Context, config node.Config, own draft, left
 		return err
 	case problem != nil && n.HasNotJoined():
 		started.Notes = []string{"NOT joined: " + problem.Error()}
+	case problem != nil:
+		started.Notes = []string{"You are still in your team, but " + problem.Error()}
 	default:
 		team := n.Members(ctx)
 		started.Notes = append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)

@@ -64,6 +64,32 @@ func testAnUnchangedModelKeepsItsMark(t *sim.T, label string, edited []string) {
 	}
 }
 
+func TestSmallCorrectionsAreMarkedAgain(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, lines := newPerson(t, "teacher"), plants(1)
+		handOut := func(lines []string) {
+			teacher.serve("--data", teacher.write("plants.csv", lines), "--label=height", "--model=linear", "--hand-out")
+			time.Sleep(time.Minute)
+		}
+		handOut(lines)
+		newPerson(t, "ana").serve("--join", teacher.link().String(), "--model=linear").markedTry()
+		first, table := teacher.markOf(1, "ana"), teacher.handsOut()
+		for i, line := range lines {
+			if !strings.Contains(table, line) && i%2 == 0 { // only hidden rows change
+				lines[i] = replaced(lines[i:i+1], "yes$", "no")[0]
+			}
+		}
+		handOut(lines)
+		if got, want := teacher.markOf(1, "ana").Figure, teacher.markOf(1, "teacher").Figure; got != want || got == first.Figure {
+			t.Errorf("ana had %v, and has %v. The same model of the teacher has %v", first.Figure, got, want)
+		}
+		handOut(replaced(lines, `(grower \d+,\d+)`, "${1}.5"))
+		if mark := teacher.markOf(1, "ana"); mark.Note != "" {
+			t.Errorf("after a change in the last digit: %+v", mark)
+		}
+	})
+}
+
 func TestSortingMakesNoNewTable(t *testing.T) {
 	sim.Run(t, func(t *sim.T) {
 		teacher, _ := lesson(t)

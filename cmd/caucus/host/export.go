@@ -14,6 +14,7 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/privacy"
 )
@@ -49,6 +50,10 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
+	if names := h.droppedElsewhere(d.Model.Card()); names != nil {
+		h.Terminal.Say("Note: the file has columns that a node of yours drops. To keep them here, don't send it, and export again with%s",
+			resume.AsTyped(configs.Settings{"drop": strings.Join(append(names, config.Drop...), ",")}))
+	}
 	h.Terminal.Say("%s", config.InCopy())
 	return config.Export(identity.Generate())
 }
@@ -58,7 +63,7 @@ func (h *Host) inheritPrivacy(flags *pflag.FlagSet) error {
 	nodes, given := h.savedNodes(), configs.Given(flags)
 	for _, l := range nodes {
 		if l.HidesRowsOf(given) {
-			return fmt.Errorf(`your node %s hides rows of this table as a test, and the model would learn them. `+
+			return fmt.Errorf(`your node %s hands out this table, so the model could learn rows of its test. `+
 				`Export the handed-out rows instead: "caucus table" saves them`, l.NameAmong(nodes))
 		}
 	}
@@ -66,6 +71,20 @@ func (h *Host) inheritPrivacy(flags *pflag.FlagSet) error {
 		h.Terminal.Say("As your node with this table:%s", resume.AsTyped(taken))
 	}
 	return nil
+}
+
+// droppedElsewhere returns the columns of a model that one of the user's nodes drops, from whatever table.
+func (h *Host) droppedElsewhere(card ml.Card) (names []string) {
+	var dropped []string
+	for _, l := range h.savedNodes() {
+		dropped = append(dropped, strings.Split(l.Effective["drop"], ",")...)
+	}
+	for _, c := range card.Columns {
+		if ml.FindName(dropped, c.Name) >= 0 {
+			names = append(names, c.Name)
+		}
+	}
+	return names
 }
 
 // savedNodes returns the user's nodes, the newest first.

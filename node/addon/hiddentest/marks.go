@@ -218,7 +218,7 @@ func (k *keeper) outlastsEdit(old, now result) bool {
 	case old.IsOutdated:
 		return old.Table != now.Table
 	}
-	return old.Answers != now.Answers && (old.Table != now.Table || k.test.IsHidden && old.Order != now.Order)
+	return old.Answers != now.Answers && old.Table != now.Table
 }
 
 // isUnchanged reports whether m is a teammate that still has the model of its old result. Two models of a notebook can

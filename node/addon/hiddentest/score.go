@@ -122,7 +122,7 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
 		return r
 	}
-	hadOtherAnswers := 2*k.test.countCorrected(p) > k.test.Len()
+	hadOtherAnswers := 2*k.test.countCorrected(p, r.Figure) > k.test.Len()
 	if hadOtherAnswers && (k.test.isNumber || r.Table != k.test.table) { // the model may have learnt another unit or coding
 		r.HadOtherNumbers = k.test.isNumber
 		return r
@@ -134,10 +134,14 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 	return r
 }
 
-// countCorrected returns how many of the test's right answers have changed since p was saved.
-func (t *Test) countCorrected(p paper) (rows int) {
+// countCorrected returns how many of the test's right answers have changed since p was saved. A number counts only if it
+// has moved by more than the model's mean error (figure), so rounding is no change.
+func (t *Test) countCorrected(p paper, figure float64) (rows int) {
 	for i, id := range distinct(t.ids) {
-		if right, ok := p.Right[id]; ok && right != t.answers[i] {
+		right, ok := p.Right[id]
+		before, _ := ml.ReadNumber(right)
+		now, _ := ml.ReadNumber(t.answers[i])
+		if ok && right != t.answers[i] && (!t.isNumber || math.Abs(now-before) > figure) {
 			rows++
 		}
 	}
