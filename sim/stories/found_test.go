@@ -287,3 +287,23 @@ func TestAnAbsentLendersVotesOutlastLateLabelledRows(t *testing.T) {
 		cy types
 	`)
 }
+
+func TestLeavingJustAfterAStartTakesTheCopyBack(t *testing.T) {
+	play(t, `
+		bo lags ana 40ms
+		cy lags ana 250ms
+		ana types data=own hand-out=true lend=true
+		bo types join=ana labels-from=members
+		cy types join=ana lend=true
+		all wait 2s
+		bo stops
+		all wait 30s
+		all calm
+		cy types
+		all wait 1s
+		cy leaves
+		bo types
+		all calm
+		bo has
+	`)
+}

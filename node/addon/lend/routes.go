@@ -13,6 +13,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/server"
+	"caucus/node/team"
 )
 
 // settleTimeout is how long a request waits for copies that are on their way.
@@ -29,10 +30,20 @@ func (e *exchange) addRoutes(s *server.Server) {
 	})
 	s.OnLeave = append(s.OnLeave, func(ctx context.Context) {
 		if e.own.run != 0 {
+			e.awaitMembers(ctx)
 			e.own.leave()
 			e.settle(ctx)
 		}
 	})
+}
+
+// awaitMembers waits until all members are online, or until settleTimeout. A node that is started only to leave would else be
+// gone before anybody can hear that its copy is withdrawn.
+func (e *exchange) awaitMembers(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
+	defer cancel()
+	e.team.Await(ctx, func(*team.View) bool { return len(e.team.Cluster.Away()) == 0 })
+	e.team.Refresh()
 }
 
 // settle waits until this node and the online members have each other's copies, or until settleTimeout.
