@@ -32,7 +32,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 
 	teacher.openTab("#to-test")
 	teacher.see("#references", "2 models together")
-	teacher.see("#references", "Always “27”")
+	teacher.see("#references", "Always “27.04”")
 	teacher.press("#board-name-field", "Ms Rivera?"+kb.Enter)
 	teacher.see("#board-name-outcome", "cannot be the name")
 	teacher.look("projector-3-unnamed")
