@@ -1,13 +1,19 @@
 package host_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"caucus/ml"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/sim"
 )
@@ -172,4 +178,51 @@ func TestAlwaysIsTheMedianOfTheHandedOutRows(t *testing.T) {
 		teacher.serve(teacher.write("apps.csv", lines), "--label=rating", "--as=number", "--model=tree", "--hand-out")
 		teacher.has(teacher.exactBoard(1).Always.Name, `^always 4\.3$`)
 	})
+}
+
+// 0.6.0 stored figures, but no votes. So a student counts for "together" only when her node has answered again.
+func TestTogetherGetsWhoComesBackAfterAnUpdate(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher := newPerson(t, "teacher")
+		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", "blooms", "--model", "linear", "--hand-out")
+		ana := newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "tree")
+		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "knn")
+		teacher.eventually("GET /board", `"models":3`)
+		want := *teacher.exactBoard(1).Together
+		for _, p := range []*person{ana, bo, teacher} {
+			p.Stop()
+		}
+		teacher.storeMarksAsRelease060()
+
+		teacher.serve()
+		ana.serve()
+		teacher.eventually("GET /board", `"models":2`)
+		bo.serve()
+		teacher.eventually("GET /board", `"models":3`)
+		if now := *teacher.exactBoard(1).Together; now != want {
+			t.Errorf("together is %+v, and was %+v", now, want)
+		}
+	})
+}
+
+// storeMarksAsRelease060 leaves of a stopped teacher's marks only what 0.6.0 has stored.
+func (p *person) storeMarksAsRelease060() {
+	dir := filepath.Join(p.folder(), hiddentest.Dir)
+	votes, _ := filepath.Glob(filepath.Join(dir, "votes-*.gob"))
+	for _, path := range votes {
+		p.check(os.Remove(path))
+	}
+	boards, _ := filepath.Glob(filepath.Join(dir, "board-*.json"))
+	text, err := os.ReadFile(boards[0])
+	p.check(err)
+	var marks map[string]map[string]json.RawMessage
+	p.check(json.Unmarshal(text, &marks))
+	for _, mark := range marks {
+		maps.DeleteFunc(mark, func(field string, _ json.RawMessage) bool {
+			return !slices.Contains([]string{"name", "model", "figure", "tries", "answers", "columns"}, field)
+		})
+	}
+	text, err = json.Marshal(marks)
+	p.check(err)
+	p.check(os.WriteFile(boards[0], text, 0o600))
 }

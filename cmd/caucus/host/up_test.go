@@ -1,0 +1,37 @@
+package host_test
+
+import (
+	"context"
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+
+	"caucus/cmd/caucus/host"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/node"
+	"caucus/sim"
+)
+
+func TestUpSaysIfAnotherProgramHasItsPort(t *testing.T) {
+	note := regexp.MustCompile(`another program has port 5001\. .* use http://localhost:5002\.`)
+	for name, appAddress := range map[string]string{"taken": "127.0.0.1:5001", "free": "127.0.0.1:8000"} {
+		t.Run(name, func(t *testing.T) {
+			sim.Run(t, func(t *sim.T) {
+				laptop := t.NewHost("ana")
+				app, program := laptop.Start(), laptop.Start()
+				defer app.Exit()
+				defer program.Exit()
+				app.Serve(appAddress, http.NotFoundHandler())
+
+				var screen strings.Builder
+				h := &host.Host{Machine: program.Machine, Terminal: terminal.New(&screen, &screen)}
+				err := h.Up(t.Context(), configs.Data{}, func(*node.Node, int) error { return context.Canceled })
+				if err != context.Canceled || note.MatchString(screen.String()) != (name == "taken") {
+					t.Errorf("%v:\n%s", err, screen.String())
+				}
+			})
+		})
+	}
+}
