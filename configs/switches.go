@@ -156,6 +156,18 @@ func (l *Last) NoLongerDropped(now *Last, card ml.Card) (columns []string) {
 	return columns
 }
 
+// DroppedByAny returns the columns of a model that one of the nodes drops, from whatever table. Two tables can have equal
+// names by chance, so callers only warn.
+func DroppedByAny(nodes []*Last, card ml.Card) (columns []string) {
+	for _, c := range card.Columns {
+		dropsIt := func(l *Last) bool { return ml.FindName(strings.Split(l.Effective["drop"], ","), c.Name) >= 0 }
+		if slices.ContainsFunc(nodes, dropsIt) {
+			columns = append(columns, c.Name)
+		}
+	}
+	return columns
+}
+
 // hasTableOf reports whether both settings name the same file to learn from.
 func (s Settings) hasTableOf(other Settings) bool {
 	a, errA := os.Stat(s["data"])

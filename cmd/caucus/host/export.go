@@ -14,7 +14,6 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
-	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/privacy"
 )
@@ -50,7 +49,7 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
-	if names := h.droppedElsewhere(d.Model.Card()); names != nil {
+	if names := configs.DroppedByAny(h.savedNodes(), d.Model.Card()); names != nil {
 		h.Terminal.Say("Note: the file has columns that a node of yours drops. To keep them here, don't send it, and export again with%s",
 			resume.AsTyped(configs.Settings{"drop": strings.Join(append(names, config.Drop...), ",")}))
 	}
@@ -58,7 +57,7 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	return config.Export(identity.Generate())
 }
 
-// inheritPrivacy makes an export keep back all that the user's nodes with the same table do.
+// inheritPrivacy gives an export the --drop and the privacy switches of the user's nodes that have the same table.
 func (h *Host) inheritPrivacy(flags *pflag.FlagSet) error {
 	nodes, given := h.savedNodes(), configs.Given(flags)
 	for _, l := range nodes {
@@ -71,20 +70,6 @@ func (h *Host) inheritPrivacy(flags *pflag.FlagSet) error {
 		h.Terminal.Say("As your node with this table:%s", resume.AsTyped(taken))
 	}
 	return nil
-}
-
-// droppedElsewhere returns the columns of a model that one of the user's nodes drops, from whatever table.
-func (h *Host) droppedElsewhere(card ml.Card) (names []string) {
-	var dropped []string
-	for _, l := range h.savedNodes() {
-		dropped = append(dropped, strings.Split(l.Effective["drop"], ",")...)
-	}
-	for _, c := range card.Columns {
-		if ml.FindName(dropped, c.Name) >= 0 {
-			names = append(names, c.Name)
-		}
-	}
-	return names
 }
 
 // savedNodes returns the user's nodes, the newest first.

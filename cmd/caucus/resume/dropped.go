@@ -32,6 +32,21 @@ func (s *Selection) keepDropped(flags *pflag.FlagSet, typed, given configs.Setti
 	}
 }
 
+// warnOfUndropped names the columns that the node uses now, although it dropped them last time. A new node has no last time,
+// so it goes by the user's other nodes. card describes the model that has started with the settings now.
+func (s *Selection) warnOfUndropped(now *configs.Last, card ml.Card) {
+	columns, what := s.Last.NoLongerDropped(now, card), "--drop no longer has %s"
+	if s.isNew && now.Effective["data"] != "" {
+		columns, what = configs.DroppedByAny(s.others, card), "another node of yours drops %s. This one does not"
+	}
+	if len(columns) == 0 {
+		return
+	}
+	names := strings.Join(columns, ",")
+	again := Restart(s.Name, configs.Settings{"drop": strings.Trim(now.Effective["drop"]+","+names, ",")})
+	s.terminal.Say("Note: "+what+", so others learn of it. To leave it out, press Ctrl-C and run:\n  %s", names, again)
+}
+
 // columnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an
 // unreadable file, which is reported when the node starts.
 func columnsOf(path, sheet string) []string {

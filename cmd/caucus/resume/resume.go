@@ -168,11 +168,7 @@ func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
 	if changed, back := s.Last.Changes(now); len(changed) > 0 {
 		s.terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(s.Name, back))
 	}
-	if back := s.Last.NoLongerDropped(now, card); len(back) > 0 {
-		names := strings.Join(back, ",")
-		s.terminal.Say("Note: --drop no longer has %s, so others learn of it. To leave it out, press Ctrl-C and run:\n  %s",
-			names, Restart(s.Name, configs.Settings{"drop": strings.Trim(now.Effective["drop"]+","+names, ",")}))
-	}
+	s.warnOfUndropped(now, card)
 	all := append(slices.Clone(s.others), now)
 	inTeam := slices.IndexFunc(s.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
 	switch called := now.CalledBy(all); {
