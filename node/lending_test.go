@@ -176,7 +176,7 @@ func testATeammateWhoMixedUpTheLabels(t *sim.T) {
 	startLender(t, root, "bo", "tree", berries(3, "good", "poison"), ana)
 	startLender(t, root, "cy", "tree", berries(5, "poison", "good"), ana)
 	eventually(t, "cy says good where your rows have poison, and poison where they have good. "+
-		"Are its labels the other way round? Until you use the same ones, it does not count here.", func() string {
+		"Are its labels the other way round? Until you use the same ones, it has no weight here.", func() string {
 		c, err := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(14), ml.Number(5)}}, api.Options{})
 		if err != nil || len(c.Votes) != 3 || c.Votes[2].Weight > 0.2 || c.Label != "good" {
 			return fmt.Sprint(c.Votes, err)

@@ -95,7 +95,7 @@ func (r *Round) extrapolationNote(t tally) []string {
 	if margin == 0 { // all numbers are in range, so the cause is a date after the training period
 		return []string{"the date is later than all rows of " + v.Name + ", and its model is much worse for such dates"}
 	}
-	const text = "%s %v is outside the rows of %s, whose vote counts most. So the answer may be far off"
+	const text = "%s %v is outside the rows of %s, whose vote has most weight. So the answer may be far off"
 	return []string{fmt.Sprintf(text, v.Columns[j].Name, row[j], v.Name)}
 }
 

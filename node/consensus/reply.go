@@ -92,7 +92,7 @@ func (r *Round) consensus() *api.Consensus {
 		c.Anyone.Text = r.anyoneInWords(c.Anyone.Label)
 	}
 	if result.SelfWeight >= 0.5 && result.counted > 1 {
-		c.Reason = "your own vote counts more on rows like yours"
+		c.Reason = "your own vote has more weight on rows like yours"
 	}
 	c.Target, c.Close, c.SelfWeight, c.Votes = r.Self.Target, result.Close, roundToPercent(result.SelfWeight), r.votes(result)
 	c.Summary, c.Doubt = r.summary(c), r.doubt(0, result)

@@ -70,7 +70,7 @@ func TestSentences(t *testing.T) {
 		"2 of 3 say yes; c was too slow":                                                                   teamOf(0, 0.6, 0.6, -1),
 		"2 of 3 say yes; a was too slow":                                                                   teamOf(0.9, -1, 1, 1),
 		"1 of 3 says yes; b was not needed, c was not needed":                                              teamOf(0.9, 1, -1, -1),
-		"1 of 3 says yes; b and c say no, but your own vote counts more on rows like yours":                teamOf(0.9, 0.9, 0.1, 0.1),
+		"1 of 3 says yes; b and c say no, but your own vote has more weight on rows like yours":                teamOf(0.9, 0.9, 0.1, 0.1),
 		"1 of 3 says yes; b and c say no, but yes has the highest probability when all votes are added up": teamOf(0, 0.7, 0.42, 0.42),
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -110,13 +110,13 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
 		return others + ", but with labels that seem to mean something else"
 	case c.Anyone != nil:
-		return others + ", but your own vote counts more on rows like yours"
+		return others + ", but your own vote has more weight on rows like yours"
 	case v.Label == c.Label && v.Knows > 0.5 && r.expert == "":
 		return fmt.Sprintf(", and %s knows most rows like this one", v.Name)
 	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
 		return others + ", but " + r.reason()
 	case c.Agreement > 0.5:
-		return others + ", but the votes for " + c.Label + " count more"
+		return others + ", but the votes for " + c.Label + " have more weight"
 	}
 	return others + ", but " + c.Label + " has the highest probability when all votes are added up"
 }

@@ -64,7 +64,7 @@ func (m *metrics) round(r *consensus.Round) {
 var (
 	membersGauge = prometheus.NewDesc("caucus_members", "Members by state.", []string{"state"}, nil)
 	errorGauge   = prometheus.NewDesc("caucus_member_error", "How far off a member's numbers are, on average, on labelled rows.", []string{"member"}, nil)
-	weightGauge  = prometheus.NewDesc("caucus_member_weight", "How much a member counts, learnt from labels.", []string{"member"}, nil)
+	weightGauge  = prometheus.NewDesc("caucus_member_weight", "The weight of a member, learnt from labels.", []string{"member"}, nil)
 )
 
 // gauges reads the gauges when somebody asks for them.

@@ -54,7 +54,7 @@ func (v *View) addPublicView(f Facts) {
 	maps.DeleteFunc(f.Cards, func(id identity.ID, _ *Profile) bool { return hidden[id] })
 	f.CopyNotes = nil // they may name hidden members
 	if hidden[f.Trust.Best] {
-		f.Trust.Reason = "each vote counts as was learnt from labelled rows"
+		f.Trust.Reason = "the weights were learnt from labelled rows"
 	}
 	v.Public = Build(f)
 	v.Public.Measured = v.Measured

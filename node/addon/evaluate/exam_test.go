@@ -101,7 +101,7 @@ func TestLearntWeights(t *testing.T) {
 		reason string
 		least  float64 // accuracy on the other rows; the majority has 0.7
 	}{
-		{0, "whoever knows rows like yours counts more", 0.68},
+		{0, "whoever knows rows like yours has more weight", 0.68},
 		{60, "randforest did best on your 60 labelled rows", 0.88},
 		{200, "randforest did best on your 200 labelled rows", 0.88},
 	} {
@@ -155,9 +155,9 @@ func TestReasons(t *testing.T) {
 	for want, models := range map[string][]*model{
 		"No model is right on any labelled row: are these the right answers?": {always("knn", 0.2)},
 		// Rows of the training prove nothing.
-		"whoever knows rows like yours counts more, and no model is much better than the others on your 30 labelled rows": {always("honest", 0.6), byHeart},
+		"whoever knows rows like yours has more weight, and no model is much better than the others on your 30 labelled rows": {always("honest", 0.6), byHeart},
 		// Who is sure and mostly right earns most trust. But people see that another one is right more often.
-		"a member counts more if its votes helped the team on your 30 labelled rows": {always("shy", 0.55), bold},
+		"a member has more weight if its votes helped the team on your 30 labelled rows": {always("shy", 0.55), bold},
 	} {
 		if got, _ := new(Examiner).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
 			t.Errorf("got %q, want %q", got.Reason, want)

@@ -87,7 +87,7 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 	}
 	f := file{Format: format, Version: minVersion, Trust: v.Trust, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
-		f.Trust.Reason, f.Trust.Margin = "each vote counts as was learnt from labelled rows", 0
+		f.Trust.Reason, f.Trust.Margin = "the weights were learnt from labelled rows", 0
 	}
 	f.Trust.Of, f.Trust.Best = withNewIDs(v.Trust.Of, ids), ids[v.Trust.Best]
 	f.Trust.Disbelieved = nil

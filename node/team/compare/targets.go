@@ -86,7 +86,7 @@ func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
 	if len(pairs) > 1 {
 		says = append(says, fmt.Sprintf("%.40s where they have %.40s", labels[pairs[1].predicted], labels[pairs[1].truth]))
 	}
-	text := strings.Join(says, ", and ") + ". Are its labels the other way round? Until you use the same ones, it does not count here."
+	text := strings.Join(says, ", and ") + ". Are its labels the other way round? Until you use the same ones, it has no weight here."
 	return Doubt{Text: text, Swapped: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
 }
 

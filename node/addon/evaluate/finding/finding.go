@@ -57,7 +57,7 @@ var (
 	Offline  = Kind{"offline", "offline"}
 	Fitting  = Kind{"fitting", "not measured yet: it is still testing its model on its own rows"}
 	NotAsked = Kind{"not_asked", "not measured: has other rows than you, and has lent {{if .answers}}only answers{{else}}no copy{{end}}" +
-		"{{if .swapped}}. Its labels seem swapped, so it does not count{{end}}"}
+		"{{if .swapped}}. Its labels seem swapped, so it has no weight{{end}}"}
 	MissedTest  = Kind{"missed_test", "not measured: it is away, and has not been asked about the test as it is now"}
 	NoAnswer    = Kind{"no_answer", "no answer to any row"}
 	Untestable  = Kind{"untestable", "cannot be tested on rows that it has learnt from"}
@@ -71,7 +71,7 @@ var (
 	TooGood     = Kind{"too_good", "too good to be true, and may know the answers of these rows. " + newRows}
 	Leak        = Kind{"leak", "no rank: {{if .frozen}}its model is frozen, so it cannot be tested on rows that it has learnt from" +
 		"{{else}}one of its columns gives away the answers of its own rows{{end}}." +
-		"{{if .silenced}} Its vote hardly counts.{{end}} {{if .measured}}It counts as new rows have shown{{else}}" + newRows + "{{end}}"}
+		"{{if .silenced}} Its vote has hardly any weight.{{end}} {{if .measured}}Its weight comes from new rows{{else}}" + newRows + "{{end}}"}
 	Refuted = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
 )
 
@@ -108,12 +108,12 @@ var (
 	Untaught    = Kind{"untaught", similar + "{{with .labelled}}: the models were trained on your {{.}} labelled rows, or cannot answer them{{end}}"}
 	NobodyRight = Kind{"nobody_right", "No model is right on any labelled row: are these the right answers?"}
 	EqualTrust  = Kind{"equal_trust", similar + ", and no model is much better than the others on " + taught}
-	ByHelp      = Kind{"by_help", "a member counts more if its votes helped the team on " + taught}
+	ByHelp      = Kind{"by_help", "a member has more weight if its votes helped the team on " + taught}
 	MostTrusted = Kind{"most_trusted", "{{.member}} did best on " + taught}
 )
 
 const (
-	similar = "whoever knows rows like yours counts more"
+	similar = "whoever knows rows like yours has more weight"
 	taught  = "{{if .shared}}the rows whose answers this node knows{{else if eq .rows 1}}your labelled row{{else}}your {{.rows}} labelled rows{{end}}"
 )
 

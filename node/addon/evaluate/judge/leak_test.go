@@ -60,7 +60,7 @@ func TestAFileGivesALeakTheWeightThatItEarns(t *testing.T) {
 		c := newClass(1, builtIn("ana", 0.8), leaky("bo", right, team.LeakColumn))
 		e := c.evidence(0)
 		e.FileResults = judge.Judge(e).NewBoard("", "").AddFile(c.rows(400, false))
-		if bo := scores(judge.Judge(e))[1]; bo.Rank > 0 || math.Abs(bo.Counts-want) > 0.2 || !strings.Contains(bo.Note, "new rows have shown") {
+		if bo := scores(judge.Judge(e))[1]; bo.Rank > 0 || math.Abs(bo.Counts-want) > 0.2 || !strings.Contains(bo.Note, "weight comes from new rows") {
 			t.Errorf("bo is right in %v of the file: %+v", right, bo)
 		}
 	}

@@ -128,7 +128,7 @@ export async function showWeights({ labels: used, reason, members, worth }) {
   const givers = Object.entries(given).map(([name, n]) => `${name} ${n}`);
   fill("learning",
     members.length > 1 && el("p", null, prose(sentence(reason))),
-    used === 0 && el("p", null, "When you know the right answer to a question, give it below that question. Your node then checks how often the models are right.", members.length > 1 && " It also learns whom to trust."),
+    used === 0 && el("p", null, "When you know the right answer to a question, give it below that question. Your node then checks how often the models are right.", members.length > 1 && " It also learns the weight of each vote."),
     note && el("p", null, `${note} (an option of caucus serve)`),
     givers.length > 0 && el("p", { class: "muted small" }, `Labels given: ${givers.join(", ")}.`));
 }
