@@ -38,9 +38,9 @@ type Prediction struct {
 	Trained       bool      `json:"trained,omitempty"` // the model was fitted on this very row
 
 	// The fields below are set only in an exam, where members are scored on labelled rows.
-	KnowsPart bool `json:"-"` // some rows of this batch nearly equal training rows; to hide which, all have Trained set
+	KnowsPart bool `json:"-"` // some asked rows nearly equal training rows; to hide which, the batch is marked Trained
 	HeldOut   bool `json:"-"` // the row is a training row, and this is its out-of-fold prediction
-	Twins     bool `json:"-"` // other training rows have the same features, so the out-of-fold vote may belong to one of them
+	Twins     bool `json:"-"` // training rows with these features got different predictions; this is the first one's
 }
 
 // A Card says what a model predicts, and from what. Members of a cluster show it to each other.
@@ -55,7 +55,7 @@ type Card struct {
 
 	Number *NumberCard `json:"number,omitempty"` // set only for a regression model
 
-	OwnCode bool `json:"own_code,omitempty"` // the model is user code, so equal Kinds need not mean the same algorithm
+	OwnCode bool `json:"own_code,omitempty"` // the user wrote the model, so two models of the same Kind may still differ in algorithm
 
 	// Tested and Later were added in release 0.4.0.
 	Tested int    `json:"tested,omitempty"` // number of test rows; related rows, such as one patient's visits, count as one
@@ -63,8 +63,8 @@ type Card struct {
 
 	Facts *Facts `json:"facts,omitempty"` // diagnostics measured during training (since 0.5.0)
 
-	// LeftOut has the indexes of the training file's unused columns, not counting the label column. It lets users ask with
-	// a whole row copied from that file.
+	// LeftOut has the positions of the training file's columns that the model does not use, counted without the label
+	// column. With it, a user can paste a whole row of that file as a question; see Indexes.
 	LeftOut []int `json:"left_out,omitempty"`
 
 	// The fields below describe a model that runs on a remote service.
@@ -97,11 +97,11 @@ type Column struct {
 
 	// Hidden and Uses were added in release 0.4.0.
 	Hidden int `json:"hidden,omitempty"` // number of categories not listed: too rare to share, or beyond MaxCategories
-	// Uses maps each text in Values and Unknown to its number of training rows. It stays on this node, and is nil without a
-	// table.
+	// Uses maps each text in Values and Unknown to its number of training rows. It is never sent to other nodes, and is nil
+	// if the training table is not known.
 	Uses map[string]int `json:"uses,omitempty"`
 
-	Picture bool `json:"picture,omitempty"` // the column is one dimension of a picture embedding or, if Text, the file (since 0.5.0)
+	Picture bool `json:"picture,omitempty"` // one dimension of a picture's embedding; with Text, the picture file (since 0.5.0)
 
 	Averaged bool `json:"averaged,omitempty"` // on the first embedding column: pictures were downscaled by averaging (since 0.6.0)
 
@@ -110,7 +110,8 @@ type Column struct {
 	storesFractions bool // the column is known to store 12% as 0.12
 }
 
-// NeedsFormat3 reports whether releases before 0.3.0 would read the columns wrongly.
+// NeedsFormat3 reports whether a column uses a feature that releases before 0.3.0 would misread: parts of dates,
+// percentages from a spreadsheet, or a notation such as 2h 50m.
 func (c Card) NeedsFormat3() bool {
 	return slices.ContainsFunc(c.Columns, func(c Column) bool { return len(c.Cycles) > 0 || c.Form.Fractions || c.Form.Notation != "" })
 }
@@ -124,7 +125,7 @@ func (c Column) Alternatives(v Value) (others []Value) {
 		}
 	}
 	now, _ := c.Read(v)
-	half := min(c.Typical-c.Min, c.Max-c.Typical) / 2 // halfway to the nearer end, since the far end may be an outlier
+	half := min(c.Typical-c.Min, c.Max-c.Typical) / 2 // measured to the nearer of Min and Max: the other may be an outlier
 	for _, x := range []float64{c.Typical - half, c.Typical, c.Typical + half} {
 		if other := (Column{Date: c.Date, Form: c.Form, Typical: x}); !c.Text && math.Abs(x-now) > (c.Max-c.Min)/100 {
 			others = append(others, Parse(other.Example()))

@@ -58,7 +58,7 @@ func (c *Column) readText(s string) (float64, bool) {
 		}
 		return x, true
 	case ok:
-		if form.Comma = false; c.isOutOfBounds(x) { // retry with a decimal point: 1.003 need not mean 1003
+		if form.Comma = false; c.isOutOfBounds(x) { // with a decimal comma, 1.003 is 1003; if that is out of bounds, try 1.003
 			if other, _ := form.Number(s); !c.isOutOfBounds(other) {
 				x = other
 			}
@@ -83,8 +83,9 @@ func (c *Column) meansUnknown(s string) bool {
 	return table.IsUnknown(s) || slices.ContainsFunc(c.Unknown, func(word string) bool { return strings.EqualFold(word, s) })
 }
 
-// WithPeerFormats completes c's number format from the same column in teammates' tables. It adopts their unit, such as kg,
-// if they agree on one, and detects whether c has 0.12 where they have 12%.
+// WithPeerFormats returns c with its number format completed from others, the same column in teammates' tables. It adopts
+// their unit, such as kg, if they agree on one. If they have percentages and c's numbers are over 20 times smaller, it
+// records that c stores 12% as 0.12.
 func (c Column) WithPeerFormats(others []*Column) Column {
 	unit, same := c.Form.Unit, true
 	for _, other := range others {
@@ -153,8 +154,8 @@ func CloneRows(rows []Row) []Row {
 
 const excelDays = 25569 // Excel's number for 1 January 1970
 
-// day converts a plain number in a date column to days since 1970. The number may be days since 1970, an Excel serial date,
-// or Unix seconds or milliseconds. The reading nearest to the training data wins.
+// day converts a plain number in a date column to days since 1970. It reads x as days since 1970, as an Excel serial date,
+// as Unix seconds and as Unix milliseconds, and returns the date that is nearest to the range of the training dates.
 func (c *Column) day(x float64) float64 {
 	best, least := x, math.Inf(1)
 	for _, day := range []float64{x, x - excelDays, x / 86_400, x / 86_400_000} {

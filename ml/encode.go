@@ -72,8 +72,8 @@ func (c Column) Inputs() int { return len((&Encoder{columns: []Column{c}}).Sizes
 func (c Column) IsFreeText() bool { return c.Text && len(c.Values) == 0 && c.Hidden == 0 }
 
 // Encode returns the row's numeric features and the words of its free text. A non-empty problem says why the model should
-// abstain. A wide row may have a few bad values, which count as missing: one in ten may be out of bounds, and one in a
-// hundred of the wrong type.
+// abstain. A few bad values are tolerated, and count as missing: up to 10% of the row's values may be out of bounds, and up
+// to 1% of the wrong type.
 func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) {
 	if len(row) != len(e.columns) {
 		return nil, nil, fmt.Sprintf("the row has %d values, and this model needs %d", len(row), len(e.columns))
@@ -115,9 +115,9 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 	return x, words, ""
 }
 
-// value encodes one cell, or says what is wrong with it. A value of the wrong type gives NaN. The range check uses the
-// rounded Min and Max that teammates know, since they clip their values by those, and the message must not reveal the exact
-// ones.
+// value encodes one cell, or says what is wrong with it. A value of the wrong type gives NaN. A number is refused only if
+// it is also out of bounds for the rounded Min and Max on the shared card, since teammates clip the values that they send
+// by that card. The message quotes the rounded range too, because the exact one is private.
 func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	c := &e.columns[column]
 	if c.Text {

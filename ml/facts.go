@@ -2,8 +2,8 @@ package ml
 
 import "slices"
 
-// Facts are a model's diagnostics, measured on held-out rows. The exception is a model shared from a Python notebook: its
-// recall on a rare label (Rare) is measured on the training rows, and reported only if it misses most cases even there.
+// Facts are a model's diagnostics, measured on held-out rows. Models from Python notebooks are an exception: their Rare is
+// measured on the training rows, and is reported only if the model misses most rows of the rare label even there.
 type Facts struct {
 	Always   string  `json:"always,omitempty"`    // the baseline's answer: the most common label (regression uses the median)
 	Fixed    float64 `json:"fixed"`               // accuracy, or error, of the baseline that always gives one answer
@@ -27,7 +27,7 @@ const MaxNamedColumns = 3
 // Reliance is the feature importance of one column: how much worse the model is without it.
 type Reliance struct {
 	Column string  `json:"column"`
-	Loss   float64 `json:"loss"` // rise in squared error: 0 is none, 1 makes the model as bad as a constant prediction
+	Loss   float64 `json:"loss"` // rise in squared error without the column: 0 is none, 1 is as bad as a constant prediction
 }
 
 // Rare describes the rare label with the lowest recall.
@@ -65,7 +65,7 @@ func (f *Facts) redacted(minRows int) *Facts {
 	if f == nil || f.Rare == nil || f.Rare.Rows >= minRows {
 		return f
 	}
-	if f.OnlyRare { // such Facts exist only if the model misses most rare cases, so even empty ones would reveal that
+	if f.OnlyRare { // a notebook sends Facts only if its model misses most rare cases, so even empty Facts would reveal that
 		return nil
 	}
 	redacted := *f
@@ -73,8 +73,8 @@ func (f *Facts) redacted(minRows int) *Facts {
 	return &redacted
 }
 
-// rounded returns f, which may be nil, with its scores rounded to two digits. From an exact score, someone who knows all
-// rows but one could work out the last.
+// rounded returns a copy of f (nil for nil) with Fixed and Alone rounded to two digits. From an exact score, someone who
+// knows all training rows but one could work out the remaining row.
 func (f *Facts) rounded() *Facts {
 	if f == nil {
 		return nil

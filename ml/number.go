@@ -23,7 +23,7 @@ type NumberCard struct {
 
 	Form table.Form `json:"form,omitzero"` // the target's format; set only for percentages and notations such as 2h 50m
 
-	Spread Spread `json:"spread,omitzero"` // error bound by predicted value, if there were enough rows (since 0.5.0)
+	Spread Spread `json:"spread,omitzero"` // how the error bound varies with the prediction; zero with few rows (since 0.5.0)
 }
 
 // Measure sets the card's error figures from predicted numbers and their absolute errors.
@@ -102,7 +102,8 @@ func NewSpread(numbers, errors []float64) Spread {
 	}
 	scale, sorted := ErrorBound(ratios), slices.Sorted(slices.Values(numbers))
 	line = Spread{Base: scale * line.Base, Slope: scale * line.Slope, Least: scale * line.Least}
-	// Errors often grow faster than linearly. Pivot the line about the median until it covers 90 % of the top quartile too.
+	// Errors often grow faster than linearly, so the line may be too low for large predictions. Make it steeper, keeping its
+	// value at the median prediction, until it also covers 90 % of the errors of the largest quarter of predictions.
 	var slopes []float64
 	median := sorted[len(sorted)/2]
 	for k, x := range numbers {

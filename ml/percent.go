@@ -8,8 +8,8 @@ import (
 	"caucus/ml/table"
 )
 
-// One model may have learnt 12% as 12, and another as 0.12 (from a spreadsheet, through pandas or release 0.2.0). So a
-// percentage keeps its % sign until it reaches a model, which converts it to the scale of its own training data.
+// One model may have learnt 12% as 12, and another as 0.12 (as pandas and release 0.2.0 read it from a spreadsheet). So a
+// percentage is passed around as the text "12%", and each model converts it to the scale of its own training data.
 
 func isPercent(s string) bool { return strings.HasSuffix(s, "%") }
 
@@ -32,8 +32,8 @@ func (c *Column) hasFractionOf(x float64) bool {
 	return c.storesFractions || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.isOutOfBounds(x)
 }
 
-// forPercentages returns a copy of c that reads all percentages alike: "12%" as either 12 or 0.12. It picks the scale that
-// suits most of the cells rows[i][index].
+// forPercentages returns a copy of c that reads every percentage on the same scale: "12%" is always 12, or always 0.12. It
+// picks the scale that hasFractionOf guesses for most of the cells rows[i][index].
 func (c Column) forPercentages(rows []Row, index int) *Column {
 	fractions := 0 // cells that suggest fractions, minus cells that do not
 	for _, row := range rows {
@@ -49,7 +49,7 @@ func (c Column) forPercentages(rows []Row, index int) *Column {
 	return &c
 }
 
-// Value converts x to a cell of this column. It adds a % sign if a small percentage, such as 0.5, would be misread as 50%.
+// Value converts x to a cell of this column. A small percentage gets a % sign: a bare 0.5 would be read back as 50%.
 func (c *Column) Value(x float64) Value {
 	if c.Form.Fractions && c.isFraction(x) {
 		return Percent(x)
@@ -67,7 +67,8 @@ func WithPercentSigns(row Row, columns []Column) Row {
 	return row
 }
 
-// AsStored returns the columns of a table as other programs read them: 12% in a spreadsheet is 0.12.
+// AsStored returns a copy of columns in which percentages from a spreadsheet are scaled to fractions (12% becomes 0.12).
+// That is how the file stores them, and so how other programs read them.
 func AsStored(columns []Column) []Column {
 	columns = slices.Clone(columns)
 	for i := range columns {

@@ -23,7 +23,7 @@ func (c Card) Redacted(minRows int) Card {
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0 means that the count is unknown
 	if c.Number != nil && tooFew(c.Rows) {
 		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}
-		c.Facts = nil // Facts has a dummy predictor's error, which would reveal the spread of these few targets
+		c.Facts = nil // Facts.Fixed, the error of always predicting the median, would reveal how far apart these few targets are
 	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
@@ -64,7 +64,8 @@ func (c Card) HiddenRanges(redacted Card) (hidden []Column) {
 	return hidden
 }
 
-// WithZeroCounts gives every category without a row count the count 0, so that Redacted treats it as rare.
+// WithZeroCounts returns c with an empty Uses in each column that lists categories but has no row counts. Redacted then
+// removes those categories as rare; with a nil Uses it would keep them all.
 func (c Card) WithZeroCounts() Card {
 	c.Columns = slices.Clone(c.Columns)
 	for i, column := range c.Columns {
@@ -94,7 +95,7 @@ func (c Card) RareCategories(minRows int) (rare []string) {
 }
 
 // Redactor returns a function that replaces private values in a message by "...". A category or number is private if the
-// model card c has it, but the redacted card does not.
+// full card c has it, but its redacted copy does not.
 func (c Card) Redactor(redacted Card) func(string) string {
 	secrets := c.RareCategories(redacted.Least)
 	for _, column := range c.HiddenRanges(redacted) {
@@ -120,7 +121,7 @@ func (c Card) Redactor(redacted Card) func(string) string {
 		return func(string) string { return "its model cannot answer this row" }
 	}
 	found.Longest()
-	return func(text string) string { // replace twice, because adjacent matches share a delimiter
+	return func(text string) string { // two passes: in "a b", the match of a consumes the space that the match of b needs
 		return found.ReplaceAllString(found.ReplaceAllString(text, "$1...$2"), "$1...$2")
 	}
 }
@@ -158,12 +159,13 @@ func (s Spread) rounded(typical float64) Spread {
 
 func twoDigits(x float64) float64 { return roundAt(x, exponent(x)-1, math.Round) }
 
-// rounded rounds the range outwards to two digits: 17.3 to 92.8 becomes 17 to 93. It is idempotent.
+// rounded returns c with Min rounded down and Max rounded up, to two digits of their difference: 17.3 to 92.8 becomes 17
+// to 93. Rounding the result again changes nothing.
 func (c Column) rounded() Column {
-	if c.Min == c.Max && !c.Empty { // a value that most rows share is not private
+	if c.Min == c.Max && !c.Empty { // most rows have this one value, so it is not private
 		return c
 	}
-	for range 3 { // repeat, because rounding can widen the range to the next power of ten
+	for range 3 { // repeat until stable: rounding can widen the range past a power of ten, which calls for coarser rounding
 		power := exponent(c.Max-c.Min) - 1
 		if c.Min == c.Max {
 			power = exponent(c.Max)

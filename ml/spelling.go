@@ -45,7 +45,7 @@ func MatchLabel(labels []string, label string) int {
 	if i := match(labels, label, LabelKey); i >= 0 || !isPercent(label) && !slices.ContainsFunc(labels, isPercent) {
 		return i
 	}
-	return match(labels, label, func(label string) string { // also match 10% with 0.1, as release 0.2.0 read it from spreadsheets
+	return match(labels, label, func(label string) string { // also match 10% with 0.1: release 0.2.0 reads a spreadsheet's 10% as 0.1
 		key := LabelKey(label)
 		if x, ok := ReadNumber(key); ok && isPercent(label) {
 			return Number(table.Shift(x, -2)).String()

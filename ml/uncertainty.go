@@ -10,7 +10,7 @@ import (
 type Later struct {
 	Column   string  `json:"column"`          // name of the date column, or of a pair such as "year and month"
 	Days     float64 `json:"days"`            // forecast horizon: how many days ahead the test rows reached
-	Until    float64 `json:"until,omitempty"` // date of the newest row, rounded up to whole weeks (since 0.5.0)
+	Until    float64 `json:"until,omitempty"` // newest row's date in days since 1970; exact dates are rounded up to weeks (since 0.5.0)
 	Accuracy float64 `json:"accuracy,omitempty"`
 	Error    float64 `json:"error,omitempty"` // mean absolute error
 	Most     float64 `json:"most,omitempty"`  // 90th percentile of the absolute error
@@ -41,7 +41,7 @@ func (c *Card) daysAhead(row Row) float64 {
 			if !ok {
 				return 0
 			}
-			return day - min(dates.Max, cmp.Or(c.Later.Until, dates.Max)) // Until is more exact: for privacy, Max may be months too late
+			return day - min(dates.Max, cmp.Or(c.Later.Until, dates.Max)) // prefer Until: Max is rounded up for privacy, maybe by months
 		}
 	}
 	if p, ok := FindPeriod(c.Columns); ok && p.Name == c.Later.Column {
@@ -50,7 +50,8 @@ func (c *Card) daysAhead(row Row) float64 {
 	return 0
 }
 
-// AccuracyRange returns the accuracy's 95 % Wilson interval, or nil if it is unknown or too narrow to mention (±5 points).
+// AccuracyRange returns the 95 % confidence interval (Wilson) of the accuracy as {low, high}. It returns nil if the accuracy
+// is unknown, or if the interval lies within 5 percentage points of it and so is not worth showing.
 func (c *Card) AccuracyRange() []float64 {
 	const z = 1.96
 	n, p := float64(cmp.Or(c.Tested, c.Rows)), c.Accuracy // cards from before release 0.4.0 have no Tested

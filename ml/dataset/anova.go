@@ -16,7 +16,7 @@ import (
 type sample struct {
 	rows    []int
 	labels  []int     // label index of each row; all 0 for regression
-	answers []float64 // target of each row; for classification always 1, the non-zero entry of its one-hot vector
+	answers []float64 // regression: each row's target; classification: always 1, as a label is treated as a one-hot vector
 	width   int       // number of labels; 1 for regression
 	total   float64   // total sum of squares of the target
 }
@@ -91,8 +91,8 @@ func (s *sample) explainedVariance(bins []int) float64 {
 	return 0
 }
 
-// pValue tests whether one binned feature (bins) explains more of the target when added to another (known, which may be
-// nil).
+// pValue returns the p-value of an F-test: do known and bins together explain the target better than known alone? Each
+// holds one feature's bin for every row. If known is nil, bins is tested by itself. A small result means yes.
 func (s *sample) pValue(known, bins []int) float64 {
 	if known == nil {
 		known = make([]int, len(bins))

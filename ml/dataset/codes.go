@@ -12,7 +12,7 @@ import (
 	"caucus/ml/internal/phrase"
 )
 
-// unknownCode matches what surveys and instruments write for an unknown number.
+// unknownCode matches the numbers that surveys and instruments write for "unknown", such as -1, -9, 999 or 888.
 var unknownCode = regexp.MustCompile(`^(-1|-9+(\.9+)?|99+(\.9+)?|777+|888+)$`)
 
 // noteLabelCodes warns if a numeric class label looks like a code for a missing value, such as 999.
@@ -50,10 +50,10 @@ func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...f
 		}
 		low, high := slices.Min(others), slices.Max(others)
 		gap, width := max(low-code, code-high), high-low
-		if rows > 1 { // a repeated value is more suspicious, so shrink width: only from the others' mean to their nearer end
+		if rows > 1 { // a repeated code is more suspicious, so measure width only from the others' mean to their end nearest the code
 			width = math.Abs(code-stat.Mean(others, nil)) - gap
 		}
-		isFar := gap > 2*width // a factor of 1 would flag the real capital gain 99,999 in the Adult data set (gap = 1.4*width)
+		isFar := gap > 2*width // not 1*width: the Adult data set has a real capital gain of 99,999 with gap = 1.4*width
 		isOnlyNegative := code < 0 && low >= 0 && gap >= 9 && rows > 1
 		// On an integer scale such as -1, 0, 1, the -1 is a real value.
 		isNextStep := gap <= 1 && !slices.ContainsFunc(others, func(x float64) bool { return x != math.Trunc(x) })

@@ -16,7 +16,7 @@ func (s *sample) findCycles(t *Dataset) {
 		if c.Date == "" {
 			continue
 		}
-		s := s.withValue(t.cells[j]) // a missing date may say much about the target, but it has no hour
+		s := s.withValue(t.cells[j]) // skip rows without a date: if being missing predicts the target, every cycle would seem to
 		if s == nil {
 			continue
 		}
@@ -67,9 +67,9 @@ func (s *sample) steps(dates *table.Column, c ml.Cycle, n int) []int {
 	return bins
 }
 
-// isTrend reports whether the target varies by month because of a lasting change, such as a new tariff, and not the season.
-// The signs are that the date itself explains the target as well as the month does, or that the last rows are unlike the
-// first.
+// isTrend reports whether the target differs between months because of a lasting change, such as a new tariff, rather than
+// the season. With over 400 days of data, the sign is that the date explains the target very well, and better than the month
+// does. With fewer, the sign is that the newest rows are unlike the oldest.
 func (s *sample) isTrend(dates *table.Column, c *ml.Column) bool {
 	bins := s.bins(dates, 8)
 	if c.Max-c.Min > 400 {

@@ -27,7 +27,7 @@ type Dataset struct {
 	Ignored  []string    // the columns of Options.Ignore that would have been features
 	LeftOut  []int       // indexes of the file's unused columns, not counting the target
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
-	Units    []int32     // group id of each row, as in GroupKFold; nil if rows are independent
+	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
 
 	// Where the target and the rows are in the source file. Both fields are empty for pictures.
 	AnswerName string // the file's spelling of Target
@@ -59,8 +59,8 @@ func (t *Dataset) CopyRow(to ml.Row, i int) {
 }
 
 // Keys returns a distinct pseudo-random key for each row, even for duplicates. Two people with the same table get the same
-// keys, however their rows are sorted. Dropped columns are not hashed: a teammate who has all other cells could find their
-// values by brute force.
+// keys, however their rows are sorted. Columns removed with Options.Drop are not hashed: otherwise a teammate who has the
+// other cells of a row could try values for a dropped cell until the key matches.
 func (t *Dataset) Keys() []uint64 {
 	if len(t.hashes) == t.Len() {
 		return rowmatch.ShuffleKeys(slices.Clone(t.hashes))
@@ -156,8 +156,8 @@ func (f *file) noteDates(columns []ml.Column) {
 	}
 }
 
-// drop removes the columns named in Options.Drop. A name with commas, which flag parsing has split, is put together again.
-// "a and b" counts as two names, because Caucus prints lists that way.
+// drop removes the columns named in Options.Drop. The --drop flag splits its value at commas, so the pieces of a column name
+// that contains commas are joined again. "a and b" counts as two names, since users may copy a list that Caucus printed.
 func (f *file) drop() error {
 	unwanted := map[*table.Column]bool{}
 	for names := f.options.Drop; len(names) > 0; {

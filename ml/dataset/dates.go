@@ -9,8 +9,9 @@ import (
 )
 
 // Dates returns the date of each row in days since 1970 (NaN if unknown) and the column's name, or nil if there are no
-// dates. It picks the date column with the latest median, since others may be birthdays. Without a date column it combines
-// a year with its month, week or quarter; see ml.Period. A time of day is no date. The caller must not modify days.
+// dates. Of several date columns it picks the one with the latest median, since the others may be birthdays. Columns with
+// only a time of day are skipped. Without a date column it combines a year with its month, week or quarter; see ml.Period.
+// The caller must not modify days.
 func (t *Dataset) Dates() (days []float64, name string) {
 	column := -1
 	for j, c := range t.Columns {
@@ -31,7 +32,8 @@ func (t *Dataset) Dates() (days []float64, name string) {
 	return t.cells[column].Numbers, t.Columns[column].Name
 }
 
-// valueAt returns a cell. column indexes t.Columns followed by t.Constant, since a year column may have only one value.
+// valueAt returns a cell. column is an index into t.Columns followed by t.Constant: if all rows are from one year, the
+// year column is in t.Constant.
 func (t *Dataset) valueAt(row, column int) ml.Value {
 	if column < len(t.cells) {
 		return t.cells[column].Value(row)

@@ -24,11 +24,11 @@ const (
 	exampleMark = "EXAMPLE" // placeholder in a reason, replaced by a cell of the column
 )
 
-// selectFeatures adds the columns that a model can learn from to t. Short unique texts such as people's names are left out too: a
-// model trained on them does worse when a question omits them.
+// selectFeatures adds the useful columns to t, and notes why the others are left out. Short texts that differ in most rows,
+// such as people's names, are not used: a model trained on them does worse on questions that omit them.
 func (f *file) selectFeatures(t *Dataset) {
 	out := map[string][]string{}    // names of the omitted columns, by reason
-	examples := map[string]string{} // by reason, a cell to quote in the message, from the first column omitted for it
+	examples := map[string]string{} // for each reason, an example cell to quote in its message
 	words := 6.0
 	if len(f.Columns) == 1 {
 		words = 2
@@ -112,7 +112,8 @@ func uselessTexts(c *table.Column) (why, example string) {
 	return different, ""
 }
 
-// rowName matches further names of row-number columns. Real quantities have such names too, so a match is only a hint.
+// rowName matches other names that a column of row numbers may have, such as "obs" or "case no". Unlike a match of IDName,
+// a match is only a hint, because real measurements have such names too.
 var rowName = regexp.MustCompile(`(?i)^(row.?(names?|id|n|index)?|obs|case|serial|idx|key|#|level_0|s\.?no)$|(^|[ ._-])(no|nr|num|number)\.?$`)
 
 // numbering returns the reason to leave out a column of row numbers or ids (distinct integers), or "" for other columns.
@@ -132,14 +133,15 @@ func numbering(c *table.Column) string {
 	rising := slices.IsSorted(numbers)
 	slices.Sort(numbers)
 	middle := numbers[len(numbers)/2]
-	// A sample of row numbers begins near 0, and is spread evenly, but not in equal steps.
+	// The rows may be a random sample of a larger numbered table. Their numbers then begin near 0 and are spread evenly, but
+	// not in equal steps.
 	isSample := n >= 20 && low <= 6*high/n && math.Abs(middle/high-0.5) < 1.5/math.Sqrt(n) && high-low != (n-1)*(numbers[1]-low)
 	switch {
 	case IDName.MatchString(c.Name):
 		return different
 	case c.Unnamed, n >= 20 && high < 2*n, n >= 10 && rising && low <= 1 && high-low == n-1,
 		n >= 10 && rowName.MatchString(c.Name) && (rising || isSample),
-		isSample && (rising || n*n/(2*high) > 7): // n measured values up to high would have about n²/(2·high) repeats; these have none
+		isSample && (rising || n*n/(2*high) > 7): // n real measurements up to high would repeat about n²/(2·high) times; these never do
 		return counting
 	}
 	return ""

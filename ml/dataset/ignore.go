@@ -8,8 +8,8 @@ import (
 	"caucus/ml/table"
 )
 
-// findIgnored returns the columns of Options.Ignore. In a teammate's file, an unknown name is only a note: its owner may
-// have renamed the column since the last start.
+// findIgnored returns the columns named in Options.Ignore. An unknown name is an error, except in a file from a teammate:
+// there it only adds a note, because the teammate may have renamed the column since this node last started.
 func (f *file) findIgnored() (map[*table.Column]bool, error) {
 	ignored := map[*table.Column]bool{}
 	for _, name := range f.options.Ignore {
@@ -25,7 +25,8 @@ func (f *file) findIgnored() (map[*table.Column]bool, error) {
 	return ignored, nil
 }
 
-// leaveOutFlag returns the flag to advise against a column. A teammate's file should stay the same table as the others'.
+// leaveOutFlag returns the flag to suggest for leaving out a column. For a file from a teammate that is --ignore, because
+// --drop changes the rows' keys, and the table would stop matching the teammates' copies.
 func (f *file) leaveOutFlag() string {
 	if f.options.IsForeign {
 		return "ignore"
@@ -33,13 +34,14 @@ func (f *file) leaveOutFlag() string {
 	return "drop"
 }
 
-// ignore removes features from t. The rows keep their keys and groups, so t still matches the same table of a teammate.
+// ignore removes the ignored columns from t's features. Keys and Units stay as they are, so t still matches a teammate's
+// copy of the table.
 func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
 	if !slices.ContainsFunc(t.cells, func(c *table.Column) bool { return !ignored[c] }) {
 		if !f.options.IsForeign {
 			return errors.New("the model would ignore all columns. Name fewer with --ignore")
 		}
-		f.note("None of the chosen columns is in this table, so the model uses all.") // the node must start after a teacher's edit
+		f.note("None of the chosen columns is in this table, so the model uses all.") // no error: the teammate may have edited the file
 		return nil
 	}
 	for j, c := range slices.Backward(t.cells) {
@@ -63,7 +65,8 @@ func (t *Dataset) FeatureNames() (names []string) {
 	return names
 }
 
-// leftOut returns the value of t.LeftOut, given all columns of the file but the target.
+// leftOut computes t.LeftOut: the indexes in all of the columns that are not features. all has the file's columns without
+// the target.
 func (t *Dataset) leftOut(all []*table.Column) (indexes []int) {
 	for i, c := range all {
 		if k := i - len(indexes); k == len(t.cells) || t.cells[k] != c {

@@ -108,7 +108,7 @@ func (t *Dataset) addEmbeddings(pictures []*picture.Descriptor) {
 	}
 }
 
-// nearCopies returns a number for each picture that its near-duplicates share, so that cross-validation keeps them in one
+// nearCopies returns a group id for each picture. Near-duplicates get the same id, so that cross-validation keeps them in one
 // fold. It returns nil if near-duplicates are rare.
 func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
 	atOnce := max(200, min(512, 3_000_000/t.Len())) // compare fewer pictures at a time in a large set, to save time
@@ -125,7 +125,7 @@ func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
 		}
 		maxSize := len(some) * 3 / 4
 		for i, first := range scenes {
-			if sizes[first] > maxSize { // too many near-duplicates for one fold: their label would have too few left to train on
+			if sizes[first] > maxSize { // leave such a large group apart: holding it out would leave too few pictures of this label
 				first = i
 			}
 			if first != i {

@@ -14,9 +14,9 @@ import (
 // Options say how to read a table. The zero value is good for most files.
 type Options struct {
 	Label  string       // the column to predict; by default a sensible guess
-	As     string       // AsNumber or AsLabels, for a numeric target; by default, one with few distinct integers is classified
+	As     string       // AsNumber or AsLabels, for a numeric target; by default, labels if it has few distinct values
 	Drop   []string     // columns to leave out
-	Ignore []string     // columns that are no features, but still belong to the table; see Dataset.Keys
+	Ignore []string     // columns that the model does not use; unlike those in Drop, they still count for Dataset.Keys
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
 

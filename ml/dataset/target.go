@@ -59,8 +59,8 @@ func isBookkeeping(c *table.Column) bool {
 	return strings.HasPrefix(c.Name, "_") || isFormState(c) || isID && len(c.Count(1000)) >= min(c.Known(), 1000)
 }
 
-// isFormState reports whether c is the completion status (0, 1 or 2) of a form in the survey tool REDCap. A real target
-// such as booking_complete has 0 and 1, but no 2.
+// isFormState reports whether c is the status column that the survey tool REDCap adds to each form, with the values 0, 1
+// and 2 (Complete). A real target with a similar name, such as booking_complete, has both 0 and 1 but never 2.
 func isFormState(c *table.Column) bool {
 	uses := c.Count(1000)
 	hasName := strings.HasSuffix(ml.ColumnKey(c.Name), "complete") || strings.HasPrefix(c.Name, "Complete?")
@@ -91,7 +91,7 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 		return nil, "holds dates. Make a number of them, such as the days until then"
 	case !c.Form.Text && (n > 50 || n > 10 && fraction):
 		return nil, manyNumbers
-	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // labels in 0.1.0, so allow --as labels
+	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // --as labels skips this, to match release 0.1.0
 		return nil, manyNumbers
 	}
 	return uses, ""

@@ -8,15 +8,15 @@ import (
 	"caucus/ml"
 )
 
-// A Cycle holds the mean hour, weekday or month of each cluster of training rows. Releases before 0.3.0 ignore it.
+// A Cycle holds the mean hour, weekday or month of each group of training rows. Releases before 0.3.0 ignore it.
 type Cycle struct {
 	Column int          `json:"column"` // index of the date column
 	Cycle  ml.Cycle     `json:"cycle"`
-	Means  [][2]float64 `json:"means"` // per cluster, the mean sine and cosine encoding of its dates
+	Means  [][2]float64 `json:"means"` // for each group, the mean of ml.Cycle.SinCos over its dates
 }
 
-// groupCycles chooses the parts of dates (hour, weekday, month) to average for each cluster of rows: those that the model
-// uses as features, and those that the rows cover only in part, such as the hours of a night shift.
+// groupCycles chooses the parts of dates (hour, weekday, month) whose mean is stored for each group. A part is chosen if the
+// model uses it as a feature, or if the dates crowd into one stretch of it, such as the hours of a night shift.
 func groupCycles(columns []ml.Column, n int, row func(int) ml.Row) (found []Cycle) {
 	for j := range columns {
 		for _, cycle := range ml.Cycles {

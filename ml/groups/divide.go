@@ -19,7 +19,8 @@ const (
 	groupSample = 10_000 // larger tables are subsampled to this many rows
 )
 
-// personal matches names of identifying columns. In a table about one person they are constant, but must not be shared.
+// personal matches the names of columns that identify a person. In a table about one person such a column is constant, so
+// without this check its value would be shared in Set.Same.
 var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
 
 // Of clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
@@ -45,7 +46,8 @@ func isAlike(a, b ml.Column) bool {
 	return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonCategories(), b.CommonCategories())
 }
 
-// setColumns sets s.Columns, for means that do not refer to the model card's columns. It keeps only the common categories.
+// setColumns stores columns in s, keeping only their common categories. It is needed when s.Means was computed from other
+// columns than those on the model's card.
 func (s *Set) setColumns(columns []ml.Column) {
 	s.Columns = columns
 	for i, c := range columns {
@@ -59,8 +61,8 @@ func redacted(columns []ml.Column, minRows int) []ml.Column {
 }
 
 // sharedColumns returns the columns as teammates see them: redacted. A numeric column with too few values to publish its
-// range is replaced by a free-text placeholder. Free text has no mean, so no Caucus version mistakes the column's values
-// for 0.
+// range is replaced by a free-text placeholder, which Set.Means skips. Left as a number with the range 0 to 0, it would tell
+// teammates that all its values are 0.
 func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	list := redacted(columns, minRows)
 	for j, c := range columns {
@@ -71,8 +73,9 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	return list
 }
 
-// OfRows clusters n rows into groups of at least minRows. A category that is too rare to publish counts as its column's
-// most common one. Otherwise a share of 97% for "no" would reveal that somebody in the group has the rare value.
+// OfRows clusters n rows into groups of at least minRows. A category that is too rare to publish is counted as its column's
+// most common one. Otherwise a group with 97% "no", in a column whose only public category is "no", would reveal that
+// somebody in it has the rare value.
 func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
 	minRows = max(minRows, MinRows)
 	plain, visible := divide(columns, n, row, minRows), redacted(columns, minRows)
@@ -223,8 +226,8 @@ func features(columns []ml.Column, row ml.Row) []float64 {
 	return features
 }
 
-// halve divides rows into groups. It takes the group with the most spread and cuts it at the median of
-// its widest feature, until the halves would be too small or there are enough groups.
+// halve divides rows into at most limit groups. It repeatedly takes the group with the largest sum of squared deviations, and
+// splits it at the median of the feature with the highest variance. No group gets fewer than minRows rows.
 func halve(rows []point, minRows, limit int) (groups [][]point) {
 	type group struct {
 		rows          []point

@@ -17,8 +17,8 @@ import (
 //
 // Only each group's size and feature means are shared. A numeric column is one feature, scaled from 0 (Min) to 1 (Max).
 // Each common category is a one-hot feature, and free text is ignored. The columns are redacted: ranges are rounded and
-// rare categories removed. If a group has too few values in a column, the column's typical value replaces the mean, which
-// would otherwise reveal them.
+// rare categories removed. If too few rows of a group have a value in a column, their mean would reveal these values, so
+// the column's Typical is shared instead.
 type Set struct {
 	Columns []ml.Column `json:"columns,omitempty"` // the columns that Means refers to; nil means the card's columns
 	Same    []ml.Column `json:"same,omitempty"`    // constant columns, such as city=Oslo: useless to the model, but they tell tables apart
@@ -35,8 +35,8 @@ type Set struct {
 	unmasked *Set // for SameTable: the set as built before 0.6.0, with rare categories left in the rows; nil if none are rare
 }
 
-// SameTable reports whether two sets summarise the same table. Releases before 0.6.0 computed the means differently, so
-// their sets may match only this node's own set, which also keeps its means in the old forms.
+// SameTable reports whether two sets summarise the same table. Releases before 0.6.0 compute the means differently. A set
+// from such a release can still match this node's own set, which also holds the means as those releases compute them.
 func (s *Set) SameTable(other *Set) bool {
 	return s != nil && other != nil && (s.sameGroups(other) || s.sameGroups(other.unmasked) || other.sameGroups(s.unmasked))
 }
@@ -145,7 +145,7 @@ func (s *Set) checkCycles(columns []ml.Column) error {
 // MinRows is the minimum group size, which keeps a mean from revealing a single row.
 const MinRows = ml.MinRows
 
-// Nearest returns the index of the cluster whose mean is nearest to row. row[j] must be a value of columns[j].
+// Nearest returns the index of the group whose mean is nearest to row. row[j] must be a value of columns[j].
 func (s *Set) Nearest(columns []ml.Column, row ml.Row) (group int) {
 	least, x := math.Inf(1), s.features(columns, row)
 	for g, means := range s.Means {

@@ -22,9 +22,10 @@ func TableDigest(keys []uint64) []byte {
 	return hash[:]
 }
 
-// OrderDigest hashes the target column in file order, as a secret that only owners of the same table share. It returns nil
-// if the column could be guessed, as when it is sorted. For classification, y has indexes into labels. For regression, only
-// the ups and downs of numbers are hashed, so their precision in the file does not matter.
+// OrderDigest hashes the target column in file order. Only those who have the same column can compute the result, so it
+// serves as their shared secret. It returns nil if the column could be guessed, as when it is sorted. For classification, y
+// has indexes into labels. For regression, it hashes only whether each number is above, below or equal to the one before,
+// so the number of digits in the file hardly matters.
 func OrderDigest(labels []string, y []int, numbers []float64) []byte {
 	steps := make([]byte, len(y)+len(numbers))
 	for i := 1; i < len(steps); i++ {
@@ -54,8 +55,8 @@ func OrderDigest(labels []string, y []int, numbers []float64) []byte {
 // isIrregular reports whether a target column is too irregular to be guessed, or to match another by chance. Sorted
 // (AAABBB) and periodic (ABCABC) columns are not. steps has the sign of the change from each row to the next.
 func isIrregular(steps []byte) bool {
-	const longestPattern = 50 // longest period to check, counted in runs of equal targets
-	const minSurprises = 20   // runs that must deviate from each period; takes about 75 rows with two balanced labels
+	const longestPattern = 50 // longest repeating pattern to look for, in runs; a run is consecutive rows with one target
+	const minSurprises = 20   // this many runs must break every pattern; with two balanced labels that takes about 75 rows
 	type run struct {
 		step   byte
 		length int
@@ -81,9 +82,9 @@ func isIrregular(steps []byte) bool {
 	return true
 }
 
-// ColumnDigest hashes the named columns in file order, or returns "" if one is missing. The HMAC key, order, comes from
-// OrderDigest, so only those who have the target column can compute the hash. The member's id is the salt, so that model
-// cards in different teams don't reveal that they describe the same table.
+// ColumnDigest hashes the cells of the named columns in file order. It returns "" if a column is missing or order is nil.
+// order, the result of OrderDigest, is the HMAC key, so only those who have the target column can compute the hash. member,
+// the node's id, is a salt: without it, equal hashes in different teams would reveal that they use the same table.
 func ColumnDigest(t Rows, columns []ml.Column, names []string, order []byte, member string) string {
 	const maxRows = 5000 // sampled evenly from the table
 	if order == nil {

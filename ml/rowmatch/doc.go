@@ -1,7 +1,8 @@
 // Package rowmatch decides whether two rows, or two tables, are the same. It does no I/O.
 //
-// There are several keys because their users must ignore different things. A key that is stored or sent must keep its
-// value, or files and nodes of earlier releases stop matching. Keys built on table.Hash (*) also ignore ASCII case.
+// A key is a hash that stands for a row or a table. There are several kinds, because each caller must ignore other
+// differences. "Needed by" names the calling package and its purpose. Never change how a stored or sent key is computed, or
+// files and nodes of earlier releases stop matching. Keys built on table.Hash (*) also ignore ASCII case.
 //
 //	Key                  Ignores                          Needed by                          Stored or sent
 //	FileHashes*          column order, trailing zeros     dataset.Keys                       through ShuffleKeys
@@ -19,8 +20,8 @@
 //	OrderDigest          all features                     heldout: same target column?       sent, hashed again
 //	ColumnDigest         other columns, column order      heldout: same features?            sent
 //
-// Equal rows need not be the same row: in a table with few distinct values, rows are equal by coincidence. The rules
-// allow for that. They store and send nothing.
+// Rows with equal cells need not be the same record: in a table with few distinct values, rows are equal by coincidence.
+// The matching rules below take that into account. Their results are not keys, and are neither stored nor sent.
 //
 //	Rule                 Ignores                          Needed by
 //	Duplicates           unused columns                   dataset: keep duplicates in one fold

@@ -9,9 +9,9 @@ import (
 	"caucus/ml/table"
 )
 
-// Duplicates finds copied rows, which would inflate a cross-validation score. first[i] is the first row with the features
-// of row i, and copies is the number of rows that repeat an earlier one, target included. It returns nil if duplicates are
-// rare, or arise by chance: new data would then have them too, so the score is fair.
+// Duplicates finds copied rows, which would inflate a cross-validation score. first[i] is the first row with the same
+// features as row i, and copies is the number of rows that repeat an earlier one, target included. It returns nil if copies
+// are rare. It also does if rows are equal only by chance: new data would repeat training rows too, so the score is fair.
 func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int) {
 	rows := make([]uint64, n)
 	for _, c := range features {
@@ -40,7 +40,7 @@ func byChance(rows []uint64, columns []*table.Column) bool {
 	copies, near := repeats(rows), 0
 	shuffled, random := make([]uint64, len(rows)), rand.New(rand.NewPCG(0, 0))
 	for _, c := range columns {
-		addCells(rows, c, math.MaxUint64) // MaxUint64 acts as -1, which subtracts this column from the row hashes
+		addCells(rows, c, math.MaxUint64) // MaxUint64 overflows to -1, so this takes column c out of the row hashes
 		near += repeats(rows) - copies
 		addCells(rows, c, 1)
 		addCells(shuffled, c, 1)

@@ -10,14 +10,15 @@ import (
 	"caucus/ml"
 )
 
-// findID returns the column that identifies the rows in both tables, or nil.
+// findID returns the column that identifies the rows in both tables, or nil. It must be named in unused, and have nearly
+// unique values.
 func (m *Matching) findID(all columns, unused []string) *commonColumn {
 	for _, c := range all {
 		old, now := m.keys(columns{c})
 		if !slices.Contains(unused, c.name) || OftenRepeat(old) || OftenRepeat(now) {
 			continue
 		}
-		if m.countFound(columns{c}) > 0 || m.tellApart(all.without(c.name)) { // with no id in common, the rows may just be renumbered
+		if m.countFound(columns{c}) > 0 || m.tellApart(all.without(c.name)) { // all ids may be new, if the rest identifies the rows
 			return &c
 		}
 	}
@@ -39,15 +40,16 @@ func (m *Matching) idsAgree() bool {
 	}
 	return slices.ContainsFunc(m.common.without(m.id.name), func(c commonColumn) bool {
 		agrees, between := agree(len(nows), func(a, b int) bool { return c.now[nows[a]] == c.old[olds[b]] })
-		// A nearly constant column agrees under any pairing. So it must differ often enough in wrongly paired rows.
+		// A nearly constant column is equal in almost any two rows, and so proves nothing. Require enough differences
+		// between unrelated rows.
 		const minDifferences = 20
 		return !m.isCounter(c) && agrees && between >= min(minDifferences, len(nows)/2)
 	})
 }
 
-// pairByID pairs still unmatched rows that have the same id and at least half of their other cells in common. If the id is
-// a row number and the old row was deleted earlier, a new row may have taken its number, so then at most one feature may
-// differ.
+// pairByID pairs still unmatched rows that have the same id and at least half of their other cells in common. The rule is
+// stricter if the id is a row number and the old row was deleted earlier: a new row may have taken over its number, so at
+// most one feature may differ.
 func (m *Matching) pairByID(answer string) {
 	others, byID := m.common.without(m.id.name), map[uint32]int{}
 	features := others.without(answer)
@@ -69,9 +71,9 @@ func (m *Matching) pairByID(answer string) {
 	}
 }
 
-// agree tests whether a column supports a proposed pairing of n rows with n others. It does if partners differ in it less
-// than half as often as non-partners. equal(a, b) compares the left row of pair a with the right row of pair b. The second
-// result counts the differences among n pairs of non-partners.
+// agree checks n proposed pairs of rows against one column. equal(a, b) compares the column's cell in the left row of pair a
+// with that in the right row of pair b. between counts the differences in n deliberately wrong pairs, and agrees is true if
+// the proposed pairs differ less than half as often.
 func agree(n int, equal func(a, b int) bool) (agrees bool, between int) {
 	within := 0
 	for k := range n {
@@ -93,8 +95,8 @@ type Cells struct {
 }
 
 // JoinByID maps the row indexes of a test file to those of the full table, by joining on the column test.Names[id]. It
-// returns nil unless the target and one more column agree in the joined rows. That rules out files that each number their
-// rows from 1, or merely cover the same dates.
+// returns nil unless the target and one more column agree in the joined rows. That rules out unrelated files whose ids match
+// only because both number their rows from 1, or cover the same dates.
 func JoinByID(test, all Cells, id int, answerName string) map[int]int {
 	answer, inTable := ml.FindName(test.Names, answerName), ml.FindName(all.Names, test.Names[id])
 	if inTable < 0 || answer < 0 || id == answer {
@@ -165,6 +167,6 @@ func mayBeEqual(a, b string) bool {
 		_, behind, _ := strings.Cut(strconv.FormatFloat(number, 'f', -1, 64), ".")
 		return len(behind)
 	}
-	const justUnder = 0.999 // 0.3 - 0.2 is a little less than 0.1
+	const justUnder = 0.999 // keeps 0.2 and 0.3 apart: in floating point, 0.3 - 0.2 is a little less than 0.1
 	return math.Abs(x-y) < justUnder*math.Pow10(-min(decimals(x), decimals(y)))
 }

@@ -25,8 +25,8 @@ type Training struct {
 	Encode func(row int) Encoded
 	Width  int // length of Encoded.Numbers
 
-	// The target (Labels and Y, or Numbers), and which rows belong together, such as one person's (Units); see
-	// dataset.Dataset.
+	// These fields are as in dataset.Dataset. The target is in Labels and Y, or in Numbers. Units gives rows that belong
+	// together, such as one person's, the same id.
 	Labels  []string
 	Y       []int
 	Numbers []float64
@@ -41,7 +41,7 @@ type Index struct {
 	Chance func() float64 // returns the probability that a new row equals a table row by coincidence
 
 	mu   sync.Mutex
-	last *Catalog // cache: the chunks of one file are usually rounded alike
+	last *Catalog // the latest Catalog, kept because the next chunk of a file usually has the same precision
 }
 
 // An Encoded row is the output of an ml.Encoder. It is empty if the row cannot be encoded.
@@ -62,8 +62,8 @@ type Catalog struct {
 	grid
 	entries []Entry // sorted by hash
 
-	// The probability that a new row matches a table row by coincidence: in its features (Chance), or in both features and
-	// target.
+	// Chance is the probability that a new row has the same features as a table row by coincidence. chanceWithAnswer is the
+	// probability that it has the same target too.
 	Chance, chanceWithAnswer float64
 }
 
@@ -146,7 +146,7 @@ func (x *Index) Search(asked []Encoded) (equals [][]Entry, _ *Catalog) {
 	g := x.gridOf(asked)
 	for j, step := range x.own.steps {
 		g.steps[j] = max(g.steps[j], step)
-		if g.hasGaps[j] != x.own.hasGaps[j] { // one side may have imputed the missing values
+		if g.hasGaps[j] != x.own.hasGaps[j] { // ignore the feature: the side without gaps may have filled them in
 			g.steps[j] = math.Inf(1)
 		}
 	}
@@ -189,9 +189,9 @@ func (x *Index) catalog(g grid) *Catalog {
 	return c
 }
 
-// shareOfTwins helps to estimate how often rows match by coincidence. Given rows with equal features, it counts those that
-// also share key(row) with another, as a fraction of the whole table. Matches that all have the same entry in Units (such
-// as one person) are true duplicates, and don't count.
+// shareOfTwins is one term of the estimate of how often rows match by coincidence. equals are rows with the same features.
+// It counts those whose key(row) equals that of another one, and divides by the size of the table. Rows that match only
+// within one unit (Training.Units), such as one person, are real copies and no coincidence, so they don't count.
 func (x *Index) shareOfTwins(equals []Entry, key func(row int) string) (share float64) {
 	byKey := map[string][]int{}
 	for _, e := range equals {
@@ -206,9 +206,9 @@ func (x *Index) shareOfTwins(equals []Entry, key func(row int) string) (share fl
 	return share
 }
 
-// Find returns for each asked row the index of a table row with the same features and answer, or -1. Among duplicates it
-// picks the least used; the turns map counts the uses across calls. All results are -1 if coincidence could explain the
-// matches.
+// Find returns for each asked row the index of a table row with the same features and answer, or -1. Of several such rows it
+// picks the one returned least often so far; turns holds these counts by row, and Find updates it. All results are -1 if
+// coincidence could explain the matches.
 func (x *Index) Find(asked []Encoded, answers []string, turns map[int]int) []int {
 	none := slices.Repeat([]int{-1}, len(asked))
 	equals, c := x.Search(asked)

@@ -43,7 +43,8 @@ func withoutZeros(cell string) string {
 	return strings.TrimRight(short, ".,")
 }
 
-// ValueHash replaces FileHashes for a row that does not come from a table file, such as a picture's embedding.
+// ValueHash hashes a row and its answer. It is used instead of FileHashes for rows that do not come from a table file, such
+// as a picture's embedding.
 func ValueHash(row ml.Row, answer string) uint64 {
 	hash := table.Hash(0, answer)
 	for _, value := range row {
@@ -101,8 +102,9 @@ func ShortHash(row []byte) [8]byte {
 	return [8]byte(sum[:])
 }
 
-// SecretID returns an ID that keeps a labelled row distinct after --drop has removed some of its cells. key is the row's
-// FeatureKey, and nth numbers its duplicates. The ID is an HMAC, so the removed cells cannot be guessed from it.
+// SecretID returns an ID for a labelled row, so that rows that differ only in cells removed by --drop stay distinct. key is
+// the row's FeatureKey before the removal, and nth counts rows with the same key. The ID is an HMAC, so the removed cells
+// cannot be guessed from it.
 func SecretID(secret []byte, key string, nth int) string {
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprint(mac, key, nth)

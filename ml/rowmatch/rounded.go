@@ -12,7 +12,7 @@ import (
 // returns the indexes of the matching table rows. It returns nil if the matches could be coincidence. It overwrites its
 // first argument.
 func (x *Index) FindRounded(asked []Encoded, answers []string) [][]int {
-	const rare = 0.02 // if features match by chance less often than this, a numeric target need not match too
+	const rare = 0.02 // if chance matches of the features are rarer than this, a match counts even if its numeric target differs
 	t, found := &x.table, make([][]int, len(asked))
 	equals, c := x.Search(asked)
 	if c.chanceWithAnswer >= certain { // any row would match by chance, perhaps thousands of times
@@ -46,8 +46,9 @@ func (x *Index) FindRounded(asked []Encoded, answers []string) [][]int {
 	return slices.DeleteFunc(found, func(rows []int) bool { return rows == nil })
 }
 
-// A roundingError bounds how far a column's numbers may be from the true ones. Programs round to decimals or to significant
-// digits, round halves up or down, or truncate. Each way errs by less than one unit of the last digit.
+// A roundingError bounds how far a column's numbers may be from their unrounded values: less than one unit of the last digit,
+// however a program rounds or truncates. absolute is that unit for a fixed number of decimals. relative is that unit for a
+// fixed number of significant digits, as a share of the number's magnitude.
 type roundingError struct{ absolute, relative float64 }
 
 func (e roundingError) at(number float64) float64 {

@@ -15,8 +15,8 @@ type Version struct {
 	Counters  []string   // names of the row-number columns
 	Cells     [][]uint32 // CellHash by column and row
 	Len       int
-	Group     func(row int) uint8 // the row's split, such as training or test; duplicates in different splits must not be mixed up
-	IsDeleted func(row int) bool  // the row is no longer in the file, but still remembered; such rows come last
+	Group     func(row int) uint8 // the row's split, such as training or test; it decides which of several equal rows is paired
+	IsDeleted func(row int) bool  // the row was deleted from the file, but its hashes are kept; such rows come last
 }
 
 // UnknownCell stands for a cell whose value was never seen, as when its column was added after its row was deleted.
@@ -153,8 +153,8 @@ func (m *Matching) countFound(by columns) (found int) {
 	return found
 }
 
-// tellApart reports whether the given columns suffice to identify an old row: they leave few duplicates, and 99% as many
-// distinct rows as the whole table has.
+// tellApart reports whether the given columns are enough to identify an old row. Compared by these columns alone, at most 10%
+// of the old rows may be repeats, and at least 99% of the distinct rows must stay distinct.
 func (m *Matching) tellApart(some columns) bool {
 	keys, _ := m.keys(some)
 	return len(some) > 0 && 100*len(Count(keys)) >= 99*len(Count(m.old.Keys())) && !OftenRepeat(keys)
@@ -176,8 +176,8 @@ func (m *Matching) pairByPosition(by columns) bool {
 	return true
 }
 
-// pair pairs the remaining old and new rows that are equal in the given columns. If the old candidates for a row are in
-// different splits (Version.Group), the row stays unpaired, unless anyWillDo is set: then precedence picks one.
+// pair pairs the remaining old and new rows that are equal in the given columns. If a new row equals several old rows from
+// different splits (Version.Group), it stays unpaired. With anyWillDo, it gets the old row with the lowest precedence value.
 func (m *Matching) pair(by columns, anyWillDo bool) {
 	if len(by) == 0 || !slices.Contains(m.From, -1) {
 		return
@@ -218,7 +218,8 @@ func (m *Matching) features(answer string) columns {
 	return slices.DeleteFunc(m.common.without(answer), m.isCounter)
 }
 
-// withoutRenumbered leaves out row-number columns if far more rows match without them.
+// withoutRenumbered returns all without the row-number columns that seem to have been renumbered: far more rows match when
+// such a column is ignored.
 func (m *Matching) withoutRenumbered(all columns, answer string) columns {
 	features := m.features(answer)
 	rows := min(m.old.Len, m.now.Len)
@@ -228,7 +229,7 @@ func (m *Matching) withoutRenumbered(all columns, answer string) columns {
 		}
 		with, without := m.countFound(append(slices.Clip(features), c)), m.countFound(features)
 		differ, differWithout := rows-with, rows-without
-		if 2*with < without || 10*differ > rows && 4*differWithout < differ { // up to 10% may be equal rows that edits have swapped
+		if 2*with < without || 10*differ > rows && 4*differWithout < differ { // allow 10% mismatches: edits can swap equal rows
 			all = all.without(c.name)
 		}
 	}
@@ -245,8 +246,9 @@ func (c columns) differences(old, now, limit int) (n int) {
 	return n
 }
 
-// unedited drops the columns that were edited in most rows, so that rows can be paired by the rest. A column counts as
-// edited if twice as many rows match without it. The result is nil if the rest don't distinguish the rows.
+// unedited returns all without the columns that were edited in most rows, so that rows can be paired by the rest. A column
+// counts as edited if over twice as many rows match without it. The result is nil if the remaining columns match no row, or
+// cannot tell the old rows apart.
 func (m *Matching) unedited(all columns) columns {
 	different := len(Count(m.old.Keys()))
 	countFound := func(by columns) int {
@@ -289,9 +291,9 @@ func (m *Matching) Missing() (rows []int) {
 // MayBeEdited reports for each new row whether it is unpaired, and may be an edited version of a vanished old row. Only old
 // rows that pass filter are considered.
 //
-// With an id column, the two rows must share the id. Unless that column's name matches idName, differing in at most one
-// feature is also enough. Without an id column, every unpaired row is suspect if an old row vanished in this version (in
-// any version, if evenIfLongGone is set).
+// With an id column, a new row may be an edit of an old row that has the same id. If the column's name does not match idName,
+// it may also be an edit of an old row from which it differs in at most one feature. Without an id column, every unpaired
+// row counts as soon as an old row has vanished in this version (or in any version, if evenIfLongGone is set).
 func (m *Matching) MayBeEdited(answer string, idName *regexp.Regexp, filter func(oldRow int) bool, evenIfLongGone bool) []bool {
 	const maxComparisons = 1e8 // about a second
 	missing := slices.DeleteFunc(m.Missing(), func(i int) bool { return !filter(i) })

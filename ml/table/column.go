@@ -32,7 +32,8 @@ func (c *Column) Known() int { return c.evidence.known() }
 // Len returns the number of rows.
 func (c *Column) Len() int { return max(len(c.Numbers), len(c.Texts)) }
 
-// Odd returns an example of a cell that made a mostly numeric or date column count as text, or "".
+// Odd returns one of the cells that made the column text although most of its cells are numbers or dates. For any other
+// column it returns "".
 func (c *Column) Odd() string {
 	if e := &c.evidence; c.Form.Text && e.numbers+e.dates > e.known()/2 {
 		return cmp.Or(slices.Concat(e.fewOdd, e.few)...)

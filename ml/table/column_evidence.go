@@ -9,7 +9,7 @@ import (
 
 // evidence holds counts and a few examples of a column's cells, from which its type and number format are inferred.
 type evidence struct {
-	bounds     int // cells such as <5
+	bounds     int // cells that give a limit instead of a value, such as <5 or 65+
 	marks      int // cells such as "none", which mean missing only in a numeric or date column
 	numbers    int // cells that are numbers, without a unit or with one
 	points     int // numbers that parse only with a decimal point

@@ -24,7 +24,7 @@ func (e *evidence) form() (f Form, sure bool) {
 		f.Unit = unit
 	}
 	odd := e.numbers + e.odd + e.dates - numbers
-	if varied || len(e.few) >= 10 { // too many distinct numbers for categories, so words like Refused mean missing
+	if varied || len(e.few) >= 10 { // with this many distinct numbers the column is numeric, and words like Refused mean missing
 		if odd -= e.unanswered(); f.Notation == "" && 4*bare > 3*e.numbers {
 			odd -= e.numbers - numbers
 		}
@@ -32,7 +32,7 @@ func (e *evidence) form() (f Form, sure bool) {
 	switch {
 	case e.dates > 0 && (e.odd+e.numbers)*10 <= e.dates, e.dates > fewNumbers && (e.odd-e.unanswered()+e.numbers)*10 <= e.dates:
 		return e.dateForm()
-	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // a sole value like 5G is a category, not 5 of unit G
+	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // a lone value like 5G is a name, not 5 in the unit G
 		return Form{Text: true}, true
 	case numbers == 0, 2*e.bounds > numbers, odd*10 > max(numbers, e.numbers) && (odd > 1 || numbers < 5),
 		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // repeated non-numbers suggest categories
@@ -41,8 +41,8 @@ func (e *evidence) form() (f Form, sure bool) {
 	if e.ambiguous == 0 || e.commas != e.points {
 		return f, true
 	}
-	// Decide whether 1.234 means 1234. It does if the cells without a point or comma are all below 1000, as in 870, 1.234,
-	// 2.050. Real decimals hardly ever have exactly three digits in every row.
+	// Decide whether 1.234 means 1234. It does if ten or more cells look like that, and the plain integers are all below 1000,
+	// as in 870, 1.234, 2.050. Real decimals would hardly have exactly three digits after the mark in every row.
 	between := e.large == 0 && e.small > 0 && e.ambiguous >= 10
 	f.Comma = between == strings.Contains(e.anAmbiguous, ".")
 	return f, between
@@ -57,8 +57,9 @@ func (e *evidence) unanswered() int {
 	return e.withWords
 }
 
-// unit returns the column's most common unit, such as kg, and how many numbers have no unit. If most have none, it ignores
-// a unit whose values are far from theirs ("6 months" among adults' ages), and the letters of codes such as 136A and 12B.
+// unit returns the column's most common unit, such as kg, and how many numbers have no unit (bare). If most numbers are bare,
+// the unit is "" in two cases: the suffixes are the letters of codes such as 136A and 12B, or the numbers with a unit are
+// far from the bare ones, like "6 months" among ages in years.
 func (e *evidence) unit() (unit string, bare int) {
 	bare = e.numbers
 	for u, n := range e.units {
@@ -108,8 +109,8 @@ func (e *evidence) notation(bare int) Notation {
 // code matches identifiers such as ward 4N or seat 12D, which must not be read as degrees or days.
 var code = regexp.MustCompile(`^\d+[A-Z]$`)
 
-// areRanges reports whether cells such as 10-19 are ranges rather than phone numbers or ids. They are if written with
-// spaces (10 - 19), or if many start differently and have equally long numbers on both sides (unlike 555-1234).
+// areRanges reports whether cells such as 10-19 are ranges rather than phone numbers or ids. They are if written with spaces
+// (10 - 19). They also are if many cells have equally long numbers on both sides (unlike 555-1234), with different first numbers.
 func areRanges(cells []string) bool {
 	beginnings := map[string]bool{}
 	for _, cell := range cells {

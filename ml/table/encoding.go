@@ -38,8 +38,8 @@ func unpack(file *counter) (*bufio.Reader, error) {
 
 var errLargeGzip = errors.New("the table is too large to read from a .gz file: unpack it")
 
-// limitedGzip limits the decompressed size, to guard against gzip bombs. Only a local file may exceed maxUnpacked, because
-// commands process it in chunks.
+// limitedGzip limits the decompressed size, to guard against gzip bombs. A local file is limited only by maxRatio, and may
+// exceed maxUnpacked, because commands read such a file chunk by chunk rather than into memory.
 type limitedGzip struct {
 	unpacked counter
 	packed   *counter

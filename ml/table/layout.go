@@ -43,7 +43,7 @@ type Reader struct {
 	gap       bool           // an empty row was seen since the last data row
 	empty     int            // number of empty rows since the last data row
 	between   int            // total number of empty rows between data rows
-	missing   int            // guards against huge padding: the sum over all rows of (columns - 20 * cells in the row)
+	missing   int            // rises with each row that has under 1/20 of its cells; fit gives up when padding gets too costly
 	short     bool           // a short row has been reported already
 	needsBOM  bool
 	skipped   []string // first cell of each line skipped between the header and the data

@@ -156,7 +156,7 @@ func (t *Reader) readExtraHeaders(above, names []string) []string {
 		if i < len(above) && above[i] != "" {
 			group = above[i]
 		}
-		if group != names[i] { // a cell merged across both lines has its text in each: avoid "id id"
+		if group != names[i] { // a cell merged across both header lines appears in both: avoid the name "id id"
 			names[i] = strings.TrimSpace(group + " " + names[i])
 		}
 	}
@@ -174,8 +174,7 @@ type columnSample struct {
 func (c columnSample) areEmpty() bool   { return c.known == 0 }
 func (c columnSample) areNumbers() bool { return c.numbers > 0 && c.numbers >= 10*len(c.words) }
 
-// sampleColumns summarises each column. Rows with the same cells as the second argument, such as repeated headers, are
-// skipped.
+// sampleColumns summarises each column. It skips rows that are equal to except, such as a repeated header.
 func sampleColumns(rows []row, except []string) []columnSample {
 	var columns []columnSample
 	for _, r := range rows {
@@ -199,8 +198,9 @@ func sampleColumns(rows []row, except []string) []columnSample {
 	return columns
 }
 
-// areAboveNumbers reports whether a line looks like column names or units: it has text above a numeric column, no number,
-// and no text that recurs in the column below. A line of dashes also counts, since a dash stands for "no unit".
+// areAboveNumbers reports whether a line looks like column names or units. Such a line has no number, has a text above at
+// least one numeric column, and none of its texts occurs in the column below it. A line of dashes also counts, since a dash
+// stands for "no unit".
 func areAboveNumbers(cells []string, columns []columnSample) bool {
 	above := !slices.ContainsFunc(cells, func(s string) bool { return strings.Trim(s, "- ") != "" })
 	for i, cell := range cells[:min(len(cells), len(columns))] {

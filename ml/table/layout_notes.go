@@ -48,8 +48,9 @@ func (t *Reader) onlyNotesFollow() bool {
 	return false
 }
 
-// withoutRemarks drops mostly empty columns, such as side calculations, that an empty column separates from the table on
-// their left. A column with a header and with values in the lower half of the sampled rows is real data, and stays.
+// withoutRemarks returns names without the columns of remarks to the right of the table, such as side calculations. These are
+// mostly empty, and an empty column separates them from the table. A column with a header and with values in the lower half
+// of the sampled rows is real data, and stays.
 func (t *Reader) withoutRemarks(names []string, columns []columnSample) []string {
 	remarks := false
 	for i := len(columns) - 1; i > 1 && 3*columns[i].known < len(t.ahead); i-- {

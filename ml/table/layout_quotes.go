@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// quoted reads a cell that begins with a quote, and returns the rest of the line too. encoding/csv cannot handle stray
-// quotes (17" screen) or backslash escapes (\", as R writes): it either fails, or silently reads the rest of the file as
-// one cell.
+// quoted reads a cell that begins with a quote, and also returns the rest of the line. It exists because encoding/csv cannot
+// handle stray quotes (17" screen) or backslash escapes (\", as R writes): that package either fails, or silently reads the
+// rest of the file as one cell.
 func (r *textRows) quoted(line string) (cell, rest string, err error) {
 	quote, first := line[:1], r.line
 	var above strings.Builder // earlier lines of the cell

@@ -79,8 +79,8 @@ func (r *textRows) readLine() (string, error) {
 	}
 }
 
-// split splits a line into r.cells. A quote is special only at the start of a cell. In tab-separated files the cell must
-// also end with one, because their unquoted texts often begin with a quote.
+// split splits a line into r.cells. A cell is quoted if it begins with a quote. In tab-separated files it must also end with
+// one, because plain texts in such files often begin with a quote.
 func (r *textRows) split(line string) (err error) {
 	if r.separator == ' ' { // some files mix spaces and tabs as separators
 		line = strings.TrimSpace(strings.ReplaceAll(line, "\t", " "))

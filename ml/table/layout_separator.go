@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// findSeparator returns the separator whose count per line is most consistent. A space stands for any run of spaces and
-// tabs. inQuotes reports that each whole line is quoted, as if it were one cell.
+// findSeparator returns the separator that occurs equally often in the most lines. The result ' ' stands for any run of spaces
+// and tabs. inQuotes reports that each whole line is quoted, as if it were one cell.
 func findSeparator(start string) (separator rune, inQuotes bool) {
 	if i := strings.LastIndexByte(start, '\n'); i > 0 {
 		start = start[:i] // the last line may be cut
@@ -56,7 +56,8 @@ func bestSeparator(lines []string) (best rune, consistent int) {
 	return best, consistent
 }
 
-// consistentLines returns how many lines have the most common non-zero count(line): 3 for the counts 4, 4, 2, 4.
+// consistentLines calls count on each line, and returns how many lines share the most common result, ignoring 0. For the
+// results 4, 4, 2, 4 it returns 3.
 func consistentLines(lines []string, count func(string) int) int {
 	lengths, most := map[int]int{}, 0
 	for _, line := range lines {

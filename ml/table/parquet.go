@@ -141,8 +141,8 @@ func indexFirst(f *parquet.File) []*parquet.Column {
 	return append(index, others...)
 }
 
-// arrowDurations returns the unit of each column of durations. Parquet has them as bare numbers: only the schema
-// that Arrow adds says what they are. Its layout is in Message.fbs and Schema.fbs of Arrow's format.
+// arrowDurations returns the unit of each column of durations, by column name. Parquet stores durations as plain integers.
+// Their unit is only in the schema that Apache Arrow adds as metadata, a FlatBuffer defined in Arrow's Message.fbs and Schema.fbs.
 func arrowDurations(f *parquet.File) map[string]time.Duration {
 	const header, fields, name, kind, details, unit = 8, 6, 4, 8, 10, 4 // FlatBuffers vtable offsets
 	const duration, millisecond = 18, 1

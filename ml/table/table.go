@@ -63,8 +63,8 @@ func Read(r *Reader) (*Table, error) {
 	return t, nil
 }
 
-// ScanForms scans a whole file and returns the format of each column, so that its chunks can be parsed consistently. An
-// ambiguous column is reported as text, which leaves the parsing to each model.
+// ScanForms scans a whole file and returns the format of each column, so that all chunks of the file are parsed alike. A
+// column with an ambiguous decimal mark or date order is reported as text, so each model parses it in its own format.
 func ScanForms(r *Reader) ([]Form, error) { return scanForms(r, false) }
 
 // GuessForms is like ScanForms, but resolves ambiguous columns in the same way as training does.

@@ -94,7 +94,7 @@ func findTotals(rows [][]float64) []bool {
 			blocks = slices.Delete(blocks, 1, 2)
 		}
 	}
-	if covered < minRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // last test: a duplicate looks like a one-row total
+	if covered < minRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // last test: a repeated row is no total of one row
 		return nil
 	}
 	return isTotal
@@ -119,7 +119,7 @@ func (b *block) addsUpTo(row []float64) bool {
 			sums++
 		}
 	}
-	if b.rows == 1 { // be stricter: neighbouring rows often share some values by chance
+	if b.rows == 1 { // the total of one row is a copy of it; neighbouring rows often share a few values, so most must match
 		return sums > 1 && 4*sums >= 3*len(row)
 	}
 	return sums > 0 && sums >= min(2, len(row)) && 4*sums >= len(row)

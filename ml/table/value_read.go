@@ -76,8 +76,8 @@ func (f Form) point() byte {
 	return '.'
 }
 
-// missingMarkers lists the texts that mean a missing value. An entry with true applies to any column. One with false applies only to
-// numeric and date columns, because "none" can be a real category.
+// missingMarkers lists the texts that mean a missing value. The map value is true if the text means that in every column, and
+// false if only in numeric and date columns: in a text column, "none" can be a real category.
 var missingMarkers = map[string]bool{
 	"": true, "?": true, "na": true, "n/a": true, "nan": true, "-nan": true, "null": true, `\n`: true,
 	"<na>": true, "#n/a": true, "#na": true, "#n/a n/a": true, "#value!": true, "#ref!": true, "#div/0!": true, "#name?": true, "#num!": true, "#null!": true,

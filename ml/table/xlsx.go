@@ -100,8 +100,8 @@ func findSheet(f *excelize.File, sheets []string) (best int) {
 	return best
 }
 
-// firstRows helps to tell a table from a cover sheet. Of the first 100 rows, it counts those with two or more cells (wide),
-// and how many of these have a number or only texts seen in earlier rows (data).
+// firstRows counts rows among the first 100, to tell a table from a cover sheet. wide is the number of rows with two or more
+// cells. data is how many of those look like data: they have a number, or all their texts occur in earlier rows.
 func (s *sheetRows) firstRows() (wide, data int) {
 	seen := map[string]bool{}
 	for r := s.next(); r.err == nil && r.line <= 100; r = s.next() {

@@ -15,8 +15,8 @@ type merged struct {
 	value        string
 }
 
-// mergedCells returns the merged cells of a sheet by their first row. GetMergeCells of excelize would
-// unpack all other cells, too, which needs many times the memory.
+// mergedCells returns the merged cells of a sheet, keyed by their first row. It parses the XML itself, because excelize's
+// GetMergeCells also loads all other cells, which takes many times the memory.
 func mergedCells(f *excelize.File, sheet string) map[int][]merged {
 	var list struct {
 		Cells []struct {
