@@ -24,8 +24,8 @@ type Data struct {
 	Numbers     []float64   // target of each row; nil for classification
 	Categories  []int       // number of categories of each column, coded 0, 1, 2, ...; 0 for a numeric column
 	Words       [][]string  // for each row, the words of its free texts; nil if the table has none
-	Units       []int32     // for splitting only: rows with the same id are held out together; nil if rows are independent
-	Keys        []uint64    // for splitting only: rows with the smallest keys are held out first; nil for a random split
+	Units       []int32     // for cross-validation: rows with the same id share a fold; nil if rows are independent
+	Keys        []uint64    // for cross-validation: a hash per row, the lowest are held out first; nil for a random split
 	IsEmbedding bool        // the rows are picture embeddings; this package does not read the field
 
 	scale *scale // set by Fit, which standardises Numbers
@@ -48,7 +48,7 @@ type Options struct {
 	Params         map[string]float64 // hyperparameters by their scikit-learn names; missing ones get defaults
 	MaxNumbers     int                // Fit fails early if the model would store more numbers than this; 0 is no limit
 	NoClassWeights bool               // don't raise the probabilities of rare labels
-	Rows           int                // subsample to about this many rows, unless the algorithm uses Data.Words; 0 is no limit
+	Rows           int                // train on a sample of about this many rows; 0 is all. Ignored if the kind ReadsWords
 
 	Progress func(part float64) // optional; boosting calls it with the fraction done, from 0 to below 1
 }

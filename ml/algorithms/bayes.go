@@ -15,9 +15,9 @@ import (
 // exports a model only to a file, while a container may have no writable disk.
 type bayes struct {
 	Bins    bins                 `json:"bins"`
-	Start   []float64            `json:"start"`   // initial log score of each label: its prior, with all words absent
+	Start   []float64            `json:"start"`   // per label: log prior plus the log likelihood of having none of the Words
 	Columns [][][]float64        `json:"columns"` // log likelihoods, indexed by column, bin and label
-	Words   map[string][]float64 `json:"words"`   // log odds of each word, per label
+	Words   map[string][]float64 `json:"words"`   // per word and label: the log odds that a row has the word; added if it does
 }
 
 const (
@@ -119,7 +119,7 @@ func (m *bayes) Predict(x [][]float64, words [][]string) [][]float64 {
 				}
 			}
 		}
-		floats.Scale(1/math.Sqrt(terms), scores) // features are correlated, so the plain sum is overconfident
+		floats.Scale(1/math.Sqrt(terms), scores) // damp the sum, which is overconfident: it treats features as independent
 		out[i] = softmax(nil, scores)
 	}
 	return out

@@ -10,8 +10,8 @@ import (
 // missing is the bin of missing values. All other bins have lower numbers.
 const missing = 255
 
-// bins put each value into one of at most 255 bins with about the same number of rows, so that
-// trees compare bytes and need no sorting.
+// bins replace each value by the number of its quantile bin, one of at most 255 per column. Trees can then compare bytes, and
+// need not sort values.
 type bins struct {
 	Places targetEncoding `json:"places"` // turns categories into numbers before binning
 	Cuts   [][]float64    `json:"cuts"`   // for each column, the largest value of each bin but the last

@@ -34,8 +34,8 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 	g := newBoostGrower(m.Bins.columns(d.X), o.Params)
 	scores := slices.Repeat(m.Start, len(d.X)) // raw scores of all rows, row-major
 	p := make([]float64, 0, len(d.Y)*d.Labels) // predicted probabilities, row-major
-	// For each row, by how much its score is too low (the gradient of the log loss, or of the squared
-	// error), and how fast that changes with the score (the hessian).
+	// For each row, the negative gradient of the loss (positive if the row's score is too low), and the hessian (the second
+	// derivative). The loss is the log loss, or the squared error in regression.
 	rows := make([]sums, len(d.X))
 	for round := range int(o.Params["max_iter"]) {
 		if o.Progress != nil {
@@ -190,8 +190,8 @@ func (g *boostGrower) total(rows []boostRow) sums {
 	return g.unit.unpack(all)
 }
 
-// prepare finds the best splits of two sibling leaves. To save time, only the smaller one's histogram is built from its
-// rows. large.histogram must hold the parent's, from which the smaller one's is subtracted. large may be nil.
+// prepare finds the best splits of two sibling leaves. To save time, it counts only the rows of small, and gets the histogram
+// of large by subtraction. So on entry, large.histogram must be the parent's. large is nil for the root.
 func (g *boostGrower) prepare(small, large *boostLeaf) {
 	choices := make([][2]candidate, len(g.bins))
 	each(len(g.bins), len(small.rows), func(j int) {
@@ -227,8 +227,8 @@ func (g *boostGrower) bestCut(column int, l *boostLeaf) candidate {
 	return bestCut(int32(column), h[:missing], h[missing], l.sums, ridge, g.minHessian)
 }
 
-// bestCut returns the best split of a column, trying missing values on both sides. Each side needs a hessian sum of at
-// least minSum.
+// bestCut returns the best split of a column, trying missing values on both sides. h has the sums of each bin, unknown those
+// of the missing values, and all the total. Each side needs a hessian sum of at least minSum.
 func bestCut(column int32, h []sums, unknown, all sums, ridge, minSum float64) candidate {
 	best := candidate{}
 	none := all.gain(ridge) + 1e-6
@@ -245,7 +245,7 @@ func bestCut(column int32, h []sums, unknown, all sums, ridge, minSum float64) c
 			l, r := left.hessian+ridge, right.hessian+ridge
 			sum := left.gradient*left.gradient*r + right.gradient*right.gradient*l
 			if sum > bestGain*l*r && left.hessian >= minSum {
-				bestGain = sum / (l * r) * (1 + 1e-12) // the margin keeps a following empty bin from winning the tie
+				bestGain = sum / (l * r) * (1 + 1e-12) // an empty next bin has the same gain, and must not win by rounding
 				best = candidate{column, int32(b) + direction, bestGain - none}
 				if unknown.hessian == 0 && left.hessian > right.hessian {
 					best.cut += missingLeft // no missing values were seen: send future ones to the larger side
@@ -260,7 +260,7 @@ func bestCut(column int32, h []sums, unknown, all sums, ridge, minSum float64) c
 	return best
 }
 
-// each calls f for 0 to n-1, on all cores if there are many rows.
+// each calls f for 0 to n-1. rows estimates the work of one call; if the total is large, the calls run on all cores.
 func each(n, rows int, f func(i int)) {
 	if n*rows > 100_000 {
 		parallel.For(n, f)

@@ -7,8 +7,8 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// A box has training rows that are near each other. A search for the nearest rows skips it
-// if it is too far away.
+// A box is a group of nearby training rows with their bounding box. A nearest-neighbour search skips all its rows if the box
+// is further away than the neighbours already found.
 type box struct {
 	rows      []int32   // indexes of the training rows
 	low, high []float64 // the smallest and largest value of each column

@@ -23,8 +23,8 @@ type cart struct {
 }
 
 func (m *cart) fit(ctx context.Context, d Data, o Options) error {
-	// golearn counts all rows anew for every cut that it tries, and cannot be interrupted. So it gets
-	// few rows and few different values, which keep it busy for a second or two.
+	// golearn recounts all rows for every threshold that it tries, and cannot be cancelled. So limit the rows and the number
+	// of bins, to keep its run at a second or two.
 	const maxRows, maxCells, maxWork = 5000, 250_000, 8_000_000
 	columns := len(d.Categories)
 	few := limitRows(d, max(300, min(maxRows, maxCells/columns)), rand.New(rand.NewPCG(o.Seed, 0)))
@@ -89,7 +89,7 @@ func (m *cart) grow(d Data, depth int64) (*golearnNode, []base.AttributeSpec, er
 	return &grown.RootNode, base.ResolveAttributes(table, base.NonClassFloatAttributes(table)), err
 }
 
-// imputedRows returns the bins of each row, with the median for missing values.
+// imputedRows returns the bins of each row. A missing value gets the middle bin of its column.
 func (m *cart) imputedRows(x [][]float64) [][]uint8 {
 	rows := m.Bins.rows(x)
 	for _, row := range rows {
@@ -153,8 +153,8 @@ func (m *cart) fillLeaves(d Data, rare []float64) {
 	}
 }
 
-// shrinkLeaves regularises a regression tree by adding one pseudo-row to each leaf, so that small leaves overfit less. The
-// pseudo-row has the mean of the leaf's parent, which is shrunk in the same way.
+// shrinkLeaves pulls each leaf of a regression tree towards its parent's mean, so that small leaves overfit less. It adds one
+// imaginary row with that mean to the leaf. The parent's mean is pulled towards the grandparent's in the same way.
 func (m *cart) shrinkLeaves() {
 	rows, sums := make([]float64, len(m.Tree)), make([]float64, len(m.Tree))
 	for i, n := range slices.Backward(m.Tree) { // children come after their parent
@@ -194,7 +194,8 @@ func (m *cart) Predict(x [][]float64, _ [][]string) [][]float64 {
 	return out
 }
 
-// add adds the counts of all leaves that a row can reach: if a value is missing, it goes both ways.
+// add adds the counts of the row's leaf to counts. At a split on a missing value, the row follows both branches, so it may
+// reach several leaves.
 func (m *cart) add(counts []float64, row []uint8) {
 	for todo := []int32{0}; len(todo) > 0; {
 		n := m.Tree[todo[len(todo)-1]]
@@ -223,7 +224,7 @@ func (m *cart) check() error {
 	if m.Number != nil && len(m.Counts[0]) != 2 {
 		return errors.New("its leaves have no numbers")
 	}
-	free := int32(1) // index that the next child must have; this rules out shared children, which a prediction could visit many times
+	free := int32(1) // where the next children must start; if nodes shared a child, add could visit it many times
 	for _, n := range m.Tree {
 		switch {
 		case n[column] > leaf && n[next] != free:

@@ -22,8 +22,8 @@ type sample struct {
 	times uint16
 }
 
-// gini is the Gini impurity criterion for classification. The best split maximises the sum of squared label counts divided
-// by the row count, added over both sides.
+// gini is the Gini impurity criterion for classification. Each side of a split scores sum(count²)/rows, with one count per
+// label. The split with the highest total score has the lowest impurity.
 type gini struct {
 	minLeaf int
 	random  *rand.Rand

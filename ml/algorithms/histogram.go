@@ -14,7 +14,7 @@ func (s *sums) add(t sums) {
 
 func (s sums) minus(t sums) sums { return sums{s.gradient - t.gradient, s.hessian - t.hessian} }
 
-// value is what a leaf should add to the scores of these rows.
+// value returns what a leaf with these rows should add to their scores: one Newton step, with the L2 penalty ridge.
 func (s sums) value(ridge float64) float64 { return s.gradient / (s.hessian + ridge) }
 
 // gain measures how much the loss falls if these rows form a leaf.
@@ -24,7 +24,7 @@ func (s sums) gain(ridge float64) float64 { return s.gradient * s.value(ridge) }
 // addition then adds both.
 type packedSums int64
 
-// fixedPoint is the fixed-point scale of packedSums: the gradient and the hessian that the integer 1 stands for.
+// fixedPoint is the unit of packedSums: the real gradient and hessian are the packed integers times these two values.
 type fixedPoint sums
 
 // newFixedPoint returns the finest scale at which the total of all rows still fits into packedSums.
@@ -36,8 +36,8 @@ func newFixedPoint(rows []sums) fixedPoint {
 	return fixedPoint{all.gradient / (1 << 30), all.hessian / (1 << 30)}
 }
 
-// pack converts the sums of row i to fixed point. The rounding is dithered by i, so that many small values still add up
-// correctly.
+// pack converts the sums of row i to fixed point. It rounds up for some i and down for others (dithering). Otherwise many
+// tiny values would all round to 0, and their total would be lost.
 func (u fixedPoint) pack(i int, s sums) packedSums {
 	at := float64(i) * math.Phi
 	up := at - math.Floor(at) // spread evenly from 0 to 1
@@ -51,8 +51,8 @@ func (u fixedPoint) unpack(p packedSums) sums {
 // histogram has the sums of the rows in each bin of a column.
 type histogram [256]packedSums
 
-// fill adds up the rows of a leaf. Boosting spends most of its time here. If this were inlined, the
-// loop would have too few registers.
+// fill adds up the rows of a leaf, bin by bin. Boosting spends most of its time here. It must not be inlined: inside its
+// caller, the loop would have too few CPU registers.
 //
 //go:noinline
 func (h *histogram) fill(bins []uint8, rows []boostRow) {

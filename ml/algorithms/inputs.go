@@ -16,7 +16,7 @@ type inputs []columnInputs
 // columnInputs describes a column's features: one-hot categories or linear spline terms, then a missing-value indicator.
 type columnInputs struct {
 	Shares []float64 `json:"shares,omitempty"` // how common each category is
-	Ramps  []ramp    `json:"ramps,omitempty"`  // for a numeric column: one over the whole range, then one per spline segment
+	Ramps  []ramp    `json:"ramps,omitempty"`  // numeric column: first the plain linear term, then one ramp per spline segment
 }
 
 // A ramp is one term of a linear spline: it clips a value to [Low, High], and then standardises it.
@@ -81,7 +81,7 @@ func newRamp(values []float64, low, high float64) ramp {
 		atEnds = atEnds && (v == low || v == high)
 	}
 	mean, deviation := stat.PopMeanStdDev(clipped, nil)
-	if atEnds { // only two values: ignore their frequencies as one-hot encoding does, or the rarer one would get a huge z-score
+	if atEnds { // two values only: scale like a one-hot column, since standardising would make a rare value huge
 		deviation = (high - low) / math.Sqrt2
 	}
 	return ramp{low, high, mean, 1 / max(deviation, 1e-100)}
@@ -108,7 +108,7 @@ func (in inputs) transform(out []input, row []float64) []input {
 			add(at+int(v), 1)
 		case len(c.Shares) > 0 || math.IsNaN(v):
 			for k, share := range c.Shares {
-				if share > 0.05 { // impute with the category frequencies; rare categories can be many, and hardly matter
+				if share > 0.05 { // a missing category counts as a mix of the common ones; rare ones hardly matter
 					add(at+k, share)
 				}
 			}

@@ -78,7 +78,7 @@ func (f *finder) run(searches []*search, boxes []box) {
 		}
 		f.scanBox(s, &boxes[home[i]], work)
 	}
-	for b := range boxes { // box after box, so that each is in the processor's cache
+	for b := range boxes { // boxes in the outer loop, so that a box stays in the CPU cache for all searches
 		for i, s := range searches {
 			if b != home[i] && boxes[b].distance(s.at) <= s.reach() {
 				f.scanBox(s, &boxes[b], work)

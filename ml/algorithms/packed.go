@@ -10,10 +10,11 @@ import (
 
 // packed stores quantised points, as a fast filter for the candidates of a nearest-neighbour search.
 //
-// |a-b|² = |a|² + |b|² - 2ab. So if a has one more column with |a|², and b has a constant there, the scalar
-// product alone tells how near they are. All values are rounded to whole numbers, so small that a product fits
-// into 18 bits. A float64 has room for 54, with the sign. So three points share each number, and one
-// multiplication does the work of three.
+// For a stored point a and a query b, |a-b|² = |a|² + |b|² - 2ab. Each a gets an extra column with |a|², and b gets a
+// constant there, so one dot product tells how near they are.
+//
+// Values are rounded to integers so small that a dot product fits into 18 bits. A float64 holds integers of 54 bits, with the
+// sign. So three points share each float64, side by side, and one multiplication does the work of three.
 type packed struct {
 	points   int
 	centroid []float64      // centroid of the points, used as the origin
@@ -62,7 +63,7 @@ func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 	return p
 }
 
-// maxNorm returns the maximum norm of a quantised point. The dot product of two points must leave two bits free.
+// maxNorm returns the maximum norm of a quantised point, chosen so that a dot product of two points fits into p.bits-2 bits.
 func (p *packed) maxNorm() float64 { return math.Floor(math.Sqrt(math.Ldexp(1, p.bits-2))) - 1 }
 
 // quantize scales a point, whose norm is at most length, and rounds it to integers in place. It returns the step size, and
@@ -90,8 +91,8 @@ func (p *packed) near(point, work []float64, reach func() float64, try func(i in
 		}
 	}
 	from[width] = -p.radius / 2
-	// For a stored point a and the query b, the dot product computed below is ab - |a|²/2 + radius²/4 = (far -
-	// |a-b|²)/2. So |a-b|² <= reach() holds if that product is at least (far - reach())/2.
+	// For a stored point a and the query b, the dot product computed below is ab - |a|²/2 + radius²/4, which equals
+	// (far - |a-b|²)/2. So a is within reach() if its product is at least (far - reach())/2.
 	far := floats.Dot(values, values) + p.radius*p.radius/2
 	unit, off := p.quantize(from, floats.Norm(from, 2))
 	blas64.Gemv(blas.NoTrans, 1, p.numbers, blas64.Vector{Inc: 1, Data: from}, 0, blas64.Vector{Inc: 1, Data: products})
@@ -101,7 +102,7 @@ func (p *packed) near(point, work []float64, reach func() float64, try func(i in
 		ones |= 1 << shift
 	}
 	first, largest := int64(1)<<(p.bits-1), p.maxNorm()*p.maxNorm()
-	lift := func() int64 { // adding lift() to packed dot products sets the top bit of each one whose point may be near enough
+	lift := func() int64 { // an offset: added to the products, it sets the top bit of each field whose point may be in reach
 		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - p.maxNorm()*(p.off+off) - 1 // with a margin for rounding
 		return (first - int64(max(-largest, min(least, largest+1)))) * ones
 	}

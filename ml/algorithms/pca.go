@@ -7,8 +7,9 @@ import (
 	"gonum.org/v1/gonum/mat"
 )
 
-// axes are principal components (PCA), stored as the columns of a matrix. Features are often correlated, so a few
-// components capture most of the distance between two points. The projected distance is a lower bound of the true one.
+// axes are principal components (PCA), stored as the columns of a matrix. Features are often correlated, so a few components
+// capture most of the distance between two points. Projecting never increases a distance, so a search can skip any point that
+// is too far away in the projection.
 type axes blas64.General
 
 // principalAxes returns the principal components of the row-major points x, or none if they would not speed up a search.

@@ -14,8 +14,8 @@ import (
 // regression fits the weights of a linear model. Each weight has a Gaussian prior: the smaller its variance, the more the
 // weight shrinks towards 0.
 //
-// The variances are learnt too, so that uninformative columns fade. That needs no held-out rows: it is MacKay's evidence
-// maximisation, as in scikit-learn's BayesianRidge and ARDRegression.
+// The variances are learnt too, so that the weights of uninformative columns shrink to nearly 0. The method, MacKay's
+// evidence maximisation, needs no held-out rows. scikit-learn's BayesianRidge and ARDRegression also use it.
 type regression struct {
 	data      Data
 	rows      [][]input
@@ -30,7 +30,7 @@ type regression struct {
 func newRegression(d Data, in inputs) *regression {
 	r := &regression{data: d, width: in.width(), isSegment: in.segments(), noise: 1, hessians: make([]float64, len(d.X))}
 	r.priors, r.weights = make([]float64, r.width), make([]float64, r.width*scoreCount(d.Labels))
-	r.priors[0] = 25 // a weak prior for the intercept, which keeps it finite for a label without rows
+	r.priors[0] = 25 // a weak prior; without any, the intercept of a label with no rows would go to minus infinity
 	var row []input
 	for _, x := range d.X {
 		row = in.transform(row[:0], x)
@@ -145,8 +145,8 @@ func (r *regression) loss(gradient []float64) (loss float64) {
 	return loss
 }
 
-// learnPriors re-estimates the prior variances from the weights. Each input's estimate is shrunk towards the pooled
-// estimate of its type: linear term or spline segment.
+// learnPriors re-estimates each input's prior variance from its fitted weights. Each estimate is pulled towards the average
+// (pooled) variance of all inputs of the same type: linear terms, or spline segments.
 func (r *regression) learnPriors() {
 	determined, squares := r.determined(), make([]float64, r.width)
 	for j, w := range r.weights {
@@ -154,9 +154,9 @@ func (r *regression) learnPriors() {
 	}
 	floats.Scale(float64(max(1, r.data.Labels-1)), determined)
 	for _, isSegment := range []bool{false, true} {
-		sum, count := 1.0, 1/r.defaultPrior(isSegment) // sum/count is the pooled variance; start it with one dummy input at the default
+		sum, count := 1.0, 1/r.defaultPrior(isSegment) // sum/count is the pooled variance; it starts at the default prior
 		for j, prior := range r.priors {
-			if j > 0 && r.isSegment[j] == isSegment { // each input counts 1/prior, so that a few large weights don't dominate
+			if j > 0 && r.isSegment[j] == isSegment { // divide by prior, so that a few inputs with large weights don't dominate
 				sum, count = sum+squares[j]/prior, count+determined[j]/prior
 			}
 		}
@@ -176,7 +176,7 @@ func (r *regression) learnPriors() {
 	}
 }
 
-// determined returns, for each input, how far the data rather than the prior determine its weight: 0 to 1 (MacKay's gamma).
+// determined returns MacKay's gamma for each input: 1 if its weight is decided by the data alone, 0 if by the prior alone.
 func (r *regression) determined() []float64 {
 	if r.width > 500 { // inverting the Hessian would take too long
 		return r.roughlyDetermined()

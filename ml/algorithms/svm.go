@@ -64,8 +64,8 @@ func (m *svm) fit(ctx context.Context, d Data, o Options) error {
 	return ctx.Err()
 }
 
-// A goal is a row's target score, with the lower and upper bound of its dual variable. In classification one bound is 0, so
-// a score beyond the target costs nothing (hinge loss).
+// A goal is the score that a row should get, with the bounds of the row's dual variable (its coefficient in the hyperplane).
+// In classification one bound is 0, so a score above a goal of 1, or below a goal of -1, costs nothing (hinge loss).
 type goal struct {
 	score, down, up float64
 }

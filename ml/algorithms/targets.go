@@ -104,7 +104,7 @@ func (s *scale) answer(scores []float64) []float64 {
 	return []float64{s.Mean + s.Deviation*scores[0]}
 }
 
-// labels returns how many labels a model has: 0 if it predicts a number.
+// labels returns its argument for a classifier (s is nil), and 0 for a regressor.
 func (s *scale) labels(labels int) int {
 	if s != nil {
 		return 0

@@ -84,7 +84,7 @@ func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, l
 		some, width := rows[start:min(start+block, len(rows))], 2*len(rows[0])
 		cells = slices.Grow(cells[:0], len(some)*width)
 		for _, row := range some {
-			for _, bin := range row { // bin 255 means missing; splits that send it left read bin+1, where it wraps to 0
+			for _, bin := range row { // a split that sends missing values (255) left reads bin+1, where they wrap to 0
 				cells = append(cells, uint32(bin)<<cutShift, uint32(bin+1)<<cutShift)
 			}
 		}

@@ -62,7 +62,7 @@ func softmax(scores []float64) {
 // dot returns the dot product of a and the first len(a) elements of b.
 func dot(a, b []float64) float64 { return floats.Dot(a, b[:len(a)]) }
 
-// checkOneScore is for models that output one score per row. It refuses such a model if it has more than two labels.
+// checkOneScore refuses a model that has one score per row but more than two labels. Call it only for one-score models.
 func checkOneScore(labels []float64) {
 	if len(labels) > 2 {
 		refuse("This model has scores for only one of its %d labels", len(labels))

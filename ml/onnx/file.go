@@ -176,7 +176,7 @@ func (f *file) tensor(b []byte) *tensor {
 	return t
 }
 
-// labels traces the first output back through the graph, and returns the class labels that it is chosen from, or nil.
+// labels returns the model's class labels, or nil. It follows the first output back to the node that lists them.
 func (f *file) labels() []float64 {
 	name := f.outputs[0]
 	for _, n := range slices.Backward(f.nodes) {

@@ -126,7 +126,7 @@ func (m *Model) dryRun() {
 	m.answer(m.file.compute(cells, 1, choices), 0, 1)
 	for i, kind := range m.kinds {
 		if categories := choices[cells[i]]; kind == typeString && len(categories) <= maxCategories {
-			m.card.Columns[i].Uses = map[string]int{} // empty, not nil: with no known counts, all categories are treated as rare
+			m.card.Columns[i].Uses = map[string]int{} // all counts are 0, so Card.Redacted hides the categories as rare
 			for _, w := range categories {
 				if s := m.file.strings.text(w); s != "" {
 					m.card.Columns[i].Values = append(m.card.Columns[i].Values, s)

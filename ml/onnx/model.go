@@ -23,7 +23,7 @@ type Model struct {
 	kinds  []int     // ONNX element type of each column, such as typeFloat
 	labels []float64 // the value that the graph outputs for each of card.Labels
 
-	namedColumns, namedLabels bool // the names are real ones, from the file or the user, and not defaults
+	namedColumns, namedLabels bool // the names come from the file or the user, and are not defaults such as feature0
 }
 
 // Card describes the model.
@@ -34,7 +34,7 @@ func (m *Model) KeepsRows() bool {
 	return slices.ContainsFunc(m.file.nodes, func(n *node) bool { return n.op == "SVMClassifier" || n.op == "SVMRegressor" })
 }
 
-// Named returns a copy of the model, with its missing target, label and column names taken from a teammate's card.
+// Named returns a copy of the model that takes the target, label and column names from a teammate's card, where it has none.
 func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
 	named.card.Target = cmp.Or(m.card.Target, team.Target)

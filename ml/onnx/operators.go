@@ -229,7 +229,7 @@ func reduce(f func(row []float64) float64) operator {
 	}
 }
 
-// argMin returns the index of the smallest value. It fails on NaN, because any index would look like a valid prediction.
+// argMin returns the index of the smallest value. It fails on NaN, or a row with missing values would get an arbitrary label.
 func argMin(row []float64) int {
 	if floats.HasNaN(row) {
 		fail(missingValue)

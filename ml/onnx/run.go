@@ -42,8 +42,8 @@ type batch struct {
 	double bool // the model computes with 64 bits instead of 32
 	work   int  // remaining budget, starting at maxWork
 
-	// choices lets dryRun discover the categories of text columns; it is nil otherwise. dryRun feeds each such column a
-	// unique dummy value, and choices maps that value to the list of categories in which the graph looked it up.
+	// choices lets dryRun discover the categories of text columns; it is nil otherwise. dryRun gives each such column its own
+	// dummy value. When an encoder looks that value up in a list of categories, choices[value] records the list.
 	choices map[float64][]float64
 }
 
@@ -171,8 +171,8 @@ func unsupported(what string) { refuse("This model uses %s, which Caucus cannot 
 
 func fail(format string, args ...any) { panic(fmt.Errorf(format, args...)) }
 
-// try calls f and returns its panic as an error. This package relies on Go's bounds checks to catch inconsistent lists in a
-// file. Such a panic could also be a bug here, so it becomes errUnsupported rather than errDamaged.
+// try calls f and returns its panic as an error. This package does not check that the lists in a file have matching lengths,
+// but lets an index out of range panic. A bug here would panic alike, so the error is errUnsupported, not errDamaged.
 func try(f func()) (err error) {
 	defer func() {
 		switch p := recover().(type) {

@@ -29,8 +29,8 @@ type leafScore struct {
 	score float32
 }
 
-// split sets an inner node's condition. A missing value (NaN) compares as false, so it goes to no. If missingIsYes is set,
-// the node instead reads a second copy of the value, in which NaN is replaced by -Inf.
+// split sets an inner node's condition. A missing value (NaN) fails the test value <= threshold, so it takes the "no" branch.
+// If missingIsYes is set, the node reads a second copy of the value, in which forest.add has replaced NaN by -Inf.
 func (n *treeNode) split(feature int, threshold float32, missingIsYes bool) {
 	n.feature, n.threshold = int32(2*feature), threshold
 	if missingIsYes {
@@ -131,8 +131,8 @@ func (f *forest) classifier(labels, base []float64, transform string) operator {
 	})
 }
 
-// forest builds the trees from a TreeEnsemble node's attributes, which are parallel lists over tree nodes and over leaf
-// scores. prefix, "class" or "target", starts the names of the leaf score attributes.
+// forest builds the trees from a TreeEnsemble node. Its attributes are parallel lists: the nodes_* lists have an entry per
+// tree node, and those whose names start with prefix ("class" or "target") have an entry per leaf score.
 func (n *node) forest(prefix string) *forest {
 	trees, ids := n.list("nodes_treeids"), n.list("nodes_nodeids")
 	indexes := make(map[[2]float64]int32, len(ids)) // maps (tree ID, node ID) to an index in f.nodes

@@ -63,8 +63,8 @@ func Shrink(ctx context.Context, cell string) (string, error) {
 
 type sampledKey struct{}
 
-// For returns a context in which embeddings are computed the way they were when model was trained. Release 0.5.0 subsampled
-// large pictures instead of averaging them, so its models may rely on fine texture that averaging removes.
+// For returns a context that makes Row compute embeddings as they were computed for model's training pictures. Release 0.5.0
+// shrinks large pictures by skipping pixels, so its models may rely on fine texture that averaging the pixels would remove.
 func For(ctx context.Context, model ml.Card) context.Context {
 	if len(model.Columns) == embeddingSize && !model.Columns[0].Averaged {
 		return context.WithValue(ctx, sampledKey{}, true)
@@ -72,9 +72,9 @@ func For(ctx context.Context, model ml.Card) context.Context {
 	return ctx
 }
 
-// Row converts a picture cell to a model's input: the embedding, plus one last value for the picture itself. That value is
-// the cell if it is a file link. Otherwise it is a downscaled copy if withPixels is set, or missing. On error, all values
-// are missing.
+// Row converts a picture cell to a model's input: the embedding, plus one last value for the picture itself. For a link, that
+// value is the link. For an inline picture, it is a downscaled copy if withPixels is set, and otherwise missing. On error,
+// all values are missing.
 func Row(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {
 	row := make(ml.Row, embeddingSize+1)
 	p, err := open(ctx, cell, withPixels && !IsLink(cell))

@@ -11,7 +11,7 @@ import (
 	"caucus/ml"
 )
 
-// These constants define the embedding. They are fixed since format 5: all members and saved models must agree on them.
+// These constants define the embedding. Don't change them: all members, and all model files from format 5 on, depend on them.
 const (
 	thumbSide  = 48 // width and height of the thumbnail, in pixels
 	grid       = 4  // the thumbnail is divided into grid x grid squares
@@ -61,7 +61,7 @@ func squareOf(x, y int) int { return y/squareSide*grid + x/squareSide }
 
 // edgesOf returns a normalized histogram of oriented gradients (HOG) for each grid square.
 func edgesOf(brightness *[thumbSide][thumbSide]float64) []float64 {
-	const faint = 0.02 * squareSide * squareSide // added when normalizing, to damp noise in flat squares
+	const faint = 0.02 * squareSide * squareSide // added to the divisor, so that noise in a plain square is not scaled up
 	const last = thumbSide - 1
 	edges := make([]float64, grid*grid*directions)
 	for y := range thumbSide {

@@ -112,8 +112,10 @@ func WithLabel(all []File) (files []File, notes []string) {
 }
 
 // labelRoot finds the folder that has one subfolder per label, such as photos/train for photos/train/cat/1.jpg. It descends
-// into the subfolder that matches split, or into a lone one left by unzipping. A name like "train" can also be a label, so
-// its siblings decide: it is one next to "bus" and "car", as is "positive_test" next to "negative_test".
+// into the subfolder that matches split, or into a single wrapper folder left by unzipping.
+//
+// A name that looks like a split can also be a label, so the folders beside it decide. "train" is a label beside "bus" and
+// "car", and so is "positive_test" beside "negative_test".
 func labelRoot(folder string, split *regexp.Regexp) string {
 	const maxDepth = 4 // symlinks may form a cycle
 	for range maxDepth {

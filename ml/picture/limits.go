@@ -23,7 +23,8 @@ const (
 // ErrTooLarge says that a file has more than MaxBytes.
 var ErrTooLarge = fmt.Errorf("it has more than %d MB: save it smaller, or as JPEG", MaxBytes>>20)
 
-// Trusted pictures are decoded concurrently, up to maxPixels in total. Clients without the password have a separate queue.
+// Pictures are decoded concurrently, up to maxPixels in total. Those from clients without the password (see Untrusted) wait
+// in a separate queue, one at a time.
 var (
 	trustedSem   = semaphore.NewWeighted(maxPixels)
 	untrustedSem = semaphore.NewWeighted(1)

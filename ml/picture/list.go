@@ -85,9 +85,11 @@ func (l *list) oneHot() (labels []string, found int) {
 	return labels, found
 }
 
-// Listed reads a table of picture file names, such as Kaggle's train.csv, and returns each row's picture and label. If no
-// label column is named, it uses one-hot columns, a column with a typical label name, or the last column. It returns nil
-// for an ordinary table: one that names no pictures, or has a further column for which the optional isFeature returns true.
+// Listed reads a table of picture file names, such as Kaggle's train.csv, and returns each row's picture and label. If label
+// is "", the labels come from one-hot columns, a column with a typical label name, or the last column.
+//
+// It returns nil for an ordinary table: one that names no pictures, or has a feature column besides the picture and the
+// label. isFeature says which columns are features; if it is nil, none is.
 func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
 	l, err := readList(path)
 	if l == nil {
@@ -128,7 +130,8 @@ func Columns(path, label string) (pictures string, others []string) {
 var (
 	pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
 
-	// onNetwork matches the start of //host/share and \??\UNC\host. A mere stat makes Windows log in to that host.
+	// onNetwork matches the start of a network path, such as //host/share or \??\UNC\host. These must not be followed: even
+	// os.Stat on one makes Windows log in to that host.
 	onNetwork = regexp.MustCompile(`^[/\\][/\\?]+`)
 )
 

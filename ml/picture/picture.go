@@ -105,7 +105,7 @@ func repairJPEG(file []byte) io.Reader {
 	return io.MultiReader(bytes.NewReader(standardStart()), bytes.NewReader(file[2:]), bytes.NewReader([]byte{0xff, endOfImage}))
 }
 
-// standardStart is the first marker of a JPEG file, and the standard Huffman tables as package jpeg writes them.
+// standardStart returns JPEG's start marker and the standard Huffman tables, cut from a file that package jpeg has written.
 var standardStart = sync.OnceValue(func() []byte {
 	file, _ := Content(Sample().String())
 	at := bytes.Index(file, []byte{0xff, huffmanTables})

@@ -50,16 +50,17 @@ func ringsOf(small *image.RGBA) []float64 {
 	return out
 }
 
-// A pair is two pictures and their distance. ratio divides it by the distance from either picture to its 30th nearest
-// neighbour, whichever is less, so a low ratio means unusually close.
+// A pair is two pictures and their distance. ratio is distance/r, where r is how far a picture is from its 30th nearest
+// neighbour (a nearer one in a small set); the smaller r of the two counts. A low ratio means that they are unusually close.
 type pair struct {
 	a, b            int
 	distance, ratio float64
 }
 
-// Scenes groups near-duplicates among pictures of one label: rotated, mirrored or shifted copies, or frames of one video.
-// It returns each picture's group as the index of the group's first picture. At most leafSize pictures are compared
-// pairwise. docs/decisions reports its accuracy.
+// Scenes groups near-duplicates among pictures of one label: rotated, mirrored or shifted copies, or frames of one video. It
+// returns each picture's group as the index of the group's first picture. A set of more than leafSize pictures is split into
+// parts, and only pictures in the same part are compared. For its accuracy, see
+// docs/decisions/how-often-a-note-is-true.md.
 func Scenes(pictures []*Descriptor, leafSize int) []int {
 	const (
 		copyByEmbedding, copyByRings, stillClose = 0.35, 0.25, 0.8 // thresholds for pair.ratio

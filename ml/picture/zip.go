@@ -44,7 +44,8 @@ type disk struct{}
 func (disk) Open(name string) (fs.File, error)     { return os.Open(name) }
 func (disk) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
 
-// reopened is an io.ReaderAt that opens its file for each read, because Windows cannot delete or replace an open file.
+// reopened is an io.ReaderAt that opens and closes its file for each read. If the file stayed open, a Windows user could not
+// delete or replace it.
 type reopened string
 
 func (name reopened) ReadAt(b []byte, offset int64) (int, error) {

@@ -10,7 +10,7 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// Auto is the kind of model that is an ensemble of other kinds, weighted by their out-of-fold error.
+// Auto is the kind that fits several other kinds and averages their predictions, with weights chosen by cross-validation.
 const Auto = "auto"
 
 // A candidate is a model that may become part of the ensemble.
@@ -35,7 +35,7 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 		options := algorithms.Options{Seed: o.Seed, Params: params, MaxNumbers: (o.MaxNumbers + 1) / 2, Rows: rows, NoClassWeights: true}
 		all = append(all, &candidate{part: part{Kind: kind, Share: share}, options: options})
 	}
-	if d.IsEmbedding { // pictures: skip boosting and fix C, which is six times as fast on 2,000 photos and costs two points of accuracy
+	if d.IsEmbedding { // no boosting, and a fixed C: six times as fast on 2,000 photos, for two points less accuracy
 		add("linear", 0.6, 0, map[string]float64{"n_knots": 0, "C": 0.05})
 		add("randforest", 0.4, forestRows, map[string]float64{"n_estimators": 60, "min_samples_leaf": 2})
 		return all
@@ -148,11 +148,11 @@ func (c *ensembleSearch) fit(ctx context.Context, k *candidate, d algorithms.Dat
 	return k.withWords, err
 }
 
-// optimizeWeights sets the weights that minimise the ensemble's squared error. A ridge penalty keeps them near their priors when
-// there are few rows. Candidates that end up with a tiny weight are dropped.
+// optimizeWeights sets the weights that minimise the ensemble's squared error. With few rows, a ridge penalty keeps them near
+// the starting weights from candidates. Candidates that end up with a tiny weight are dropped.
 func (c *ensembleSearch) optimizeWeights(truth algorithms.Data) {
 	const tiny = 0.03
-	const penalty = 15 // the penalty for moving a weight by 1 equals the error of about this many rows
+	const penalty = 15 // moving a weight by 1 costs as much as the best candidate's error on this many rows
 	c.normalize()
 	var offs [][]float64
 	off := make([]float64, len(truth.X)*max(1, truth.Labels)) // residuals of the ensemble
@@ -166,7 +166,7 @@ func (c *ensembleSearch) optimizeWeights(truth algorithms.Data) {
 	moved, change := make([]float64, len(offs)), make([]float64, len(off))
 	for range 20 {
 		for a, to := range c.candidates {
-			for b, from := range c.candidates[:a] { // coordinate descent: the error is quadratic in the weight moved
+			for b, from := range c.candidates[:a] { // move weight from b to a; the error is a parabola with its minimum at step
 				floats.SubTo(change, offs[a], offs[b])
 				step := -(floats.Dot(off, change) + cost*(moved[a]-moved[b])) / (floats.Dot(change, change) + 2*cost)
 				step = max(-to.Share, min(step, from.Share))

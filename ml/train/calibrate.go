@@ -16,8 +16,8 @@ type calibration struct {
 	Power float64 `json:"power"` // inverse temperature: above 1 sharpens the probabilities, below 1 flattens them
 }
 
-// calibrate chooses the calibration with the smallest log loss on held-out rows. It adds one confidently wrong pseudo-row,
-// so that a model without errors does not become fully certain.
+// calibrate chooses the calibration with the smallest log loss on held-out rows. It adds one imaginary row on which the model
+// is certain but wrong. Otherwise a model that made no errors would be calibrated to full certainty.
 func calibrate(probabilities [][]float64, y []int) calibration {
 	wrong := make([]float64, len(probabilities[0]))
 	wrong[0] = 1

@@ -11,7 +11,8 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// newFacts compares out-of-fold predictions with a constant baseline. tested is the number of independent rows.
+// newFacts compares out-of-fold predictions with a baseline that always predicts the median, or the most common label. tested
+// is the number of independent rows.
 func newFacts(answers [][]float64, truth algorithms.Data, labels []string, tested int) *ml.Facts {
 	truth.Labels = len(labels)
 	f, fixed := &ml.Facts{}, baseline(truth)

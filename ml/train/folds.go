@@ -32,7 +32,7 @@ func keysIfLarge(t *dataset.Dataset) []uint64 {
 	return t.Keys()
 }
 
-// lowestKeys keeps the at most n rows with the lowest keys, in their given order. keys may be nil if len(rows) <= n.
+// lowestKeys returns up to n rows, those with the lowest keys, in their given order. keys may be nil if len(rows) <= n.
 func lowestKeys(rows []int, keys []uint64, n int) []int {
 	if len(rows) <= n {
 		return rows
@@ -110,8 +110,8 @@ func countUnits(d algorithms.Data, rows []int) int {
 	return len(rowmatch.Count(rows))
 }
 
-// newFolds returns the test rows of five folds, like StratifiedGroupKFold with d.Units as the groups. For a large table it
-// returns fewer folds, with about enoughRows rows in total, or minUnits groups if that is more.
+// newFolds returns the test rows of five folds, like StratifiedGroupKFold with d.Units as the groups. A large table is tested
+// only in part: it gets fewer folds, with about enoughRows rows in total, or minUnits groups if that is more.
 func newFolds(d algorithms.Data, seed uint64) [][]int {
 	byLabel := unitsByLabel(d, seed)
 	n, units := len(d.X), slices.Concat(byLabel...)
@@ -123,7 +123,7 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 		for at := range indexes {
 			indexes[at] = (dealt + at) % all
 		}
-		if dealt += len(indexes); d.Keys != nil { // fill fold after fold, so that the folds that are kept get the lowest d.Keys
+		if dealt += len(indexes); d.Keys != nil { // give the lowest keys to the first folds, since only those are kept
 			slices.Sort(indexes)
 		}
 		for at, k := range indexes {

@@ -21,8 +21,8 @@ const (
 	triedRows    = 500   // number of held-out rows that are predicted again for each column
 	aloneRows    = 2000  // rows sampled for the leakage check, which fits models on the suspect columns alone
 	maxLeaking   = 6     // largest set of columns that is checked for target leakage
-	leakageFrom  = 0.98  // accuracy or R² from which columns are suspected of leakage
-	exactFrom    = 0.998 // accuracy or R² from which the target seems to be computed from the columns
+	leakageFrom  = 0.98  // columns that alone reach this accuracy or R² are suspected of leakage
+	exactFrom    = 0.998 // if they reach this, the target is probably computed from them
 )
 
 // A permutationTest measures permutation importance: it predicts held-out rows again, with one column's cells taken from other
@@ -90,8 +90,8 @@ func squaredErrors(answers [][]float64, truth algorithms.Data) (errors []float64
 }
 
 // result adds the most important columns, and any that leak the target, to f and returns f. A model that is no better than
-// the baseline has no important columns. Leaking columns that are too many for a model card go into a copy of f, returned
-// instead.
+// the baseline has no important columns. f goes on the model card, which names at most ml.MaxNamedColumns columns. If more
+// leak together, result lists them in a copy of f, and returns the copy.
 func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	if f == nil || len(r.errors) == 0 {
 		return f
@@ -138,8 +138,9 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 // leaksTarget reports whether a few columns alone predict nearly every row (target leakage), and returns their accuracy or
 // R².
 //
-// An easy data set can look like leakage. But there some predictions stay wrong, and the remaining columns predict well
-// too: they avoid 50% of a constant prediction's error in the crabs data set, 70% in penguins and 96% in hawks.
+// A few columns can also predict an easy data set well. But then some predictions stay wrong, and the other columns predict
+// well too. So a set of several columns counts as leakage only if the others predict poorly. For comparison, the others avoid
+// 50% of the constant baseline's error in the crabs data set, 70% in penguins and 96% in hawks.
 func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone float64, ok bool) {
 	if len(r.sample.X) < minUnits || len(few) == len(r.columns) {
 		return 0, false

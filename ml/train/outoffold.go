@@ -21,9 +21,10 @@ type OutOfFold struct {
 // FittedOn reports whether New has fitted m on t. m may be nil.
 func (m *Model) FittedOn(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
 
-// CrossValPredict returns out-of-fold predictions for t from clones of m. If m was fitted on t, they are those from which
-// its reported score was computed. If m is nil or an external model, a model of kind Auto is used instead. The optional
-// blur returns an altered version of a held-out row, such as its cluster's mean, which is predicted too.
+// CrossValPredict returns out-of-fold predictions for t, from models of m's kind and parameters. If m was fitted on t, these
+// are the predictions behind the score on its card. If m is nil or not from this package, the kind Auto is used.
+//
+// blur may be nil. It returns an altered version of a held-out row, such as its cluster's mean, to predict for Blurred.
 func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (OutOfFold, error) {
 	f, _ := m.(*Model)
 	if blur == nil && f.FittedOn(t) {

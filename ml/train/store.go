@@ -30,8 +30,8 @@ func checkSize(file []byte) error {
 	return nil
 }
 
-// modelFile is the content of a model file, stored as compressed JSON. It is generic so that Load can put off decoding the
-// model card and the classifier.
+// modelFile is the content of a model file, stored as compressed JSON. Save uses the real types as its type parameters. Load
+// uses json.RawMessage, and decodes the card first, because the card says which kind of classifier follows.
 type modelFile[Card, Classifier any] struct {
 	Format      string      `json:"format"`
 	Version     int         `json:"version"`

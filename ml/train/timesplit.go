@@ -13,8 +13,8 @@ import (
 	"caucus/ml/dataset"
 )
 
-// A timeSplit trains on the older rows and evaluates on the newest fifth. Random folds hide drift over time, because each
-// held-out row has training rows before and after it.
+// A timeSplit trains on the older rows and tests on the newest fifth, to find out whether the data drifts over time. Random
+// folds cannot show that, because the model then also trains on rows that are newer than the test rows.
 type timeSplit struct {
 	card   ml.Later
 	rows   []int     // the newest rows; nil if there are no dates, or too few rows

@@ -62,7 +62,7 @@ func (m *Model) Card() ml.Card { return m.card }
 // card does.
 func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
 
-// From veryLarge rows on, a model is not refitted on all rows after validation, because the held-out rows would add little.
+// With veryLarge rows or more, the model from cross-validation is kept. Refitting it with the held-out rows would add little.
 const veryLarge = 500_000
 
 // New fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
@@ -198,7 +198,7 @@ func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	return d
 }
 
-// DistinctRows returns the number of distinct training rows. It is 0 for the copy of a teammate's model.
+// DistinctRows returns the number of distinct training rows. It is 0 for a teammate's copy: see WithoutFingerprints.
 func (m *Model) DistinctRows() int { return len(m.trained) }
 
 // Predict predicts a label or a number for each row.

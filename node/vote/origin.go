@@ -4,14 +4,16 @@ package vote
 // model's quality.
 type Origin uint8
 
-// The asker is the node that evaluates members on rows with known answers. A member reports only NewRow, HeldOut, Learnt or
-// KnowsPart; the asker assigns the other origins.
+// The asker is the node that tests members on rows with known answers. "Out of fold" means predicted by a model that was
+// fitted without the row.
+//
+// A member reports only NewRow, HeldOut, Learnt or KnowsPart. The asker assigns the other origins.
 const (
 	NewRow        Origin = iota // the row is neither in the asker's table nor in the member's
 	HeldOut                     // out of fold, from cross-validation that Caucus ran in the node or in a notebook
 	Reported                    // out of fold according to the model's owner, but unverified
 	Confirmed                   // like Reported, and the member's score on new rows confirms it
-	SharedRow                   // out of fold, on a row that the asker's and the member's different tables both contain
+	SharedRow                   // out of fold; the member's table differs from the asker's, but both have this row
 	OtherRows                   // the row is in the asker's table, and the member's model was trained on another table
 	GroupMean                   // the member saw only the centroid of the row's cluster, not the real row
 	StandIn                     // another model's vote, substituted for a missing one
@@ -19,7 +21,7 @@ const (
 	KnowsPart                   // the member was trained on some of the asked rows, but does not say which
 	Unchecked                   // the row is in the asker's table, and the model's training data is unknown
 	OtherColumns                // the member has the asker's rows, but needs a column that is absent or different there
-	SuspectedLeak               // the member scores far better than the asker's model, and than its own model card says
+	SuspectedLeak               // the member's score is far better than both the asker's model and its own card suggest
 	Refuted                     // the member did much worse on new rows than on rows that it may have trained on
 )
 
@@ -29,9 +31,9 @@ type Use uint8
 // The uses are bit flags.
 const (
 	Rank       Use = 1 << iota // score and rank the voter
-	RaiseTrust                 // let the voter's learnt weight rise, even above that of the best verified member
+	RaiseTrust                 // fit the voter's trust (its learnt weight) freely, so that it can rise above all others
 	LowerTrust
-	Answer       // count in the team's predictions for this node's rows, on which the vote weights are tuned
+	Answer       // be part of the team's answers on test rows, which tune how the votes are combined
 	CheckLeakage // test whether the voter's score is implausibly good
 )
 

@@ -12,14 +12,14 @@ type Ballot struct {
 
 	Number        float64 // the prediction in regression
 	Margin        float64 // half the width of the 90% prediction interval; 0 if unknown
-	OverallMargin float64 // like Margin, but one value for the whole model; Margin may be larger for large predictions
+	OverallMargin float64 // the model's margin over all rows, whereas Margin may grow with the predicted number
 	ExtraMargin   float64 // added to the margin if the row is outside the member's training range
 
 	Weight       float64 // relative weight, set by weight.Weigh; ignored by Majority
-	MissingShare float64 // share of the model's feature importance that the row has no usable value for
-	MissingLoss  float64 // skill lost because the question lacks whole columns: from 0 (none) to 1 (no better than a constant)
+	MissingShare float64 // total feature importance of the row's missing or unreadable values, from 0 to 1
+	MissingLoss  float64 // how much worse the model is without the columns that no asked row has: 0 to 1 (useless)
 	TableID      int     // equal for members trained on the same table; 0 if no other member has it
-	PoolID       int     // like TableID, but only among members that also share credible out-of-fold predictions for that table
+	PoolID       int     // like TableID, but only for members whose out-of-fold predictions on that table are believed
 	OwnRowScore  float64 // how much the row resembles this node's training rows, from 0 to 1; 0 on teammates' ballots
 	OtherCodes   bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1
 
@@ -134,8 +134,8 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 	return r
 }
 
-// Decided reports whether the pending votes cannot change the label. pending is their number for Majority, and their total
-// weight for Soft.
+// Decided reports whether the label is final, however the missing members vote. pending is their number for Majority, and
+// their total weight for Soft.
 func (r Result) Decided(pending float64) bool {
 	return r.Label >= 0 && r.Lead > pending+epsilon
 }

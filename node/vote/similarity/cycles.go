@@ -33,8 +33,7 @@ func (k *Index) addCycles(p *Summary) {
 	}
 }
 
-// setGroupCycles copies into m the mean sine and cosine of each date cycle (such as the hour), for each of p's clusters of
-// rows.
+// setGroupCycles fills in the cyclic features of m's clusters: the mean sines and cosines that member p has published.
 func (k *Index) setGroupCycles(p *Summary, m weight.MemberData) {
 	for j, c := range k.cyclesOf(p) {
 		if i := slices.Index(k.cycles, c); i >= 0 {

@@ -31,7 +31,7 @@ type Index struct {
 	first      []int       // where each column starts in the one-hot encoded feature vector
 	categories []map[string]int
 	cycles     []cycle
-	own        [][]int // k.sources for this node's own column names, cached
+	own        [][]int // cached result of Index.sources for a request with this node's own column names
 
 	byKey columnsByKey
 }
@@ -187,8 +187,8 @@ func (k *Index) sources(asked question.Names) [][]int {
 	return sources
 }
 
-// Locate returns each row's similarity to the members' data. For new rows, groups is nil. For this node's training rows it
-// gives each row's cluster, so that the row can be left out of that cluster's mean.
+// Locate returns each row's similarity to the members' data. For new rows, groups is nil. For this node's training rows,
+// groups[i] is the cluster of row i, so that the row can be left out of that cluster's mean.
 func (k *Index) Locate(asked question.Rows, groups []int) []weight.Location {
 	sources := k.own
 	if sources == nil || !slices.Equal(asked.List, k.members[0].Names.List) {

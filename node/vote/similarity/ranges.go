@@ -8,9 +8,9 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// RowsFor converts the rows to the columns of the member with the given index. A value that this member would reject, but a
-// teammate accepts, is clipped to this member's bounds: a model of plums would take 900 grams for a typo, although a
-// teammate knows melons. A value outside all members' bounds is unchanged.
+// RowsFor converts the rows to the columns of the member with the given index. If this member would reject a value as
+// implausible but a teammate accepts it, the value is clipped to this member's bounds. For example, a model trained on plums
+// would reject 900 grams as a typo, but a teammate has melons. A value outside all members' bounds is unchanged.
 func (k *Index) RowsFor(member int, asked question.Rows) []ml.Row {
 	p := k.members[member]
 	out, copied := k.Read(p.Card, p.Names, asked), false
@@ -37,8 +37,8 @@ func (k *Index) RowsFor(member int, asked question.Rows) []ml.Row {
 	return out
 }
 
-// A border is an end of this node's range in a numeric column, beyond which a teammate's median lies: this node's houses
-// end at 120 m², say, and a teammate's typical house has 200. Dates don't count.
+// A border is the minimum or maximum of one of this node's numeric columns, if a teammate's median lies beyond it. For
+// example, this node's largest house has 120 m², and a teammate's median is 200 m². Date columns have no borders.
 type border struct {
 	*ml.Column         // this node's column
 	side       float64 // 1 if the teammate's values are higher, -1 if they are lower
@@ -62,8 +62,8 @@ func (b border) beyond(x float64) float64 {
 	return min(b.side*(x-b.Max), b.side*(x-b.Min)) / (b.Max - b.Min)
 }
 
-// Within rates whether a row lies in this node's value ranges rather than a teammate's. It is 1 inside or just outside
-// them, and falls to 0 as a value moves far out towards a teammate's data.
+// Within returns 1 if the row's values are inside this node's training ranges, or just outside. The result falls to 0 as a
+// value moves further past a border, towards a teammate's data. It scales the extra weight of this node's own vote.
 func (k *Index) Within(asked question.Rows, row int) float64 {
 	within := 1.0
 	for _, b := range k.borders {

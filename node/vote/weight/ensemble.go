@@ -74,9 +74,9 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 	return r
 }
 
-// minSelfWeight returns the extra weight, usually 0, that this node's vote needs to keep the answer within maxShift margins
-// of error of it. This guards a SelfWeight fitted on cluster means, which hide rare rows where the team is far off. Such
-// rows often have large targets, so the limit uses OverallMargin, which does not grow with the prediction.
+// minSelfWeight returns the least self weight that keeps the answer within maxShift margins of error of this node's vote;
+// usually 0. A SelfWeight fitted on cluster means can be too low, because means hide the rare rows on which the team is far
+// off. Those rows often have large targets, where Margin is wide too, so the limit uses OverallMargin instead.
 func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
 	limit, apart := maxShift*(cmp.Or(own.OverallMargin, own.Margin)+own.ExtraMargin), math.Abs(team.Number-own.Number)
 	if own.Margin == 0 || apart <= limit {
@@ -95,9 +95,9 @@ func muteOtherCodes(ballots []vote.Ballot) []vote.Ballot {
 	return ballots
 }
 
-// selfShares returns each ballot's share of the extra weight reserved for this node's vote. Teammates trained on the same
-// table (equal PoolID) share it by weight. Otherwise an extra weight fitted to outvote one poor teammate would silence the
-// good ones too.
+// selfShares divides the self weight among this node and the teammates trained on the same table (equal PoolID), in
+// proportion to their weights. If this node kept it all, a high self weight fitted to outvote one poor teammate would also
+// silence the good ones.
 func selfShares(ballots []vote.Ballot, own int) []float64 {
 	side := make([]float64, len(ballots))
 	for i, b := range ballots {
@@ -145,8 +145,8 @@ func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 }
 
 // power returns the exponent with which Sharpen makes the mean probabilities more confident. It is f.Power for independent
-// voters and balanced classes. It falls as more pairs of voters share a training table, since their agreement proves less,
-// and with class imbalance, where sharpening would push every answer towards the common label.
+// voters and balanced classes. It is lower if voters share a training table, since their agreement proves less. It is also
+// lower for imbalanced classes, where sharpening would push every answer towards the common label.
 func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	pairs := 1 - floats.Dot(weights, weights)
 	if pairs <= 0 || f.Power == 0 { // a single model needs no sharpening

@@ -24,8 +24,8 @@ type Row struct {
 	GroupMeanShift float64       // change in this node's predicted number when the row is replaced by its cluster's mean
 }
 
-// Ballots returns the votes without abstentions. The caller must not modify them: they are usually not copied, since copies
-// would be half of an exam's memory.
+// Ballots returns the votes without abstentions. The caller must not modify the result: it is r.Votes itself if nobody
+// abstains, since copies would be half of an exam's memory.
 func (r Row) Ballots() []vote.Ballot {
 	for i := range r.Votes {
 		if r.Votes[i].Abstain != "" {
@@ -66,9 +66,9 @@ func (e Exam) medianError() float64 {
 	return max(errors[len(errors)/2], tiny)
 }
 
-// FitTrust returns a multiplier for each voter's weight, with mean 1. They are fitted like mixture weights, by
-// expectation-maximisation: a voter gains if it contributes more to the probability of the true answers than its weight
-// suggests.
+// FitTrust returns a multiplier for each voter's weight; their mean is 1. It fits them like the weights of a mixture model,
+// by expectation-maximisation (EM). A voter's multiplier rises if its share of the probability that the team gives to the
+// true answers is larger than its share of the weight.
 func (e Exam) FitTrust(voters int) []float64 {
 	const steps = 200
 	trust, likelihoods := slices.Repeat([]float64{1}, voters), e.likelihoods()
@@ -90,8 +90,8 @@ func (e Exam) FitTrust(voters int) []float64 {
 	return trust
 }
 
-// accumulate is the E-step for one row. It adds voter j's share of the true answer's likelihood to earned[j], and its share
-// of the vote weight to promised[j].
+// accumulate is FitTrust's expectation step for one row. earned[j] gets voter j's share of the true answer's likelihood.
+// promised[j] gets its share of the weight divided by trust[j], so that earned[j]/promised[j] is the new trust.
 func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
 	for j, x := range likelihoods {
@@ -138,7 +138,8 @@ func (e Exam) Answers(f Formula) []vote.Result {
 	return answers
 }
 
-// FitPower calibrates the team's probabilities like temperature scaling: its result minimises a penalised log loss.
+// FitPower returns the Formula.Power with the lowest log loss on e (temperature scaling). With few rows, a penalty keeps the
+// result near DefaultPower.
 func (e Exam) FitPower(labels int, skew float64) float64 {
 	answers := e.Answers(Formula{Labels: labels, Power: DefaultPower, Skew: skew})
 	best, minLoss := DefaultPower, math.Inf(1)

@@ -13,7 +13,7 @@ type Importance struct {
 	columns []ml.Column
 	shares  []float64 // each column's importance; they add up to 1
 	width   float64   // width of the target's range in the training data
-	losses  []float64 // for each column, how much of its lead over a dummy predictor the model loses without it, as a fraction
+	losses  []float64 // per column, the cost of lacking it: from 0 (none) to 1 (the model is no better than a constant)
 }
 
 // ImportanceOf rates each column by how well it alone predicts the target, or all equally if the model card does not say.
@@ -48,11 +48,11 @@ func (n Importance) MissingShare(row ml.Row) (part float64) {
 	return min(part, 1-Negligible)
 }
 
-// Missing columns are ignored unless they cost a model at least this fraction of its lead over a dummy predictor.
+// A total loss below minMissingLoss is ignored. The scale is that of Importance.losses.
 const minMissingLoss = 0.3
 
-// MissingColumns names a few columns that are missing or unreadable in all rows, the most important first. missingLoss is
-// the fraction of its lead over a dummy predictor that the model loses without them, or 0 if below minMissingLoss.
+// MissingColumns names a few columns that are missing or unreadable in all rows, the most important first. missingLoss says
+// how much worse the model is without them: 1 means no better than a constant prediction. Below minMissingLoss it is 0.
 func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss float64) {
 	var lacking []int
 	loss := 0.0

@@ -10,8 +10,9 @@ import (
 	"caucus/node/vote"
 )
 
-// pooled replaces the predictions of members with the same training table (equal PoolID) by their weighted mean. There is
-// no need to trim outliers among them: they use the same unit, and each one's accuracy has been measured.
+// pooled replaces the predictions of members with the same training table (equal PoolID) by their weighted mean, so that the
+// trimmed mean treats them as one vote. Trimming guards against a member with another unit or poor accuracy, but these
+// members have the same unit, and their accuracy has been measured.
 func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
 	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.PoolID != 0 }) {
 		return ballots
@@ -55,9 +56,9 @@ func trimmedWeights(ballots []vote.Ballot, weights []float64) []float64 {
 	return parts
 }
 
-// number returns the regression result. The prediction is the ballots' mean under the trimmed weights (parts); its margin
-// and the agreement use the untrimmed ones. The more the row resembles this node's rows (ownRowScore, from 0 to 1), the
-// closer the margin is to the one measured on them.
+// number returns the regression result. The predicted number is the ballots' mean weighted by parts, the weights after
+// trimming. The margin and the agreement use weights, those before trimming. As ownRowScore goes from 0 to 1, the margin
+// moves to f.Spread, which was measured on this node's rows.
 func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowScore float64) vote.Result {
 	first := ballots[floats.MaxIdx(parts)].Number
 	r, known := vote.Result{Number: first, Weights: parts}, 0.0

@@ -21,7 +21,8 @@ func (r Row) residuals(shares []float64, number float64) []float64 {
 }
 
 // FitSelfWeight returns how far to move the team's answers towards this node's votes, from 0 to 1. Least squares give an
-// estimate and its variance. The result is the posterior mean, so that a few rows hardly change the team's answer.
+// estimate and its variance, which posteriorMean combines with a prior (see priorZero). So the fewer rows there are, the less
+// the estimate counts.
 func (e Exam) FitSelfWeight(team []vote.Result) float64 {
 	residuals, directions := make([][]float64, len(e)), make([][]float64, len(e))
 	gain, squares := 0.0, tiny
@@ -62,9 +63,8 @@ func (e Exam) priorZero() float64 {
 	return priorZero
 }
 
-// IsShiftedFrom detects covariate shift: it reports whether e's rows lie significantly further from this node's training
-// clusters than the training rows (table) do. Without this check, the score in bench/joint drops by 0.8 in the case with
-// labelled rows and imbalanced classes.
+// IsShiftedFrom reports whether e's rows lie significantly further from this node's training clusters than the training rows
+// (table) do: covariate shift. Without this check, bench/joint scores 0.8 less with labelled rows and imbalanced classes.
 func (e Exam) IsShiftedFrom(table Exam) bool {
 	usual, further := 0.0, make([]float64, len(e))
 	for _, row := range table {
@@ -83,7 +83,7 @@ func posteriorMean(measured, variance, none float64) float64 {
 	chances := slices.Repeat([]float64{(1 - none) * (1 - priorOne) / float64(len(parts))}, len(parts))
 	chances[0] += none
 	chances[len(parts)-1] += (1 - none) * priorOne
-	nearest := min(max(measured, 0), 1) - measured // shifts the exponent, so that not all terms underflow to 0
+	nearest := min(max(measured, 0), 1) - measured // cancels out in the mean, but keeps Exp from returning 0 for every part
 	for i, part := range parts {
 		chances[i] *= math.Exp((nearest*nearest - (part-measured)*(part-measured)) / (2 * variance))
 	}

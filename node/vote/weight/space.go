@@ -43,7 +43,8 @@ type Location struct {
 // A Space estimates how many training rows each member has near a given row. It is a kernel density estimate over the
 // members' clusters of training rows (Groups), which are numbered member by member, starting with this node's.
 //
-// A cluster counts less the further it lies beyond the nearest one. The bandwidth is wider where training rows are sparse.
+// The nearest cluster counts in full. Another one counts less, the more its distance exceeds the nearest one's. The
+// bandwidth, which sets how fast that happens, is wider where training rows are sparse.
 type Space struct {
 	members    []MemberData
 	first      []int            // index of each member's first group, followed by the number of groups
@@ -55,7 +56,7 @@ type Space struct {
 	share      []float64        // each member's share of all rows
 	tables     map[string][]int // members that trained on the same table, keyed by its hash
 	neighbours int              // number of nearest groups that set the bandwidth
-	credit     bool             // some group has Scores
+	credit     bool             // true if any group has Scores
 	lacks      bool             // this node has groups, but lacks some of the team's columns
 }
 
@@ -156,7 +157,8 @@ func (s *Space) Locate(rows [][]Cell, groups []int) []Location {
 	return locations
 }
 
-// leaveOut corrects the distance to a group of n rows as if the row were not in it: the mean is n/(n-1) times as far away.
+// leaveOut corrects the row's distance to its own group, as if the row were not in it. Removing one of n rows moves the
+// group's mean away from that row, to n/(n-1) times the distance.
 func (s *Space) leaveOut(distances []float64, row []Cell, group int) {
 	squares := 0.0 // the x² term that Space.distances omits
 	for _, cell := range row {
@@ -181,8 +183,8 @@ func (s *Space) ownCells(row []Cell) (own []Cell) {
 	return own
 }
 
-// distances finds how far each group is from a row: the sum of (x-m)² over the columns that are known, which is
-// x² - 2xm + m². Only differences count, so x² is left out: it is the same for all groups.
+// distances sets out to each group's squared distance from a row, minus a constant. For a known cell x and a group mean m,
+// (x-m)² = x² - 2xm + m². The x² is left out: it is the same for all groups, and only differences between groups matter.
 func (s *Space) distances(out []float64, row []Cell) {
 	copy(out, s.sums)
 	if len(out) == 0 {
@@ -250,7 +252,8 @@ func (s *Space) location(distances []float64, row []Cell) Location {
 	return p
 }
 
-// evenOut averages the similarity of members with the same training table, whose clusters can differ just by row order.
+// evenOut gives members with the same training table the same similarity, their mean. They know the same rows, but their
+// clusters may differ because clustering depends on the order of the rows.
 func (s *Space) evenOut(similarity []float64) {
 	for _, members := range s.tables {
 		mean := 0.0
@@ -312,7 +315,7 @@ func fillWithMean(values []float64) {
 // bandwidth returns the distance to the nearest group, and how far beyond it the row's neighbourhood extends.
 func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
 	type group struct{ distance, rows float64 }
-	var nearest [nearGroups]group // closest first; at 5 or more rows per cluster, they hold the nearRows rows needed below
+	var nearest [nearGroups]group // closest first; a cluster has at least 5 rows, so these are enough to reach nearRows
 	n, limit := 0, math.Inf(1)
 	for i, d := range distances {
 		if !(d < limit) {

@@ -10,8 +10,7 @@ import (
 // stays the same. This is stacking, with a ridge penalty towards the old weights. It uses the rows on which all these
 // voters vote, and changes nothing if there are too few.
 //
-// It is needed because FitTrust stays too close to equal weights: on 150 rows, that gives up to 1.22 times the error of
-// stacking.
+// FitTrust alone stays too close to equal weights: on 150 rows, its error is up to 1.22 times that of stacking.
 func (e Exam) Stack(trust []float64, voters []int) {
 	products, rows := e.errorProducts(voters)
 	if rows < MinRows || len(voters) < 2 {
@@ -29,7 +28,8 @@ func (e Exam) Stack(trust []float64, voters []int) {
 	}
 }
 
-// errorProducts returns the Gram matrix of the voters' residuals, and the number of rows on which all of them voted.
+// errorProducts returns the dot product of the residuals of each pair of voters (a Gram matrix). It uses only the rows on
+// which all of them voted, and returns their number too.
 func (e Exam) errorProducts(voters []int) (products [][]float64, rows int) {
 	errors := make([][]float64, len(voters))
 	for _, row := range e {

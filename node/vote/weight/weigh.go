@@ -25,7 +25,7 @@ import (
 
 // Factors say how much one member counts for one row.
 type Factors struct {
-	Similarity  float64 // how much the row resembles the member's data, and how well its model does on such rows: Location.Weights
+	Similarity  float64 // the member's entry in Location.Weights: similarity x credit² in the package comment
 	Trust       float64
 	TrustCap    float64 // caps Trust if the question lacks columns that the model relies on; 0 means no cap
 	OwnRowScore float64 // this field and the next are copied to the vote.Ballot
