@@ -35,7 +35,9 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 		ev.Test = e.sentRows(&ev, e.HeldOut.NewFinder(), asked, answers, votes)
 		e.Test.Test.SetFolds(ev.Test)
 		for k, unit := range units {
-			ev.Test[k].Case = 1 + int(unit) // related rows share a Case; table rows use the same numbers, but are scored separately
+			// Related rows, such as one person's, share a Case. Table rows use the same numbers, which is harmless: the test and
+			// the table are never on one scoreboard.
+			ev.Test[k].Case = 1 + int(unit)
 		}
 	}
 	if ev.NeedsBaseline(nil) {
@@ -85,7 +87,7 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 
 // sentRows prepares for scoring the votes on rows that were sent to members: labelled rows, a hidden test or a test file.
 // If such a row is also in this node's table, members with the same table were trained on it, so their out-of-fold votes
-// are used. Only votes collected earlier are used, since asking for more now would reveal which rows are in the table.
+// from ev.Table replace their replies. Missing ones are not requested: that would reveal which sent rows are in the table.
 func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []judge.Row {
 	if asked.Len() == 0 {
 		return nil
@@ -103,7 +105,9 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 		hasHeldOut := judge.CanAskByIndex(m) && m.Lacks(filled) == ""
 		for k, row := range found {
 			b := &votes[k][j]
-			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound { // same table, so isOwnRow tells if m saw the row
+			// m says only that it was trained on some of the rows. If it has this node's table, isOwnRow tells which ones, so
+			// drop that claim and let OriginOf decide below.
+			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound {
 				b.Origin = vote.NewRow
 			}
 			if j == 0 { // this node: the row is its own if its table has it, or its model recognises it as a training row
@@ -119,8 +123,8 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 	return e.newRows(v, asked, answers, found, votes)
 }
 
-// newRows calls judge.NewRow for each row. inTable has each row's index in this node's training table, or -1, so that a row
-// does not count as its own neighbour.
+// newRows calls judge.NewRow for each row. inTable has each row's index in this node's training table, or -1. The index is
+// needed so that a training row does not count as its own neighbour when its similarity to the training data is measured.
 func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []judge.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {

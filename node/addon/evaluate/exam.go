@@ -113,8 +113,11 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 
 // debounce delays an evaluation until the team has stopped changing, a minute has passed, or a caller needs the result. It
 // returns the newest view. Every member evaluates every other, so a hundred nodes that join at once would otherwise be busy
-// with outdated evaluations. A class of students waits longer: some join while others are still training, and the hidden
-// test's leaderboard has priority. A student waits until a caller needs the result, since her requests would pass the teacher's tunnel.
+// with outdated evaluations.
+//
+// In a class the delay is longer: some students join while others are still training, and the hidden test's leaderboard
+// has priority. A student's node waits until a caller needs the result, unless Credits is set: its requests to the other
+// students would go through the teacher's tunnel.
 func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	e.isDelayed.Store(true)
 	defer e.isDelayed.Store(false)
@@ -167,7 +170,9 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 	}
 	e.last.Store(r)
 	trust := r.Trust
-	if v.AllTeammatesAway() || v.Self.IsFitting() && v.SharesTable() { // some votes are missing only for now, so keep the old trust
+	// Votes are missing only for a while if the teammates are offline, or if this node is still cross-validating on a table
+	// that they share. Keep the old trust meanwhile.
+	if v.AllTeammatesAway() || v.Self.IsFitting() && v.SharesTable() {
 		trust.Of = r.KeepTrust(v.Trust.Of)
 	}
 	e.team.Update(func(f *team.Facts) { f.Trust, f.OwnExam, f.Weights = trust, r.Own, r.Weights })
@@ -183,8 +188,9 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 
 // load restores the results that the node's previous run saved.
 func (e *Examiner) load() {
-	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"}) // the word changes the checksum, to discard old files with no verdict
-	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile))         // ignore the error: the first run has no file
+	// The constant "verdict" is hashed too, so that the files of older releases, which have no verdict, don't match.
+	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"})
+	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile)) // ignore the error: the first run has no file
 	if json.Unmarshal(text, &e.results) != nil || e.results.Card != crc32.ChecksumIEEE(card) {
 		e.results = results{Card: crc32.ChecksumIEEE(card)}
 	}

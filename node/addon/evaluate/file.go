@@ -19,7 +19,8 @@ import (
 	"caucus/node/vote"
 )
 
-// fileBatchRows is how many rows of a test file are held in memory at once: enough to tell if a model was trained on them.
+// fileBatchRows is about how many rows of a test file are scored at once. It limits the memory, and a batch is still large
+// enough to show whether a model was trained on its rows.
 const fileBatchRows = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its right answers.
@@ -87,8 +88,8 @@ func (e *Examiner) resultFor(v *team.View) *judge.Result {
 	return &r
 }
 
-// addFile adds a batch of a test file's rows to the scoreboard. If they change the evidence on whether a member has
-// leakage, the team is evaluated again.
+// addFile adds a batch of a test file's rows to the scoreboard, and saves what they show about each member's leakage (see
+// judge.FileResult). If that differs from what was saved before, the exam runs again.
 func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge.Row) {
 	if board.NeedsBaseline(rows) {
 		board.Baseline, _ = e.baseline(ctx, board.View) // on error, this node's model serves as the baseline

@@ -59,8 +59,8 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	return e.ownRows(v, q.Rows, inTable, votes), nil
 }
 
-// needsTable reports whether to cross-validate a stand-in model when this node's own has no out-of-fold predictions. They
-// are needed for a regression's prediction interval, and to compute the weights of teammates.
+// needsTable reports whether to cross-validate a stand-in model when this node's model has no out-of-fold predictions. Such
+// predictions are needed for a regression's prediction interval, and to compute the weights of teammates.
 func needsTable(v *team.View) bool {
 	isExamined := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
 	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isExamined)
@@ -119,8 +119,8 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	return means, nil
 }
 
-// onLentMeans collects votes from lent answers, for when their owners cannot be asked about this node's means. Each row gets
-// the answer to the owner's nearest mean.
+// onLentMeans collects votes for members that lent only their answers, in case they cannot be asked about this node's
+// cluster means. Lent answers include one for each of the lender's own cluster means; a row gets that of the nearest mean.
 func (e *Examiner) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows question.Rows, inTable []int) [][]vote.Ballot {
 	q := collect.Questions{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
 	q.Answerers = func(m *team.Member) []*team.Member {
@@ -158,9 +158,9 @@ func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, vot
 	return slices.DeleteFunc(all, func(row judge.Row) bool { return math.IsNaN(row.Number) })
 }
 
-// baselineModel chooses the reference model that members are compared with. That is this node's own if it is of kind
-// train.Auto or was not fitted on this table, like a loaded model file. Otherwise it is nil, which stands for a new
-// train.Auto.
+// baselineModel chooses the reference model that members are compared with. It returns this node's model if that is of kind
+// train.Auto, or was not fitted on this table (a loaded model file, say). Otherwise it returns nil, for which outOfFold
+// trains a new train.Auto model.
 func (e *Examiner) baselineModel(v *team.View) *train.Model {
 	if model, ok := v.Self.Model.(*train.Model); ok && (model.Card().Kind == train.Auto || !model.FittedOn(e.Table)) {
 		return model
@@ -181,8 +181,9 @@ func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Bal
 	return votes, nil
 }
 
-// outOfFold is like cross_val_predict on this node's table; a nil model means train.Auto. Each row is predicted both as it
-// is, and replaced by the mean of its cluster. Refitting is slow, so the result is cached.
+// outOfFold is like scikit-learn's cross_val_predict on this node's table; a nil model means train.Auto. Each row is
+// predicted twice: as it is (Answers), and replaced by the mean of its cluster (Blurred). The result is cached, since
+// refitting is slow.
 func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.OutOfFold, error) {
 	e.fitting.Lock()
 	defer e.fitting.Unlock()

@@ -88,7 +88,7 @@ func (k *keeper) board(to Audience) *api.Board {
 		if why := k.test.whyNotComparable(r); why != "" && to != archive {
 			r.Figure, r.Reason = 0, why
 		}
-		if id == v.Self.ID { // it may have a new name, and not be measured yet
+		if id == v.Self.ID { // use this node's current name: after a rename, r has the old one until the next measurement
 			r.Name = board.Keeper
 		}
 		entry := r.entry(id)
@@ -100,7 +100,7 @@ func (k *keeper) board(to Audience) *api.Board {
 	return board
 }
 
-// whyNotComparable says why an edit of the test has cost r its rank, or returns "". The archive still has its figure.
+// whyNotComparable says why r cannot be ranked after an edit of the test, or returns "". Marks still lists r's score.
 func (t *Test) whyNotComparable(r result) string {
 	if column := t.lacks(r.Columns); column != "" {
 		return "it was measured while the test still had the column " + column
@@ -150,8 +150,9 @@ func (r result) note() string {
 // referenceName matches the names that a reader could take for Board.Together or Board.Always.
 var referenceName = regexp.MustCompile(`(?i)\b(together|always)\b`)
 
-// rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. Members with the same name
-// get their id appended, except the test's owner, whose id is in keeper. So do those with a referenceName.
+// rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. A member's short id is
+// appended to its name if that matches referenceName, or if another member has the same name. In the second case, the
+// test's owner (whose id is keeper) keeps the plain name.
 func rank(board *api.Board, keeper string, isExact bool) {
 	loss := func(e api.Entry) float64 {
 		if board.IsNumber {

@@ -20,7 +20,7 @@ type Settings struct {
 	Dropped []string // columns excluded with --drop, at this start or the previous one
 	Learns  []string // if Source is nil, the columns of this node's training table
 	Test    *Test    // if Source is nil, the test file that members are asked about; may be nil
-	HasLent []string // columns of a table, if teammates were lent a model trained on all of its rows
+	HasLent []string // if this node has lent a model trained on all rows of a table, that table's columns
 
 	// Dates returns each row's date if the newest rows should become the hidden test, or nil. It is called when a test is
 	// drawn.
@@ -196,7 +196,8 @@ func (c *change) withholdTest() error {
 	return nil
 }
 
-// hideRows keeps the rows of the hidden test. It draws new ones if the user asks for that, or if too few are left.
+// hideRows decides which rows form the hidden test. The rows hidden so far stay hidden, unless the user asks for a new
+// contest or too few of them are left; then it draws new ones.
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
 	// A test saved by release 0.6.0 may be incomplete, and is then drawn again. That release drew the rows at each start,
@@ -246,8 +247,8 @@ func (c *change) begin() error {
 	return nil
 }
 
-// orderRows sorts the indexes of the rows to hand out. Another order gives other models, so the file's order counts only
-// when a row is new.
+// orderRows sorts the indexes of the rows to hand out. Row order affects training, so the rows keep their earlier order
+// even if the file was sorted since. Only if one of the rows has no Position yet do all of them take the file's order.
 func (c *change) orderRows(out []int) {
 	rows := c.table.Rows
 	if slices.ContainsFunc(out, func(i int) bool { return rows[i].Position == 0 }) {

@@ -77,9 +77,9 @@ func hasNewest(dates []float64, rows []int) bool {
 	return dates != nil && slices.Contains(table.Pick(dates, rows), slices.MaxFunc(dates, cmp.Compare)) // cmp.Compare puts NaN first
 }
 
-// units returns a number for each row, like the groups of GroupKFold: rows that must be hidden together share one. These
-// are one person's rows, or duplicates. If over 10% of the rows repeat and chance explains that, they do not count as
-// duplicates.
+// units returns a group number for each row, as in scikit-learn's GroupKFold: rows that must be hidden together share one.
+// A group is one person's rows, or duplicates of a row. If over 10% of the rows repeat and chance explains that, equal rows
+// are not grouped.
 func (c *change) units() []int32 {
 	t := c.Source.whole
 	if t.Units != nil {
@@ -94,8 +94,8 @@ func (c *change) units() []int32 {
 	case c.isOf060 || !c.Source.hasCopies():
 		clear(keys) // the zero key matches no other row
 	default:
-		// In regression, duplicates must have equal targets too. Labels are not compared: a member who got a row would then
-		// know that a test row with the same features has the other label.
+		// In regression, duplicates must have equal targets too. Class labels are not compared, so rows with equal features stay
+		// together. If they were split by label, a member who got one would know that its twin in the test has another label.
 		for i, number := range t.Numbers {
 			keys[i] += math.Float64bits(number)
 		}

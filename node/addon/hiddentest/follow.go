@@ -16,14 +16,14 @@ import (
 	"caucus/node/team"
 )
 
-// topicNextBoard is topicBoard as a long poll, since 0.7.0. It sends an Audience, a space, and the digest of the JSON that
-// the caller has. The reply comes once the leaderboard differs from that. It is compressed by zlib with the caller's JSON as
-// the dictionary, so little more than the change travels.
+// topicNextBoard is topicBoard as a long poll, since 0.7.0. The request is an Audience, a space, and the digest of the
+// leaderboard JSON that the caller has. The reply comes once the leaderboard has another digest. It is compressed by zlib
+// with the caller's JSON as the dictionary, so it is little larger than the change.
 var topicNextBoard = cluster.Topic{Name: "next-board", Question: topicBoard.Question, Answer: topicBoard.Answer}
 
 const (
 	checkInterval = time.Second     // how often the test's owner looks for a change, while somebody watches
-	pollInterval  = 2 * time.Second // how often an owner without topicNextBoard is asked
+	pollInterval  = 2 * time.Second // how often to poll a test's owner that is too old for topicNextBoard
 	maxBoardBytes = 4 << 20
 )
 
@@ -43,7 +43,7 @@ func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 }
 
 // boardOwner returns whose leaderboard this node shows, or "" if that member is offline or there is none. A node with a hidden
-// test shows its own, unless it was trained on a table that a teammate hands out.
+// test shows its own leaderboard, unless it is a student: its model was trained on a table that a teammate hands out.
 func (c *Contest) boardOwner(v *team.View) identity.ID {
 	m := c.keeperOf(v)
 	isStudent := c.Taken != nil || m != nil && m.HandsOut != "" && m.Match >= team.SameOrder

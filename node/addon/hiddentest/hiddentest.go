@@ -104,8 +104,8 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	return c, nil
 }
 
-// StartMeasuring starts scoring the members on this node's hidden test, if any. Call it after evaluate.Start, which lets this
-// node's model recognise its training rows.
+// StartMeasuring starts scoring the members on this node's hidden test, if any. Call it after heldout.Start and a
+// Team.Refresh, so that this node's model recognises its training rows.
 func (c *Contest) StartMeasuring() {
 	if c.keeper == nil {
 		return
@@ -118,9 +118,11 @@ func (c *Contest) StartMeasuring() {
 	})
 }
 
-// keeperOf returns the member that runs the team's contest, or nil. If several own a hidden test, the one that supplied
-// this node's training table wins; nobody can take over while it is offline, nor with another table while it pauses. Otherwise it
-// prefers a member that offers a table, and then the first one seen.
+// keeperOf returns the member that runs the team's contest, or nil. If several own a hidden test, it prefers the one that
+// supplied this node's training table, then one that hands out a table, then the first one seen.
+//
+// While the supplier is still in the team, it is hard to replace. If it is offline, keeperOf returns nil. If it is online
+// but keeps no test for now, only a member that hands out no table can run the contest.
 func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -166,7 +168,9 @@ func (c *Contest) seal() ([]byte, error) {
 			c.team.Log.Warn("the table is not handed out", "error", err)
 			return nil, err
 		}
-		if err := c.team.Context().Err(); err != nil { // too late: the next node may have read LastSent already
+		// Send nothing once this node is stopping. A restart may have checked LastSent before the note above was written, and
+		// the new node would then treat the sent rows as still secret.
+		if err := c.team.Context().Err(); err != nil {
 			return nil, err
 		}
 	}

@@ -67,8 +67,8 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 	return ""
 }
 
-// decides reports whether a column gives the answers away: its cells equal them, or equal cells always have equal answers,
-// on too many rows to be luck. The argument errors is the lowest error rate expected of the column if it does not leak.
+// decides reports whether a column gives the answers away: its cells equal the answers, or rows with equal cells always have
+// equal answers, too often to be luck. errors is the lowest error rate that a column without a leak could plausibly reach.
 func decides(cells, answers []string, errors float64) bool {
 	const luck = 1e-4
 	if slices.Equal(cells, answers) {

@@ -47,9 +47,9 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 	return s
 }
 
-// findTest returns the index of the test with the same rows as t, or -1. A test file still matches after sorting,
-// corrections or losing up to half of its rows. The rows of t then get their earlier ids. Of several tests, the exact match
-// wins, then the one that has lost the fewest rows, and then the latest.
+// findTest returns the index of the saved test with the same rows as t, or -1. A test file still matches after sorting,
+// corrections or losing up to half of its rows; t's rows then get the ids that they had in the saved test. If several tests
+// match, an exact match wins, then the one from which t lacks the fewest rows, and then the latest.
 func (s State) findTest(t *Test) int {
 	keyBeforeRenaming := t.keyFor(cmp.Or(t.formerTarget, t.target))
 	found := -1
@@ -76,7 +76,7 @@ func (s State) findTest(t *Test) int {
 	return found
 }
 
-// match pairs each row of the test file t with one of kept. It returns nil if t is no version of that file.
+// match pairs each row of the test file t with a row of the saved test. It returns nil unless t is an edited version of it.
 func (kept keptTest) match(t *Test) *matching {
 	if kept.Cells == nil || t.cells == nil || kept.Target != t.target || kept.IsNumber != t.isNumber {
 		return nil
@@ -134,11 +134,11 @@ type result struct {
 	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
 	Table   string `json:"table,omitempty"`   // digest of the table that was handed out
 
-	Latest sitting `json:"latest,omitzero"` // newer than Figure if that has outlasted an edit
+	Latest sitting `json:"latest,omitzero"` // the last time the model was asked; may be newer than Figure: see outlastsEdit
 
-	// Going back to an earlier model is no new try. Added in 0.7.0.
+	// These fields let a member go back to an earlier model without raising Tries. Added in 0.7.0.
 	Earlier []uint64 `json:"earlier_answers,omitempty"` // earlier values of Answers
-	Asked   uint64   `json:"asked,omitempty"`           // like Version, but rescoring does not change it
+	Asked   uint64   `json:"asked,omitempty"`           // Version when the model answered; rescoring leaves it unchanged
 
 	Updates int `json:"updates,omitempty"` // how often the member has had the joint score recomputed: see countUpdates
 
@@ -147,12 +147,12 @@ type result struct {
 	ByCopy          bool   `json:"by_copy,omitempty"`
 	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be rescored
 	HadOtherAnswers bool   `json:"other_answers,omitempty"` // rescored after most of the right answers had changed
-	HadOtherNumbers bool   `json:"other_numbers,omitempty"` // outdated, and perhaps in another unit
+	HadOtherNumbers bool   `json:"other_numbers,omitempty"` // outdated, and most numeric answers changed, perhaps to another unit
 	Lacks           string `json:"lacks,omitempty"`         // a column that the model needs, and did not get
 	NotNow          string `json:"not_now,omitempty"`       // why the member's current model has no score
 }
 
-// A sitting identifies what a model was asked, and what it answered.
+// A sitting identifies one run of a model on the test: what the model was asked, and what it answered.
 type sitting struct {
 	Test    uint64 `json:"test"`    // hash of the questions, their answers and the handed-out table
 	Model   uint32 `json:"model"`   // the member's Version
@@ -177,8 +177,8 @@ func readResults(path string) (results, error) {
 	return read, nil
 }
 
-// recordResult puts r on the leaderboard. The previous score stays if m did not answer, or if that score came from m's node
-// and r comes only from the local copy of m's model. It also stays if it outlasts an edit.
+// recordResult puts r on the leaderboard. m's previous score stays in three cases: m did not answer; the previous score came
+// from m's node, and r only from the local copy of its model; or m's model is unchanged and outlastsEdit holds.
 func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered bool) {
 	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
@@ -209,8 +209,8 @@ func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered 
 	k.save()
 }
 
-// outlastsEdit reports whether an unchanged model keeps its old result, as it would if it were away. It has learnt the
-// table as that was, so its answers to the edited rows do not show how good it is.
+// outlastsEdit reports whether an unchanged model keeps its old result after the test's owner has edited the table, as it
+// would if its member were offline. The model was trained before the edit, so its answers to edited rows would misjudge it.
 func (k *keeper) outlastsEdit(old, now result) bool {
 	switch {
 	case old.Reason != "" || old.ByCopy || k.test.lacks(old.Columns) != "" || len(now.Columns) > len(old.Columns):
@@ -221,8 +221,8 @@ func (k *keeper) outlastsEdit(old, now result) bool {
 	return old.Answers != now.Answers && old.Table != now.Table
 }
 
-// isUnchanged reports whether m is a teammate that still has the model of its old result. Two models of a notebook can
-// have the same card, so a notebook must also have kept running.
+// isUnchanged reports whether m is a teammate that still has the model that earned its old result. Two different models of a
+// notebook can have the same card, so an equal card is not enough: the answers or the member's Version must be equal too.
 func (k *keeper) isUnchanged(m *team.Member, old, now result) bool {
 	switch {
 	case old.Card != now.Card || m.ID == k.team.Folder.Key().ID():
@@ -300,9 +300,9 @@ func (k *keeper) teamNow() teamID {
 	return teamID{token.Digest([]byte("board")), number}
 }
 
-// followToken keeps results on the leaderboard when a member's removal changes the secret token that identifies the team.
-// Joining another team changes the token too, so they are kept only if this node did the removal (hasRemoved), or still
-// knows a member that was scored under the old token.
+// followToken moves results to the team's new teamID after a member's removal has changed the token, so that members still
+// see them. Joining another team changes the token too, and then the results must not move. So they move only if this node
+// did the removal (hasRemoved), or still knows a member that was scored under the old token.
 func (k *keeper) followToken(hasRemoved bool) {
 	now := k.teamNow()
 	if now != k.teams[0] {

@@ -33,14 +33,14 @@ type modelID struct {
 	otherTask string
 }
 
-// votes are one model's predictions on the hidden test. If a member has given this node a copy, they are also
-// saved to disk, because they set the copy's voting weight while the member is offline.
+// votes are one model's predictions on the hidden test. If the member has lent its model, they are also saved to disk,
+// because they set the voting weight of the lent copy while the member is offline.
 type votes struct {
 	Predictions []ml.Prediction // nil if the model was not asked or did not answer
 	IsTooGood   bool            // the score suggests leakage, so it must not raise the member's voting weight
 	Key         uint64          // hash of the questions and the model's card; see keyOf
 
-	// Since 0.7.0, so that the votes outlast deleting rows of the test.
+	// These fields let votesOf reuse saved votes after rows were deleted from the test. Added in 0.7.0.
 	Card      uint64   // hash of the model's card
 	Questions []uint64 // hash of the row of each prediction
 }
@@ -98,7 +98,8 @@ func (k *keeper) open() {
 func (k *keeper) measureDue(_ context.Context, v *team.View) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	// Keep the reply of a member that restarts: it comes back with its old version for a moment.
+	// Forget only members that have left the team. A member that restarts shows its old version for a moment, and without its
+	// reply it would be measured again for that version.
 	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil && !k.team.Cluster.Knows(id) })
 	for id, r := range k.results {
 		if r.IsMailed && !r.IsRemoved && !k.team.Knows(id) {
@@ -116,8 +117,9 @@ func (k *keeper) measureDue(_ context.Context, v *team.View) {
 	k.followToken(false)
 }
 
-// answerer chooses who takes the hidden test for m: m itself, its mailed file or, with localOnly, its copy. If nobody can,
-// whyNot says why. There is no fallback if m fails. The test has no data of teammates, so their --members-only does not matter.
+// answerer chooses who takes the hidden test for m: m's node or, if m came as a file or localOnly is set, the local copy of
+// its model. If nobody can, whyNot says why. The copy is not tried when m's node fails. Unlike labelled rows, the test holds
+// no data of teammates, so their --members-only setting does not limit who is asked.
 func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":
@@ -229,7 +231,7 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	return predictions, said, r, nil
 }
 
-// keyOf hashes the test's questions and m's card. Saved votes with this key fit as they are.
+// keyOf hashes the test's questions, in order, and m's card. Saved votes with the same key can be used without reordering.
 func (k *keeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
 
 func hashCard(start uint64, m *team.Member) uint64 {

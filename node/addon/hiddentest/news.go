@@ -23,7 +23,7 @@ type News struct {
 	EndsContest  bool
 	IsLost       bool // the old contest ends because too few of its test rows are left in the new file
 	Drawn        int  // number of rows picked for the new hidden test
-	Asked, Known int  // new test rows that members may have seen before: only the features (Asked), or the answer too (Known)
+	Asked, Known int  // new test rows that members may have seen: Asked without the answer, Known with it
 	AreNewest    bool
 
 	Deleted     int  // hidden rows that the file no longer has

@@ -27,7 +27,9 @@ func (s *Source) inTest(exposures []exposure) []bool {
 	if !haveEqualRows(numbered, testNumbered) { // the row numbers distinguish the equal rows
 		found, rest = s.findEqual(numbered, testNumbered)
 	}
-	for _, equal := range similarRows(s.whole, rest) { // withhold only one match: the gap left by all would reveal the answer
+	// Withhold only one of the equal rows. If all rows with these features and this answer were missing from the training
+	// table, that gap would reveal the test row's answer.
+	for _, equal := range similarRows(s.whole, rest) {
 		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
 			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(exposures[a], exposures[b]) })] = true
 		}

@@ -15,8 +15,8 @@ import (
 	"caucus/node/team"
 )
 
-// topicMark asks the hidden test's owner for the asker's own api.Mark. The question is the version of the asker's model.
-// The leaderboard has the same figure, but does not say which of a member's models it belongs to.
+// topicMark asks the hidden test's owner for the asker's own score, an api.Mark. The request is the asker's Member.Version.
+// The leaderboard has the same score, but does not say which of a member's models earned it.
 var topicMark = cluster.Topic{Name: "mark", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
 
 // AskMark returns the result of this node's model on the keeper's test. It waits until the model is measured.
@@ -58,7 +58,8 @@ func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
 	}
 	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id)}}
 	rank(board, "", false)
-	// The test's version is a hash of its answers. Without a secret in the digest, a member could check guesses against it.
+	// The test's version is a hash of its answers. The node's password is hashed in too, or a member could guess the answers
+	// and check each guess against the digest.
 	test := digest(fmt.Appendln(nil, k.team.Folder.Key().Password(), k.test.board, k.test.version, k.test.order))
 	return &api.Mark{Figure: board.Entries[0].Figure, Text: board.Entries[0].Text, Reason: r.Reason, Test: test}
 }
@@ -66,8 +67,8 @@ func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
 // MaxTries is how many of a member's models are remembered, by its own node and by the test's owner.
 const MaxTries = 50
 
-// earlierAnswers returns the value of now.Earlier. It forgets predictions that were scored on another version of the test,
-// since scoring them again tells the member something new.
+// earlierAnswers returns the value for now.Earlier: the hashes of the member's last MaxTries earlier sets of predictions.
+// The list restarts when the test changes. An old model then earns a new score, so going back to it counts as a try.
 func earlierAnswers(old, now result) []uint64 {
 	if old.Tries == 0 || old.Asked != now.Asked {
 		return nil

@@ -22,8 +22,8 @@ const (
 type row struct {
 	ID       uint64 // hash of the row's cells when first seen; unchanged by later edits
 	Side     side
-	Offer    int32 // first version (from 1) of the table offered to members that had this row, or 0; see State.wasSent
-	Position int32 // orders the rows of the offered table, from 1; 0 for a row that has no place there
+	Offer    int32 // State.Offers when the row was first offered to members, or 0; see State.wasSent
+	Position int32 // the row's position in the handed-out table, from 1; 0 if it has none
 	IsAbsent bool  // the row was deleted from the file
 	IsLearnt bool  // the test's owner trained their own model on the row while --hand-out was off
 }
@@ -84,8 +84,8 @@ func (r row) isHidden() bool    { return r.Side == hidden && !r.IsAbsent }
 func (r row) isHandedOut() bool { return r.Side == handedOut && !r.IsAbsent }
 func (r row) isWithheld() bool  { return r.Side == withheld && !r.IsAbsent }
 
-// hashed returns r in the form that rowmatch compares. Group breaks ties among identical rows: if the new file has fewer of
-// them, the ones given to members count as deleted first, and the test rows last.
+// hashed returns r in the form that rowmatch compares. Group breaks ties among identical rows: if the new file has fewer
+// copies of a row, the handed-out copies are taken as deleted first, and the hidden ones last.
 func (r *record) hashed() rowmatch.Version {
 	return rowmatch.Version{
 		Names: r.Names, Counters: r.Counters, Cells: r.Cells, Len: len(r.Rows),

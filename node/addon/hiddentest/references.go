@@ -19,22 +19,22 @@ import (
 	"caucus/node/team"
 )
 
-// references are the exact scores that a leaderboard shows beside its entries. They are saved, since the rows of a past
-// test are gone.
+// references are two scores that a leaderboard shows for comparison: of the members' joint answer (Together), and of always
+// giving the same answer (Always). They are saved unrounded, since a past test's rows are gone and cannot be scored again.
 type references struct {
 	Members  []identity.ID // whose votes are in Together; nil if there is no such score
 	Together float64
 	Answer   string // the answer of the constant baseline; empty if there is none
 	Always   float64
 
-	key        jointKey // identifies the results that they belong to
-	isWithheld bool     // there is no joint score, since no try has paid for it: see countUpdates
+	key        jointKey // identifies the results from which these scores were computed
+	isWithheld bool     // the joint score is not shown, because its updates are used up: see countUpdates
 }
 
-// A jointKey has two hashes of a leaderboard's results. Neither is 0.
+// A jointKey tells updateReferences whether the joint score needs recomputing, and whether that is allowed. Neither hash is 0.
 type jointKey struct {
-	models uint64 // of the predictions that count for the joint score
-	paid   uint64 // changes whenever one more joint score may be revealed
+	models uint64 // hash of the predictions that count for the joint score
+	paid   uint64 // hash that changes whenever one more joint score may be revealed: see countUpdates
 }
 
 const withheldNote = `"together" is hidden until somebody tries a new model: going back so often would tell too much about the test`
@@ -50,8 +50,8 @@ func readReferences(folder *state.Folder, board string) (r references) {
 	return r
 }
 
-// addTo puts the scores on a ranked leaderboard, rounded like its entries. A reader who may not see all the members in the
-// joint score gets none: a second score without these members would reveal more of the test.
+// addTo puts the scores on a ranked leaderboard, rounded like its entries. The joint score is left out if the board lacks
+// one of its members, as a guest's board may. Computing a second joint score without them would reveal more of the test.
 func (r references) addTo(board *api.Board, isExact bool) {
 	reference := func(name string, figure float64, models int) *api.Reference {
 		figure, text := formatScore(figure, board.IsNumber, isExact)
@@ -63,7 +63,7 @@ func (r references) addTo(board *api.Board, isExact bool) {
 	if r.Members != nil && !slices.ContainsFunc(r.Members, isMissing) {
 		board.Together = reference("together", r.Together, len(r.Members))
 	}
-	if r.isWithheld && isExact { // the note of an exact board is copied into everybody's marks
+	if r.isWithheld && isExact { // not in board.Note: the owner's exported marks repeat that note for each member
 		board.WhyNoTogether = withheldNote
 	} else if r.isWithheld {
 		board.Note = strings.TrimPrefix(board.Note+"; "+withheldNote, "; ")
@@ -78,8 +78,9 @@ func (r references) addTo(board *api.Board, isExact bool) {
 	board.Always.Answer = r.Answer
 }
 
-// countUpdates returns the value of now.Updates. Each joint score tells a little about the test's answers, and going back to
-// an earlier model is no try. So each try pays for two updates: its own, and one for going back.
+// countUpdates returns the value for now.Updates. Each recomputed joint score reveals a little about the test's answers.
+// Going back to an earlier model does not count as a try, so a member could probe the test by switching between old models.
+// To limit that, each try allows two updates: one for the new model, and one for going back.
 func countUpdates(old, now result) int {
 	if now.Answers == old.Answers && now.Reason == old.Reason && now.IsTooGood == old.IsTooGood {
 		return old.Updates
@@ -106,8 +107,9 @@ func (k *keeper) contributors() (counted results, key jointKey) {
 	return counted, jointKey{key.models | 1, key.paid | 1}
 }
 
-// updateReferences recomputes the references after the results have changed, until ctx ends. Entries don't wait for it,
-// and the changes that come during one run share the next. Showing an earlier score again reveals nothing, so that is free.
+// updateReferences recomputes the references whenever the results have changed, until ctx ends. It runs in the background,
+// so the members' own scores don't wait for it, and all changes during one run are handled by the next. A joint score that
+// was computed before is reused without using up an update (see countUpdates), since it reveals nothing new.
 func (k *keeper) updateReferences(ctx context.Context) {
 	measured := map[uint64]references{} // by jointKey.models
 	var spent uint64                    // jointKey.paid of the last measurement
@@ -136,7 +138,8 @@ func (k *keeper) updateReferences(ctx context.Context) {
 		k.saveVotes(referencesFile(k.test.board), r)
 		k.mu.Lock()
 		k.references = r
-		if _, now := k.contributors(); now == key && r.Members != nil { // after a change, r may have newer papers than key
+		// Cache r only if the results have not changed meanwhile. Otherwise r may include papers that key does not describe.
+		if _, now := k.contributors(); now == key && r.Members != nil {
 			measured[key.models] = r
 		}
 		k.mu.Unlock()
@@ -154,7 +157,7 @@ func (k *keeper) measureReferences(v *team.View, counted results) (r references)
 	}
 	isFinite := func(figure float64) bool { return figure < math.Inf(1) }
 	card := v.Self.Card.Card
-	if k.test.IsHidden { // members have the training rows, so their median needs no rounding
+	if k.test.IsHidden { // members have the training rows anyway, so use the unredacted card, with the exact median
 		card = v.Self.Model.Card()
 	}
 	answer := k.test.fixedAnswer(card, papers[v.Self.ID])

@@ -31,7 +31,8 @@ func (s routes) add() {
 	if atStart, taken := s.Setup.Now, s.test.Taken; atStart != nil && taken != nil {
 		s.Setup.Now = func() api.Setup {
 			setup := atStart()
-			if setup.Taken == taken.KeeperName { // after a PATCH, setup may be that of a node with another table
+			// Show the current name of the table's supplier. After PATCH /settings, setup may describe a node with another table.
+			if setup.Taken == taken.KeeperName {
 				setup.Taken = s.test.keeperName(taken.Offer)
 			}
 			return setup
@@ -40,7 +41,7 @@ func (s routes) add() {
 	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
 	s.Route("GET /board", server.Public, s.board).Doc(nil, api.Board{},
 		"How good each member is on the test that one of them keeps. It is null if nobody does.")
-	s.Route("POST /board/events", server.Public, s.guestEvents) // Cloudflare's quick tunnels hold back the events of a GET
+	s.Route("POST /board/events", server.Public, s.guestEvents) // POST, since Cloudflare's quick tunnels buffer a GET's events
 	s.Route("GET /marks", server.Owner, s.marks).Doc(nil, []api.Marks{},
 		"The board of each test that this node has kept, the oldest first.")
 	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(nil, "",

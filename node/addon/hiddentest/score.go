@@ -72,8 +72,8 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said p
 		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
 	case t.isGivenAway:
 	case v.Self.HandsOut != "" || m.Copy != nil:
-		// Only models trained on the contest's table, and local copies of models, are checked. Other members report the rows that
-		// they were trained on themselves, and may beat their model card just because their own data is harder.
+		// Check only models trained on the handed-out table, and local copies. Any other member's node reports which test rows
+		// it was trained on, and its model may beat the score on its card just because its own data is harder than the test.
 		r.IsTooGood = isTooGood(m, r.Figure, len(ballots))
 	}
 	return r
@@ -123,7 +123,8 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 		return r
 	}
 	hadOtherAnswers := 2*k.test.countCorrected(p, r.Figure) > k.test.Len()
-	if hadOtherAnswers && (k.test.isNumber || r.Table != k.test.table) { // the model may have learnt another unit or coding
+	// If most answers have changed, their unit or the meaning of the labels may have, and the old predictions don't fit.
+	if hadOtherAnswers && (k.test.isNumber || r.Table != k.test.table) {
 		r.HadOtherNumbers = k.test.isNumber
 		return r
 	}

@@ -181,8 +181,8 @@ func (t *HandOut) noteSent(folder *state.Folder) error {
 	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
 }
 
-// LastSent returns a value that changes when a version of the table is downloaded for the first time. A State that was
-// loaded before that takes rows for secret that have left.
+// LastSent returns a value that changes when a version of the table is downloaded for the first time. If it changes after
+// Load, the loaded State is stale: it still treats rows as secret that members have received.
 func LastSent(folder *state.Folder) string {
 	text, _ := os.ReadFile(filepath.Join(folder.Path(Dir), sentFile)) // ignore the error: most nodes have sent no table
 	return string(text)

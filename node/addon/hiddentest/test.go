@@ -30,7 +30,7 @@ type Test struct {
 	file     *sheet         // the raw rows; nil after Prepare
 	label    string         // name of the target column; if empty, it is guessed as "caucus evaluate" does
 	pictures []string       // a link to each row's picture; nil for a table
-	ids      []uint64       // private ID of each row; unaffected by --drop, so dropping a column counts as no new test or submission
+	ids      []uint64       // private ID of each row; --drop does not change it, so the test stays the same test
 	version  uint64         // hash of the test's rows and their answers
 	table    string         // digest of the table that is handed out with the test, or ""
 	columns  question.Names // the columns that the file has or once had, under their latest names

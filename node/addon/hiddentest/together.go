@@ -15,7 +15,7 @@ import (
 	"caucus/node/vote"
 )
 
-// A submission is what it takes to weigh a model's votes on the test after its member has left.
+// A submission has a model's card and its predictions on the test, to compute the joint score even after the member has left.
 type submission struct {
 	Card        []byte                   // a team.Card in JSON; nil if none was saved
 	Predictions map[uint64]ml.Prediction // keyed by row id; numbers are in the test's unit
@@ -72,7 +72,8 @@ func (t *Test) viewOf(self *team.Member, papers map[identity.ID]paper) *team.Vie
 	facts := team.Facts{Self: cluster.Member{ID: self.ID, Online: true}, Cards: map[identity.ID]*team.Profile{}}
 	for id, card := range cards {
 		card.Target = t.target // the column may have been renamed
-		// These fields arrive some time after the model, and the score must not depend on when a member was asked.
+		// A member publishes these fields some time after its model, so a saved card may or may not have them. Reset them, so
+		// that the score does not depend on when the member was asked.
 		card.Folds, card.Credit, card.LeakCheck = team.FoldsReady, nil, team.LeakCheck{}
 		facts.Cards[id] = team.NewProfile(card, 0, self.Model)
 		if id != self.ID {
@@ -92,7 +93,8 @@ func (t *Test) rowsFor(v *team.View) []judge.Row {
 	return rows
 }
 
-// SetFolds sets the Index of the test's rows. Copies of a row, and the rows of one person, get the same, and so share a fold.
+// SetFolds sets each row's Index, which selects its cross-validation fold. Duplicates of a row, and the rows of one person,
+// get the same Index, and so share a fold.
 func (t *Test) SetFolds(rows []judge.Row) {
 	indexes := map[uint64]int{}
 	for i := range rows {
@@ -107,9 +109,9 @@ func (t *Test) SetFolds(rows []judge.Row) {
 	}
 }
 
-// fixedAnswer returns the answer of the constant baseline, or "": the most common label, or the median, of the owner's
-// training rows. Members know that from its card, while the best answer for the test would tell them something new. If the
-// card has none, it is taken from the predictions of the owner's model.
+// fixedAnswer returns the answer of the constant baseline, or "": the most common label, or the median, of the training rows
+// of the test's owner. Members already know that from the owner's card, while the test's own most common answer would be a
+// leak. If the card does not have it, it is taken from the predictions of the owner's model (own).
 func (t *Test) fixedAnswer(card ml.Card, own paper) (answer string) {
 	switch {
 	case t.isNumber && card.Number.Min != card.Number.Max:

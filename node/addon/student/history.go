@@ -10,14 +10,15 @@ import (
 	"caucus/node/api"
 )
 
-// A task says whose table a node learns from, and what it predicts. Another task begins an empty history.
+// A task says whose table a node learns from, and what it predicts. When the task changes, the history starts empty.
 type task struct {
 	Keeper   identity.ID `json:"keeper"`
 	Target   string      `json:"target"`
 	IsNumber bool        `json:"is_number"`
 }
 
-// A history lists the tries at one task. It is the content of triesFile.
+// A history lists the tries at one task. A try is a model that the student has trained, and its mark is its score on the
+// hidden test. The history is saved in triesFile.
 type history struct {
 	task
 	Test    string    `json:"test"`     // the version of the test in the latest mark
@@ -77,7 +78,7 @@ func (h *history) best(withOutdated bool) int {
 	}).Number
 }
 
-// list returns the tries by number, with their flags set. None is the best while an outdated try has a better mark.
+// list returns the tries sorted by number, with their flags set. If an outdated try has the best mark, no try gets IsBest.
 func (h *history) list() []api.Try {
 	all, best := []api.Try{}, h.best(true)
 	for i, try := range h.Tries {

@@ -1,6 +1,6 @@
 // Package student serves a member that trains on a handed-out table: that table, and the models tried on it so far.
 //
-// It reads only the table that this node was given. So it cannot show a hidden row, also not on the teacher's node.
+// It reads only the table that this node was given, so it can never show a hidden row, not even on the teacher's node.
 package student
 
 import (

@@ -25,7 +25,7 @@ type tries struct {
 
 	mu       sync.Mutex
 	history  history
-	markedBy *team.Member // the test's owner when it gave the current mark; after its restart, the test may be another
+	markedBy *team.Member // the test's owner as of the current mark; if it restarts, the test may change, so ask again
 }
 
 func startTries(t *team.Team, c Config) *tries {
@@ -49,7 +49,8 @@ func startTries(t *team.Team, c Config) *tries {
 	return s
 }
 
-// tryOf describes the node's model. Its settings are never nil, since PATCH /settings would then keep the old values.
+// tryOf describes the node's model as a try. Its maps and slices are empty rather than nil: a student goes back to a try by
+// sending its Settings to PATCH /settings, where null would mean "keep the current value".
 func (c Config) tryOf(card ml.Card) api.Try {
 	try := api.Try{Table: c.Taken.Digest, Figure: card.Accuracy, Settings: api.Recipe{
 		Model: card.Kind, Params: map[string]string{},

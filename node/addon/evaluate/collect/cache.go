@@ -33,8 +33,8 @@ type Questions struct {
 	Keys      []uint64                          // hash of each row
 	Answerers func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model
 
-	// HeldOut, if set, fetches a member's out-of-fold predictions instead of sending it the rows. Copies of
-	// models with another table still predict the rows directly.
+	// HeldOut, if set, fetches the out-of-fold predictions of a member that has this node's table, so the rows are not sent.
+	// Any other answerer, such as the local copy of a model trained on another table, predicts the rows as usual.
 	HeldOut func(context.Context, *team.Member) ([]ml.Prediction, error)
 }
 
@@ -45,7 +45,8 @@ type source struct {
 	Copy bool
 }
 
-// A record has one model's cached predictions. They must stay valid when removing a member changes the team's secret token.
+// A record has one model's cached predictions. Model must not include anything derived from the team's secret token:
+// removing a member changes the token, and the predictions are still valid then.
 type record struct {
 	Model   uint64                   // hash of the model's card and this node's columns; a change invalidates Votes
 	Version uint32                   // Member.Version, or the checksum of a copied model's file; if it changes, ask again
@@ -136,8 +137,8 @@ func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Bal
 	return votes
 }
 
-// prune forgets the votes on rows that are no longer in q, such as labelled rows that were deleted. It keeps those of absent
-// members, who cannot be asked again: after a restart, the labelled rows of teammates are missing for a moment.
+// prune forgets the votes on rows that are not in q, such as labelled rows that were deleted. It keeps the votes of offline
+// members, who cannot be asked again if a row comes back: after a restart, q lacks teammates' labelled rows for a moment.
 func (c *Cache) prune(v *team.View, q Questions) {
 	asked := rowmatch.Count(q.Keys)
 	for from, r := range c.records {
@@ -207,8 +208,9 @@ func quota(m *team.Member, missing, answered int) int {
 	return max(0, min(missing, maxLimitedRows-answered, max(1, m.MaxRows/4)))
 }
 
-// fetch asks m about the rows at the given indexes, and reports whether it answered. Before 0.5.0, a node whose model
-// server is down abstains on every row, so such a reply counts as a failure unless the member has answered before.
+// fetch asks m about the rows at the given indexes, and reports whether it answered. A node before 0.5.0 abstains on every
+// row when its model server is down. So from such a node, a reply of only abstentions is a failure, unless hasAnswered says
+// that the node has voted before.
 func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) ([]ml.Prediction, bool) {
 	if q.HeldOut != nil && judge.CanAskByIndex(m) {
 		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)

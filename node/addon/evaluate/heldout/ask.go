@@ -91,8 +91,8 @@ var errOtherTable = errors.New("you don't have the table of this node")
 // lacks some of this node's columns, cross-validation is rerun with those blanked in the held-out rows, so that the
 // predictions don't reveal their values.
 //
-// A request can overtake the news that its sender has restarted with other columns, and the sender stores the reply. So
-// votesFor waits for the card of the given version.
+// A member that has restarted with other columns can ask before its new card has arrived here. It would then get, and cache,
+// predictions made for its old columns. So votesFor first waits for the card of the given version.
 func (h *Votes) votesFor(ctx context.Context, id identity.ID, version uint32) (*byRow, error) {
 	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || hasCardSince(v.Member(id), version) })
 	if err := ctx.Err(); err != nil {
@@ -104,7 +104,9 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID, version uint32) (*
 	}
 	lacking := v.Self.Lacking(m.Names)
 	model, _ := v.Self.Model.(*train.Model)
-	if lacking == nil || !model.FittedOn(h.Table) { // nothing to hide: a notebook's model matches only members with all its columns
+	// No column needs hiding if m has them all. An external model, such as a notebook's, cannot be refitted here, but it
+	// reaches team.SameOrder only with a member that has every column of its table.
+	if lacking == nil || !model.FittedOn(h.Table) {
 		return h.own.Load(), nil
 	}
 	h.refitting.Lock()
@@ -131,7 +133,8 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID, version uint32) (*
 	return h.refitted[key], nil
 }
 
-// hasCardSince reports whether m's card is of the given version, or a later one of the same run. 0 means any version.
+// hasCardSince reports whether this node has m's card of the given version, or a later card that m published without
+// restarting in between. Version 0 accepts any card.
 func hasCardSince(m *team.Member, version uint32) bool {
 	isBehind := int32(m.Version-version) < 0 || m.HasRestartedSince(version) // versions wrap around
 	return !m.CardPending && (version == 0 || m.Online && !isBehind)

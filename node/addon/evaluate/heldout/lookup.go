@@ -15,8 +15,8 @@ import (
 // unmarkChance clears all Trained flags if so few asked rows equal a training row that it may be coincidence. It returns
 // how many flags remain. The parameter chance is the probability that a new row equals a training row.
 //
-// Flagged rows get out-of-fold predictions. For a new row that would be too pessimistic: the real model has learnt from the
-// equal row, and the fold's model has not.
+// The flags matter because lookUp answers a flagged row with an out-of-fold prediction. For a new row that only happens to
+// equal a training row, that would underrate the model: the real model has learnt from the equal row, the fold's has not.
 func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 	for _, p := range predictions {
 		if p.Trained {
@@ -41,9 +41,10 @@ func lookUpInFile(m *train.Model) team.LookUp {
 	}
 }
 
-// lookUp keeps an evaluation fair: an asked row that is exactly one of this node's training rows gets its out-of-fold
-// prediction. If many rows match only after rounding or dropping columns, all the other predictions are flagged KnowsPart.
-// Flagging just the matches would let the asker work out the cells that it lacks. It implements team.LookUp.
+// lookUp implements team.LookUp, and keeps an evaluation fair: an asked row that is exactly one of this node's training rows
+// gets its out-of-fold prediction. If many rows match only after rounding or dropping columns, every prediction without an
+// exact match is flagged KnowsPart. If only the near matches were flagged, the asker could guess cells of this node's table
+// and learn from the flags which guesses are right.
 func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Prediction) {
 	self, isTrained := h.team.Now().Self, func(p ml.Prediction) bool { return p.Trained }
 	if len(asked) != len(predictions) || len(asked) < self.Least && !slices.ContainsFunc(predictions, isTrained) {

@@ -15,8 +15,8 @@ import (
 	"caucus/node/team"
 )
 
-// sealed is the JSON form in which held-out votes travel with a copy. Their owner is not there to check who asks, so they
-// are encrypted with keys that only somebody with the same rows can compute.
+// sealed is the JSON form in which held-out votes travel with a lent copy of a model. The model's owner cannot check who
+// reads a copy, so the votes are encrypted with keys that only somebody with the same rows can compute.
 type sealed struct {
 	ByCells []byte   `json:"by_cells"`           // the votes by position, for whoever has all cells of the table, in any order
 	ByOrder []byte   `json:"by_order,omitempty"` // the votes by row, for whoever has the target and Columns in the same order
@@ -27,8 +27,8 @@ type sealed struct {
 // maxSealed returns how many votes travel with a copy: about 3 MB of them.
 func maxSealed(labels int) int { return 400_000 / (2 + labels) }
 
-// Seal returns this node's held-out votes for a copy that owner signs. Without votes, the result still shows who has the
-// same table. It is nil if h is, or if the table could be guessed.
+// Seal encrypts this node's held-out votes, to go with a copy of its model that owner signs. Even without votes, the result
+// lets a reader check whether it has the same table. Seal returns nil if h is nil, or if the table could be guessed.
 func (h *Votes) Seal(owner identity.ID) []byte {
 	if h == nil || h.hashes.Cells == nil {
 		return nil
@@ -40,7 +40,7 @@ func (h *Votes) Seal(owner identity.ID) []byte {
 	}
 	s := sealed{ByCells: keyOf(h.hashes.Cells, owner).SealStable(h.encode(rows, table.Pick(h.positions().of, rows)))}
 	if h.hashes.Order != nil {
-		slices.Sort(rows) // their order by hash depends on columns that the reader may not have
+		slices.Sort(rows) // use file order: the order by hash depends on columns that the reader may not have
 		s.Columns = h.modelColumns
 		s.Order = keyOf(h.hashes.Order, owner).Digest(nil)
 		s.ByOrder = keyOf(h.hashOfColumns(s.Columns), owner).SealStable(h.encode(rows, rows))
@@ -49,8 +49,8 @@ func (h *Votes) Seal(owner identity.ID) []byte {
 	return text
 }
 
-// Unseal compares the table of an untrusted copy with this node's, and decrypts its votes if they are for the same rows. h
-// may be nil.
+// Unseal reads the output of another node's Seal, which is untrusted. It reports whether that node's table matches this
+// node's, and decrypts the votes if they are for the same rows. h may be nil.
 func (h *Votes) Unseal(text []byte, owner identity.ID) (found team.CopyTable) {
 	var s sealed
 	if h == nil || h.hashes.Cells == nil || json.Unmarshal(text, &s) != nil {
@@ -71,7 +71,8 @@ func (h *Votes) Unseal(text []byte, owner identity.ID) (found team.CopyTable) {
 	return found
 }
 
-// ForFile gives a card digests of the table that don't depend on a team, so that two files can be compared. h may be nil.
+// ForFile prepares a card for a model file by setting the digests of the table. They are made without a team's token, so
+// that the tables behind any two files can be compared. h may be nil.
 func (h *Votes) ForFile(card *team.Card) {
 	var noTeam identity.Token
 	if h == nil {

@@ -34,11 +34,11 @@ type Evidence struct {
 	Means    []Row // the rows of Table, each replaced by the centroid of its cluster: see NeedsMeans
 	Labelled []Row // labelled rows that the user gave to this node
 	Taught   []Row // labelled rows of the members named in --labels-from
-	Test     []Row // rows of the hidden test; not used for Result.Own, whose unrounded figures could reveal their answers
+	Test     []Row // rows of the hidden test; kept out of Result.Own, whose exact figures could reveal test answers
 
 	Baseline    map[int]vote.Ballot        // out-of-fold votes of a reference model (--model auto), by row: see NeedsBaseline
 	FileResults map[identity.ID]FileResult // results of earlier evaluations on test files, by member
-	HasCells    map[identity.ID]bool       // by member: it passed its leakage check, on data that this node's table also has
+	HasCells    map[identity.ID]bool       // by member: passed its own leakage check, on cells that this node's table also has
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none

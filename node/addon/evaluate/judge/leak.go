@@ -83,8 +83,9 @@ func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 // isSilenced reports whether trust is the near-zero value that lowerLeaks gives a voter with leakage.
 func isSilenced(trust float64) bool { return trust > 0 && trust < 100*weight.Negligible }
 
-// KeepTrust returns the vote weight multipliers to use while some votes are missing, as when teammates are offline. They
-// are the earlier ones, except for voters whose leakage was just found or fixed: that does not depend on the missing votes.
+// KeepTrust returns the vote weight multipliers to use while some votes are missing, as when teammates are offline. Each
+// voter keeps its earlier value. The exception is a voter whose leakage was just found or fixed: it gets its new value,
+// because muting or unmuting it does not depend on the missing votes.
 func (r *Result) KeepTrust(earlier map[identity.ID]float64) map[identity.ID]float64 {
 	kept := map[identity.ID]float64{}
 	maps.Copy(kept, earlier)

@@ -23,8 +23,8 @@ func OnTable(m *team.Member) vote.Origin {
 	return vote.OtherRows
 }
 
-// CanAskByIndex reports whether m's out-of-fold predictions can be requested by row number: it has some, and its training
-// table is this node's, in the same order. m may be this node.
+// CanAskByIndex reports whether m's out-of-fold predictions can be requested by row number: m has some, and the rows of its
+// training table can be paired with this node's. m may be this node.
 func CanAskByIndex(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
 
 func heldOutBy(m *team.Member) vote.Origin {
@@ -50,9 +50,9 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	return OnTable(m)
 }
 
-// NeedsMeans returns the voters that have no usable votes on this node's training rows, and must predict the rows' cluster
-// means instead. Otherwise their effect on this node's answers would be unknown. Voters with leakage are left out, as they
-// have no effect.
+// NeedsMeans returns the voters whose votes on this node's training rows are unavailable or unusable. They must predict the
+// mean of each row's cluster instead, or their effect on this node's answers would be unknown. Voters with leakage are left
+// out: lowerLeaks mutes them.
 func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 	needs, standings := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {

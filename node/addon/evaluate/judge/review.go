@@ -57,8 +57,8 @@ type FileResult struct {
 	Trust    float64  `json:"trust,omitempty"` // replaces Standing for a model with leakage: its vote weight over the others' mean
 }
 
-// holds reports whether the result still applies, given the member's current loss on this node's table. A restart also ends
-// a confirmation, because the member may now have a different model behind the same out-of-fold votes.
+// holds reports whether t still applies: the member's loss on this node's table must be unchanged. Unless t is a refutation,
+// it also expires when the member restarts, which may bring a different model with the same out-of-fold votes.
 func (t FileResult) holds(m *team.Member, loss float64) bool {
 	return math.Abs(t.Loss-loss) <= 1e-9*loss && (t.Standing == refuted || !m.Online || !m.HasRestartedSince(t.Version))
 }
@@ -116,13 +116,13 @@ type claim struct {
 	rows      []Row
 	losses    losses
 	reference losses  // out-of-fold losses of this node's model, or else of the built-in "auto" model
-	expected  float64 // plausible mean loss: the reference's; if isTooGood, the model card's or "auto" model's if lower
+	expected  float64 // plausible mean loss, as defined at claimOf if isTooGood; otherwise the mean of reference
 	isTooGood bool
 }
 
 // claimOf collects a voter's losses, and decides whether they are suspiciously low. It uses this node's rows (own), or the
-// test file's if those have too few votes. The voter is compared with this node's model if trustsOwn is set, and otherwise
-// with the "auto" model.
+// test file's rows if the voter has too few votes on own. The reference is this node's model if trustsOwn is set, and
+// otherwise the "auto" model. The plausible loss is the reference's, or if lower, that of cardLoss or else the "auto" model.
 func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	c := claim{rows: own, losses: lossesOf(own, voter, isClaim)}
 	if c.losses.sample().rows == 0 {
@@ -157,14 +157,14 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	return c
 }
 
-// cardLoss returns the loss stated on a member's model card. ok is false unless that loss is an independent check of the
-// member's votes. A notebook computes it from those very votes. A table with this node's target column but other features
-// may leak the target.
+// cardLoss returns the loss stated on a member's model card, as an independent check of the member's votes. ok is false if
+// the card is no such check: a notebook computes its loss from those very votes, and a table with this node's target column
+// but other features may leak the target.
 func cardLoss(m *team.Member) (loss float64, ok bool) {
 	switch {
 	case m.Profile == nil || !m.IsBuiltIn() || m.Match == team.SameOrder:
 		return 0, false
-	case m.Match == team.SameCells: // Caucus cross-validated it on the same table as ours; expecting 0 makes no loss suspicious
+	case m.Match == team.SameCells: // Caucus cross-validated it on our table, so trust it: no loss can fall below an expected 0
 		return 0, true
 	case m.Number != nil:
 		return m.Number.Error, m.Number.Error > 0
@@ -172,8 +172,8 @@ func cardLoss(m *team.Member) (loss float64, ok bool) {
 	return 1 - m.Accuracy, m.Accuracy > 0
 }
 
-// NeedsBaseline reports whether the "auto" model must be cross-validated on this node's table: to replace missing votes of
-// this node's model, or as the reference for a model that Caucus has not measured. file may be nil.
+// NeedsBaseline reports whether the "auto" model must be cross-validated on this node's table. Its votes stand in if this
+// node's model has no out-of-fold votes, and are the reference for a model that cardLoss cannot check. file may be nil.
 func (e *Evidence) NeedsBaseline(file []Row) bool {
 	isInTable := func(row Row) bool { return row.TableRow >= 0 }
 	if e.Baseline != nil || e.Table == nil && !slices.ContainsFunc(file, isInTable) {
@@ -270,9 +270,9 @@ func isRefuted(claimed, onNew losses) bool {
 	return a.isAboveZero() && b.mean < a.mean/2 && a.mean-b.mean > zRefute*math.Hypot(a.standardError(a.rows), b.standardError(b.rows))
 }
 
-// holdsFor reports whether new rows confirm a voter's claimed loss. Its loss on them must be about as low as claimed, and
-// closer to the claim than to c.expected. The losses of this node's model (own), if any, show how much harder the new rows
-// are.
+// holdsFor reports whether a voter's losses on new rows confirm its claimed loss. They must be about as low as claimed, and
+// closer to the claim than to c.expected. own has the losses of this node's model on the new rows: if they are 1.5 times the
+// reference's earlier losses, the new rows count as 1.5 times harder, and the voter may lose that much more.
 func (c claim) holdsFor(voterLosses, own losses) bool {
 	claimed, onNew, reference, harder := c.losses.sample(), voterLosses.sample(), c.reference.sample(), 1.0
 	if ratio := own.sample().mean / reference.mean; ratio > 1 {

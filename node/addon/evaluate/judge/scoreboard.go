@@ -63,8 +63,9 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 	b.lastCase = row.Case
 }
 
-// comparable returns the rows on which members can be compared fairly. It drops the rows that some member was trained on
-// and has no out-of-fold vote for. If that would leave too few, it keeps them, and only that member goes unscored on them.
+// comparable returns the rows on which members can be compared fairly. For each member, it drops the rows that the member
+// was trained on and has no out-of-fold vote for. If too few would be left, those rows stay, and only that member is not
+// scored on them.
 func (b *Board) comparable(rows []Row) []Row {
 	const enoughRows = 300  // enough to detect a difference of 5 percentage points
 	const enoughShare = 0.7 // allows for natural duplicates: 23 % of new rows in the red wine data equal old ones
@@ -115,8 +116,8 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.ExamFinding) *
 	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
 }
 
-// AddFile scores rows of a test file, using the vote weights learnt so far. It returns the results of those members whose
-// earlier scores the file confirms or refutes, or who are suspected of data leakage.
+// AddFile scores rows of a test file, using the vote weights learnt so far. It returns a FileResult for each member whose
+// score on this node's table the file confirms or refutes, and for each member with leakage whose trust it could measure.
 func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	old, factors, anyone := b.standings, b.factors(b.Trust), b.combiner
 	anyone.For = api.ForAnyone
@@ -175,7 +176,8 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		}
 		if s.Counted > 0 {
 			measured++
-			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0 // NewRow is no proof: it may be an edited training row
+			// A vote marked NewRow does not prove that the row was unseen: the row may be an edited copy of a training row.
+			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0
 		}
 	}
 	var abouts []api.ExamFinding
@@ -242,7 +244,8 @@ func extendToChance(s *api.Score, labels int) {
 // s.Trained.
 func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
 	m, counts := b.View.Voters[voter], b.origins[voter]
-	origin, maxCount := vote.NewRow, 0 // find the most common vote.Origin of the scored votes or, if the voter has no rank, of the unscored
+	// Find the voter's most common vote.Origin: among its scored votes if it has a rank, otherwise among its unscored ones.
+	origin, maxCount := vote.NewRow, 0
 	for _, o := range slices.Sorted(maps.Keys(counts)) {
 		if o.IsLearnt() {
 			s.Trained += counts[o]
@@ -257,7 +260,8 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	case m.IsFitting() && s.Rank == 0:
 		return finding.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
-		silenced := isSilenced(b.Trust.Learnt(m.ID)) // its vote has almost no weight; never so if all voters leak, as weights are relative
+		// A silenced vote has almost no weight. Weights are relative, so nobody is silenced if all voters have leakage.
+		silenced := isSilenced(b.Trust.Learnt(m.ID))
 		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case origin == vote.OtherColumns:

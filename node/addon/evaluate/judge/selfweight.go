@@ -105,8 +105,8 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 	v, unweighed := r.View, r.exam(vote.Answer, all, 1, r.equalTrust())
 	own.Doubts = findDoubts(v, unweighed)
 	factors := r.equalTrust()
-	// Find out which sorts of teammates voted. stacked: one whose weight is learnt from this node's training table. apart:
-	// one whose weight is not. Only the second sort calls for an extra weight on this node's own vote.
+	// Find out which sorts of teammates voted. stacked is true if a teammate's trust is learnt from this node's training
+	// table. apart is true if a teammate's trust cannot be learnt there; only then does this node's vote get a self weight.
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
 		byOthers := m.Doubt.Swapped && v.OwnExam.Doubts[m.ID].Text == ""
@@ -128,15 +128,17 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
 			figures = labelled
 		}
-		// Use only the labelled rows if they are distributed differently from the training rows. Do the same if the team
-		// beats this node on them, and the only other evidence is votes on cluster means.
+		// Drop the training rows and use only the labelled rows in two cases: the two sets are distributed differently, or the
+		// team beats this node on the labelled rows while the training rows have only votes on cluster means.
 		whole, table := r.exam(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
 		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
 			all, figures = labelled, labelled
 		}
 		onMeans = false
 	}
-	if onMeans { // votes on cluster means are already overconfident: sharpening triples "team is worse" verdicts on similar tables
+	// Votes on cluster means are already overconfident, so don't sharpen them with Power. Sharpening triples the "team is
+	// worse" verdicts for members with similar tables.
+	if onMeans {
 		f.Power, own.FromGroupMeans = 0, apart
 	}
 	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.MinRows || v.Self.Number != nil) {
@@ -201,7 +203,8 @@ func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	if r.Table == nil || v.Self.Groups == nil || v.Self.Credit == nil && !slices.ContainsFunc(v.Voters, hasCopy) {
 		return v.Self.Credit
 	}
-	_, fitted := v.Self.Model.(*train.Model) // don't score this node's model if it is external: r.Baseline may have voted for it
+	// An external model of this node gets no score: withStandIns may have replaced its votes with those of r.Baseline.
+	_, fitted := v.Self.Model.(*train.Model)
 	table := r.exam(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]

@@ -36,7 +36,7 @@ func withTwoDigits(t team.Trust) team.Trust {
 func (r *Result) learn() team.Trust {
 	v := r.View
 	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
-	whole := r.exam(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that the whole team answers
+	whole := r.exam(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that all voters were asked about
 	if r.allShareTable() {
 		whole = append(whole, r.exam(vote.LowerTrust, r.table, 2, r.factors(trust))...)
 	}
@@ -69,9 +69,9 @@ func (r *Result) allShareTable() bool {
 	return true
 }
 
-// trustFrom fits the voters' weights on "proven" votes: those on rows that the voter is known not to have trained on. Other
-// votes may look too good, so they can only lower a member's weight, if they are worse than the best proven member's. A
-// member with no usable votes gets the default weight.
+// trustFrom fits the voters' weights on "proven" votes: those on rows that the voter is known not to have trained on.
+// Unproven votes, such as the out-of-fold votes that an owner reports, may look too good. So they cannot lift a member above
+// the best proven member, but they lower its weight if they are worse. A member with no usable votes gets the default weight.
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
 	proven := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust())
@@ -101,8 +101,8 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 }
 
 // stacked returns the voters whose weights are fitted by stacking: all with leak-free votes on this node's training table.
-// It returns nil unless one is a Python notebook's model that passed the leak check. Notebooks engineer their own features,
-// so one can be far better than the rest.
+// It returns nil unless one of them is a Python notebook's model that passed the leak check. Stacking is for that case: a
+// notebook engineers its own features, so its model can be far better than the rest.
 func (r *Result) stacked() (voters []int) {
 	hasNotebook := false
 	for j, m := range r.View.Voters {
@@ -139,9 +139,8 @@ func (r *Result) weights() api.Weights {
 	return out
 }
 
-// meanShares returns how much each voter counts in the joint answer, averaged over rows, or nil without rows. That includes
-// the extra weight of this node's own vote. A voter with no usable votes on them is assumed to vote like the first that
-// voted.
+// meanShares returns each voter's share of the joint answer, averaged over rows, or nil without rows. This node's share
+// includes its self weight. A voter with no usable vote on any row gets, on each row, a copy of the first vote cast there.
 func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
 	var unexamined []int
 	for j, m := range r.View.Voters {

@@ -59,7 +59,9 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 		scored.Rows, scored.Number = len(exam), v.Self.Number != nil
 		scored.Alone, scored.Together, scored.Anyone = score(exam.OwnAnswers()), score(mine), score(anyone)
 		shown, verdict := figures(scored, exam.Compare(anyone))
-		if onMeans { // scores on cluster means are too low, and on real data only 19 of 44 "team is better" verdicts held for new rows
+		// Scores on cluster means are too low, so they are not shown. Only a "team is worse" verdict is kept: on real data, just
+		// 19 of 44 "team is better" verdicts held for new rows.
+		if onMeans {
 			better = min(verdict, 0)
 		} else {
 			w, found, better = scored, append(found, shown), verdict
@@ -75,7 +77,8 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 	default:
 		found = append(found, finding.CannotTell.With("on_means", needsCopies && !isNumber))
 	}
-	if needsCopies && isNumber { // ask for model copies: cluster means hide this node's strengths, so its vote is underweighted
+	// Ask teammates to lend their models: cluster means hide the strengths of this node's model, so its vote counts too little.
+	if needsCopies && isNumber {
 		advice := finding.AskToLend.With()
 		w.Advice, found = advice.Text, append(found, advice)
 	}

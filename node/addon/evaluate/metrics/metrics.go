@@ -197,8 +197,8 @@ func plainMean(votes []vote.Ballot, labels int) vote.Result {
 	return vote.Soft(ballots, labels)
 }
 
-// Evaluation returns the scores on all rows so far, with the members in the order passed to New. The caller adds the notes
-// on rare labels (see Rare), because they depend on the members' weights.
+// Evaluation returns the scores on all rows so far, with the members in the order passed to New. It has no notes on rare
+// labels: those need each member's weight (Score.Counts), so the caller sets the weights and then calls Rare.
 func (b *Board) Evaluation() api.Evaluation {
 	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.constantBaseline(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
 	ranked, voters := b.ranked(), 0

@@ -15,8 +15,8 @@ const (
 	minDifference = 0.02 // a difference in fewer than 2 of 100 rows matters to nobody
 	zSignificant  = 2    // standard errors for a significant difference
 
-	// Calling the best member better than the ensemble takes more standard errors, because picking the best favours luck.
-	// In a simulation with 3 equal members, the false positive rate was 6 % at z = 2, and 1.4 % at z = 2.5.
+	// Calling the best member better than the ensemble takes more standard errors, since the best of several is often just
+	// lucky. In a simulation with 3 equal members, the false positive rate was 6 % at z = 2, and 1.4 % at z = 2.5.
 	zBestAlone = 2.5
 
 	// A member is ranked only if it answered this share of the rows. Otherwise it may have skipped the hard ones.

@@ -27,7 +27,7 @@ type Scoreboard struct {
 	Missing []string // why a requested column is empty
 }
 
-// A Line is a line of the scoreboard with one cell for each of Board.Titles.
+// A Line is a line of the scoreboard with one cell for each of Scoreboard.Titles.
 type Line struct {
 	api.CellLine
 	Cells []string
