@@ -1,3 +1,3 @@
-// Package bench measures the program as users run it: make bench. It prints ratios against
-// baselines of the same run, so that the speed of the machine does not matter.
+// Package bench measures the speed of the program as users run it (make bench). Each result is a ratio to a baseline that is
+// measured in the same run, so the speed of the machine does not matter.
 package bench

@@ -137,7 +137,8 @@ func (h *Host) resolve(name string) (*Host, netip.Addr, error) {
 	return nil, ip, nil
 }
 
-// call waits until a host is reachable, and connects to it. Tunnels pass a loopback address, which bypasses the host's NAT.
+// call waits until a host is reachable, and connects to it. If address is a loopback address, the call reaches even a host
+// behind NAT. That is how a Tunnel forwards requests.
 func (p *Process) call(ctx context.Context, to *Host, address netip.AddrPort) (net.Conn, error) {
 	for {
 		roundTrip, isReached := p.route(to, address.Addr().IsLoopback())

@@ -63,7 +63,7 @@ func (p *Process) kill() {
 	}
 }
 
-// Killed is closed when the process was killed.
+// Killed returns a channel that is closed when the process is killed.
 func (p *Process) Killed() <-chan struct{} { return p.killed }
 
 // RestoreFiles undoes all file changes since the kill, such as the program's clean-up.
@@ -74,7 +74,7 @@ func (p *Process) disconnect() {
 	h := p.host
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
-	if !p.isDead && p.files != nil { // the process was killed: signal it under the lock, so that its shutdown sends nothing
+	if !p.isDead && p.files != nil { // killed: signal that under the lock, so that the program's shutdown cannot send anything
 		close(p.killed)
 	}
 	p.isDead = true

@@ -1,7 +1,7 @@
 // Package sim gives tests a world of computers with a network in memory and a simulated clock.
 //
-// Real nodes run on these computers, with Gin, TLS and memberlist. An hour of their life takes about a second, and
-// tests run side by side, since they share no port and no folder. A test can cut and delay lines, put a computer
+// Real nodes run on these computers, with Gin, TLS and memberlist. A simulated hour takes about a second, and
+// tests run in parallel, since they share no port and no folder. A test can cut and delay network links, put a computer
 // behind a home router, give it a tunnel, fill its disk, and kill its programs.
 //
 //	World ──NewHost──> Host ──Start──> Process ──Machine──> node.Config, host.Host
@@ -22,8 +22,8 @@ import (
 	"time"
 )
 
-// Collect garbage less often, which makes tests a fifth faster: their live heap is small, but their many nodes allocate a
-// lot.
+// Collect garbage less often, which makes tests a fifth faster. Their many nodes allocate a lot but keep little, so the
+// default setting would collect very often.
 func init() { debug.SetGCPercent(400) }
 
 // deadAfter is how long a simulated TCP connection survives a network outage (see Cut).
@@ -39,7 +39,7 @@ type World struct {
 	lines map[[2]*Host]*line
 }
 
-// A line carries bytes from one host to another. The way back is a line of its own.
+// A line is a one-way network link from one host to another. The opposite direction is a separate line.
 type line struct {
 	delay time.Duration
 	cut   *time.Timer // set while the line is cut; times out its connections when it fires
@@ -64,7 +64,7 @@ func Run(t *testing.T, test func(*T)) {
 func RunAlone(t *testing.T, test func(*T)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &World{t: t, hosts: map[string]*Host{}, lines: map[[2]*Host]*line{}}
-		t.TempDir() // clean-ups run in reverse order, so this makes the temporary folders outlive w.end
+		t.TempDir() // registers the removal of all temporary folders first, so that it runs last, after w.end
 		t.Cleanup(w.end)
 		test(&T{t, w, w.NewHost("local").Start()})
 	})

@@ -25,7 +25,7 @@ import (
 	"caucus/node/api"
 )
 
-// audiences are the compared values of Options.For, which sets how much extra weight a node's own vote gets.
+// audiences lists the values of Options.For to compare. That option sets how much extra weight a node's own vote gets.
 var audiences = [...]string{"", api.ForMe, api.ForAnyone}
 
 // splits is the number of random train/test splits.
@@ -39,8 +39,8 @@ type owner struct {
 	together [len(audiences)]float64
 }
 
-// A table is one data set. It counts how often confident answers and prediction intervals were right, with Options.For
-// unset.
+// A table is one data set. It also counts how often confident answers were right, and how often prediction intervals held the
+// true value. These counts cover only the questions asked with Options.For unset.
 type table struct {
 	name                         string
 	owners                       []*owner
@@ -215,7 +215,8 @@ func squaredError(r api.Result, classes []string, right string, learnt teams.Row
 	return sum
 }
 
-// printErrors prints the ratio of the team's error to an owner's error alone: its geometric mean over owners, then tables.
+// printErrors prints the team's error divided by an owner's error alone, so below 1 means that the team helps. The ratios are
+// averaged with the geometric mean: first over the owners of each table, then over the tables.
 func printErrors(tables []*table) {
 	fmt.Println("squared error, alone = 1     all    worst   over 10 % worse")
 	for w, way := range audiences {

@@ -14,8 +14,8 @@ import (
 	"caucus/node/question"
 )
 
-// StartByMail is like Start, but the nodes never meet: each gets the files of the others. With Lend, a file has a model.
-// Without, it has only the answers to the rows of asked.
+// StartByMail is like Start, but the nodes never connect: each loads the others' exported files, as with --with. If s.Lend is
+// set, a file has the node's model. Otherwise it has only the model's answers to the rows in asked.
 func (s Setup) StartByMail(tables, asked []Rows) (nodes []Node, stop func()) {
 	root, err := os.MkdirTemp("", "team")
 	Check(err)

@@ -105,8 +105,8 @@ func (n Node) voters() (members int, voters []api.Member) {
 	return len(team.Members), slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask })
 }
 
-// hasCredits reports whether the node knows how each member's model scored on every voter's rows. Nodes send no score for a
-// member that they suspect of leakage; uncredited counts those nodes, by the suspect's name.
+// hasCredits reports whether the node knows, for each voter's model, its score on every voter's rows. A node sends no score
+// for a member that it suspects of leakage, so uncredited[name] scores may be missing for that member.
 func (n Node) hasCredits(uncredited map[string]int) bool {
 	_, voters := n.voters()
 	return len(voters) == 1 || !slices.ContainsFunc(voters, func(m api.Member) bool { return m.Measured+uncredited[m.Name] < len(voters) })

@@ -91,7 +91,7 @@ func parse(declare func(*pflag.FlagSet), args []string) (*pflag.FlagSet, error) 
 	return flags, configs.ParseArgs(flags, flags.Args(), false)
 }
 
-// Export returns the file of "caucus export --save NAME.caucus" with args.
+// Export runs "caucus export --save NAME.caucus" with args, and returns the content of the file.
 func (l *Laptop) Export(name string, args ...string) ([]byte, error) {
 	var command host.Command
 	flags, err := parse(command.ExportFlags, args)
@@ -130,7 +130,7 @@ func (l *Laptop) Stop() {
 	<-l.ended
 }
 
-// Kill ends the program without a goodbye.
+// Kill ends the program as a crash would: it can neither tell its teammates nor save anything.
 func (l *Laptop) Kill() {
 	if l.Runs() {
 		l.Program.Kill()

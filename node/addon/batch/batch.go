@@ -24,7 +24,7 @@ import (
 type File struct {
 	Data          string // path of the input: a table, or a folder of pictures
 	Save          string // path of the output; empty means standard output
-	Check         bool   // also write the uncertain rows to a separate file
+	Check         bool   // --check: also write the rows with uncertain predictions to a separate file
 	Resume        bool   // continue an interrupted run
 	Probabilities bool   // add a probability column for each label
 	Sure          bool   // add a column with each prediction's confidence
@@ -37,7 +37,7 @@ type File struct {
 type Screen struct {
 	Say      func(format string, args ...any)
 	Progress func(what string) func(part float64)
-	Escaped  func(*os.File) io.Writer // wraps the output to escape control characters, unless it is a regular file
+	Escaped  func(*os.File) io.Writer // returns a writer that escapes control characters, unless the file is a regular one
 }
 
 // A job is one run of batch prediction. It sends the rows to the node in chunks, so the input may be larger than memory.
@@ -253,7 +253,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 		if rows == 0 {
 			return nil
 		}
-		if last = next; question.Members == nil { // wait for the first reply: it fixes which members get an output column
+		if last = next; question.Members == nil { // wait for the first reply, which decides which members get a vote column
 			if err := j.writeReply(<-last); err != nil {
 				return err
 			}

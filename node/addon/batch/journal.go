@@ -15,7 +15,7 @@ import (
 type journal struct {
 	file  *os.File
 	lines *json.Decoder
-	next  *api.Doubt // entry read ahead for a later row; its Row counts from the start of the input
+	next  *api.Doubt // an entry that was read but is for a later row; Row counts from the start of the input
 	end   int64      // file offset after the last entry that was taken or added
 }
 
@@ -68,8 +68,8 @@ func (j *journal) take(row int) *api.Doubt {
 	return d
 }
 
-// add records a chunk's uncertain rows; first is the chunk's offset in the input. Entries of an interrupted run that
-// journal.take has not consumed are discarded.
+// add appends a chunk's uncertain rows; first is the index of the chunk's first row in the input. It overwrites any entries
+// of an interrupted run that take has not returned, since those rows are being predicted again.
 func (j *journal) add(first int, doubts []api.Doubt) error {
 	var text bytes.Buffer
 	for _, d := range doubts {

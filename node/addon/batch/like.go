@@ -82,7 +82,8 @@ func (s *sample) numberRows(column int) error {
 	return nil
 }
 
-// columnWithNumbers returns the index of an input column that has the sample submission's row numbers in any order, or -1.
+// columnWithNumbers returns the index of an input column that looks like the sample submission's row numbers, or -1. Such a
+// column is not a feature, and has unique integers from first upwards, in any order.
 func (s *sample) columnWithNumbers(first int) int {
 	isOther := func(cell string) bool {
 		n, err := strconv.Atoi(cell)
@@ -131,8 +132,8 @@ func listOf(words []string) string {
 }
 
 // planAnswer decides what fills the submission's answer column: a probability if the sample submission has fractions there,
-// and otherwise the prediction. If it has a constant such as 0, --probabilities decides. The result is an index into the
-// node's reply row, counted from the end of the input columns.
+// and otherwise the prediction. If the sample has only a constant such as 0, --probabilities asks for the probability. The
+// result is the index of that value in the node's reply row, where 0 is the first cell after the input columns.
 func (s *sample) planAnswer(name string, values []string) (int, error) {
 	labels := s.labels
 	if len(labels) == 0 { // the team predicts a number
@@ -218,7 +219,7 @@ func (s *sample) cell(column int, answers []string) string {
 		return cmp.Or(p.spelling[answers[k]], answers[k])
 	case p.hasCommas:
 		return strings.Replace(answers[k], ".", ",", 1)
-	default: // a number or probability, which may use the input's decimal comma
+	default: // a number or probability: the node may have used the input's decimal comma, but the sample has points
 		return strings.Replace(answers[k], ",", ".", 1)
 	}
 }

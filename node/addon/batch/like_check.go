@@ -25,7 +25,7 @@ type outputStats struct {
 	numbers    []float64 // the first sampleRows numeric predictions
 }
 
-// maxIDs limits the memory for ID hashes to 80 MB. The IDs of a longer file are not compared.
+// maxIDs limits the ID hashes and their sorted copy to 80 MB together. The IDs of a longer file are not compared.
 const maxIDs = 5_000_000
 
 var idSeed = maphash.MakeSeed()
@@ -176,8 +176,8 @@ func (s *sample) compareLabels(column int) {
 	}
 }
 
-// compareWhole warns if the predictions have fractions but the sample submission has only integers. A constant such as 0
-// may be a mere dummy, so in that case the training targets must look like integers too.
+// compareWhole warns if the predictions have fractions but the sample submission has only integers. If the sample has just
+// one value, such as 0, that may be a dummy. Then it warns only if the training targets look like integers too.
 func (s *sample) compareWhole(column int) {
 	hasFraction := func(x float64) bool { return x != math.Trunc(x) }
 	isOther := func(cell string) bool { _, err := strconv.Atoi(cell); return err != nil }
@@ -204,7 +204,7 @@ func (s *sample) compareMagnitude(column int) {
 		return
 	}
 	want, got := floats.Norm(wanted, 1)/float64(len(wanted)), floats.Norm(s.written.numbers, 1)/float64(len(s.written.numbers))
-	inRange := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // want may be a centred target's tiny mean
+	inRange := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // want is tiny if the target is centred on 0
 	if max(want, got) >= 100*min(want, got) && !inRange {
 		const text = "Note: the answers are around %s, but %s has numbers around %s. Has the team learnt a logarithm, or another unit?"
 		s.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))

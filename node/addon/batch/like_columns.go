@@ -18,9 +18,9 @@ type layout struct {
 	inOrder bool        // the probability columns were matched to labels by number, not by name
 }
 
-// layout decides how to fill each column of the sample submission. Columns that the input file lacks get predictions. The
-// rest are copied from the input, unless they only hold a dummy value there (see isFiller) or no other column can take the
-// predictions.
+// layout decides which columns of the sample submission get predictions: normally those that the input file lacks. A column
+// that both files have is copied from the input. It gets predictions instead if the input has only a dummy value in it (see
+// isFiller), or if no other column can take them.
 func (s *sample) layout(header []string) layout {
 	l := layout{answer: -1}
 	for _, name := range s.names {
@@ -46,7 +46,8 @@ func (s *sample) layout(header []string) layout {
 	return l
 }
 
-// answerColumn returns the sample submission's column for the prediction, or -1 if only probabilities are wanted.
+// answerColumn returns the sample submission's column for the prediction, or -1 if only probabilities are wanted. lacksLabel
+// says that the sample has a probability column that the input file lacks.
 func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 	isOther := func(i int) bool { _, isLabel := l.ofLabel[i]; return !isLabel }
 	target, last := ml.FindName(s.names, s.card.Target), len(s.names)-1
@@ -89,9 +90,9 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 	return missing
 }
 
-// isLastForAnswers reports whether predictions go in the sample submission's last column instead of the one named like the
-// target, when the input file has both. The signs are that the last column differs between the two files, or holds only a
-// dummy value in the input.
+// isLastForAnswers chooses between two columns that both the sample submission and the input file have: the last one, and the
+// one named like the target. It reports whether the predictions go in the last. Signs of that are that its cells differ
+// between the two files, or that the input has only a dummy value in it.
 func (s *sample) isLastForAnswers(target int) bool {
 	last := len(s.names) - 1
 	if !s.hasAnswers(last) || s.isFeature(last) {
@@ -111,7 +112,8 @@ func (s *sample) isBlank(column int) bool {
 	return !slices.ContainsFunc(s.values[column], func(cell string) bool { return !ml.Parse(cell).IsUnknown() })
 }
 
-// lastColumn returns the sample submission's last column for which matches is true, or -1. ID columns are the last resort.
+// lastColumn returns the sample submission's last column for which matches is true, or -1. It returns an ID column only if no
+// other column matches.
 func (s *sample) lastColumn(matches func(column int) bool) int {
 	found := -1
 	for i := range s.names {

@@ -78,7 +78,7 @@ func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 			j.sample.folder = j.pictures
 		}
 	} else {
-		j.options.Here = j.options.Here || staysLocal(ctx, j.client) // stay local even if a member joins during the run
+		j.options.Here = j.options.Here || staysLocal(ctx, j.client) // keep the pictures here even if a member joins during the run
 		j.pictures, err = listed(j.Data, "", j.options.Here && j.client.IsLocal)
 		if j.sample != nil && err == nil {
 			j.sample.input, _ = openExcerpt(j.Data, j.Layout) // ignore the error: listed has just read this file

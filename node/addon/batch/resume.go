@@ -43,7 +43,7 @@ func (j *job) prepareOutput() error {
 		return err
 	}
 	if j.journal == nil {
-		j.removeJournal() // this run does not log its uncertain rows, so an earlier log would become incomplete
+		j.removeJournal() // this run keeps no journal, so one from an earlier run would miss this run's uncertain rows
 	}
 	if j.Check && j.journal == nil && end > 0 {
 		j.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)

@@ -26,8 +26,8 @@ func Start(srv *server.Server, files *uploads.Store) {
 // readFile converts the table file in the request body to clean CSV.
 func (s routes) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
 
-// readUpload is like readFile, but also takes Parquet files and folders. Their readers trust the sizes that a file claims, so
-// these formats are accepted only from this machine.
+// readUpload is like readFile, but also takes Parquet files and folders. It accepts these only from this machine, because the
+// code that parses them trusts the sizes that a file states about itself.
 func (s routes) readUpload(c *gin.Context) (any, error) {
 	defer uploads.DiscardBody(c)
 	if !s.IsLocal(c.Request) {

@@ -71,8 +71,8 @@ func openExcerpt(path string, layout table.Layout) (*excerpt, error) {
 	return e, nil
 }
 
-// peekExcerpt returns an excerpt of a pipe, and a reader that still yields all of its rows. The excerpt is nil if the first
-// megabyte cannot be parsed on its own.
+// peekExcerpt reads an excerpt from the first megabyte of a pipe. It also returns a reader that starts again at the pipe's
+// first byte. The excerpt is nil if that megabyte cannot be parsed on its own.
 func peekExcerpt(pipe io.Reader, layout table.Layout) (*excerpt, io.Reader) {
 	buffered := bufio.NewReaderSize(pipe, 1<<20)
 	start, err := buffered.Peek(buffered.Size())
@@ -147,8 +147,8 @@ func (s *sample) constantInInput(column int) (value string, ok bool) {
 	return s.input.values[i][0], true
 }
 
-// isFiller reports whether a column seems meant for predictions although the input file has it too: it is empty or constant
-// in the input, and holds possible predictions in the sample submission.
+// isFiller reports whether a column of the sample submission seems meant for predictions, although the input file has it too.
+// For example, Survived is empty or constant in the input, and has 0s and 1s in the sample.
 func (s *sample) isFiller(column int) bool {
 	value, ok := s.constantInInput(column)
 	return ok && s.hasAnswers(column) && (s.input.rows > 1 || table.IsMissing(value) || s.isPlaceholder(column))
@@ -184,7 +184,7 @@ func (s *sample) isNamedPrediction(column int) bool {
 // isID reports whether a column of the sample submission identifies the rows: it is named like an ID, holds consecutive
 // integers, or cannot hold predictions. A constant column is not an ID, whatever its name.
 func (s *sample) isID(column int) bool {
-	const minRows = 5 // in fewer rows, dummy predictions may be consecutive by chance
+	const minRows = 5 // in a shorter sample, dummy predictions such as 0, 1, 2 may look like row numbers
 	name, varies := s.names[column], s.rows < 2 || len(s.values[column]) > 1
 	_, counts := s.countsFrom(column)
 	switch {

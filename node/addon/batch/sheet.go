@@ -78,7 +78,8 @@ func (s *sheet) style(format string) int {
 // plainNumber matches numbers that a spreadsheet stores without loss: not 007, +49, 12E3, or a 16-digit ID.
 var plainNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,14})([.,]\d{1,30})*(e[-+]\d+)?$`)
 
-// number converts a cell to a spreadsheet number, with any format needed to display it unchanged. ok is false for text.
+// number converts a cell to a spreadsheet number. format is the Excel number format that makes it look as in the CSV file,
+// such as "0.00" for 3.10, or "" if none is needed. ok is false for text.
 func (c sheetColumn) number(cell string) (x float64, format string, ok bool) {
 	bare, percent := strings.CutSuffix(cell, "%")
 	switch {

@@ -54,9 +54,9 @@ func (s *summary) add(cells []string, d *api.Doubt) {
 	}
 }
 
-// guessDoubt decides whether an output row is uncertain when only its cells are known, as in a resumed run or with an old
-// node. It returns nil for a certain row. A label is certain if most members voted, the dissenters weigh less than half an
-// average vote, and the confidence column, if any, is high.
+// guessDoubt judges from its cells alone whether an output row is uncertain, and returns nil if it is not. That is needed for
+// a resumed run without a journal, and for an older node that does not report uncertain rows. A label is certain if most
+// members voted, the votes against it weigh less than half an average vote, and the confidence column, if any, is high.
 func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	votes := cells[len(cells)-len(s.members):]
 	voted := len(slices.DeleteFunc(slices.Clone(votes), func(vote string) bool { return vote == "" }))

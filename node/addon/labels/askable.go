@@ -20,8 +20,9 @@ func canAsk(v *team.View, rows []Row) bool {
 	return err == nil
 }
 
-// askable picks as many rows as fit into one prediction request, and returns the Key of each. A request is a table with the
-// union of its rows' columns, so rows with many unusual columns are left out first.
+// askable picks as many rows as fit into one prediction request, and returns the Key of each. A request is one table with
+// every column that any of its rows has. A column that few rows have thus widens all rows, so the rows with many such columns
+// are left out first.
 func askable(rows []Row, canAsk func([]Row) bool) map[string]bool {
 	uses := map[string]int{}
 	for _, row := range rows {

@@ -8,11 +8,13 @@ import (
 	"caucus/ml/rowmatch"
 )
 
-// apartColumn is an extra column that distinguishes rows with equal features, for example after --drop. Earlier releases
-// treat it like any other column. On disk it holds the row's id; teammates get only a counter: 2, 3, ...
+// apartColumn is an extra column that keeps rows with equal features apart, such as two that differed only in a column
+// removed by --drop. On disk it holds the row's id. Teammates get only a counter: 2 for the second equal row, 3 for the
+// third. Older releases treat it like any other column.
 const apartColumn = "(which of equal rows)"
 
-// id identifies a row of this node, so that a corrected label replaces the old one even if columns were dropped since.
+// id identifies one of this node's rows by a keyed hash of its features before --drop. If the user labels the same row again,
+// it gets the same id, so the new label replaces the old one.
 func (s *Store) id(row Packed) string {
 	if row.apart != "" {
 		return row.apart
@@ -33,8 +35,8 @@ func (s *Store) forSaving(rows []Packed) []Packed {
 	return kept
 }
 
-// forSharing prepares labelled rows for teammates. It removes the private row ids and any --drop columns that older rows
-// still have, and numbers the rows that are then equal.
+// forSharing prepares labelled rows for teammates. It removes the private row ids, and the --drop columns from rows that were
+// saved before these were dropped. Rows that are then equal get a counter in apartColumn.
 func (s *Store) forSharing(rows []Packed) []Packed {
 	shared, seen := without(rows, s.drop), map[string]int{}
 	for i, row := range shared {

@@ -27,8 +27,8 @@ func sentRows(_ context.Context, body []byte) (string, int) {
 
 type rowHash [8]byte
 
-// send writes this node's labelled rows as JSON. If the requester listed a row's 8-byte hash in have, only the hash is
-// sent.
+// send writes this node's labelled rows as a JSON list. have holds the 8-byte hashes of the rows that the requester already
+// has. For those rows, only the hash is sent.
 func (s *Store) send(have []byte, w io.Writer) error {
 	known := map[rowHash]bool{}
 	for ; len(have) >= len(rowHash{}); have = have[len(rowHash{}):] {

@@ -34,16 +34,16 @@ type Store struct {
 	idKey    []byte             // secret HMAC key for row ids
 	canAsk   func([]Row) bool   // reports whether rows fit into one prediction request
 
-	keepsTest bool // this node owns a secret test set; its labelled rows may be from that, so it shares none
+	keepsTest bool // this node owns a hidden test, so it shares no labelled rows: they may be rows of that test
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
 	sample   []Row // up to MaxRows of this node's rows, without the columns in s.drop
 	others   map[identity.ID]*owner
-	teachers map[string]identity.ID // pins each name in s.from to one node, so that a namesake cannot take its place
+	teachers map[string]identity.ID // the node that each name in s.from stands for; see pinTeacher
 }
 
-// Open returns the store of the node with this state folder. It always learns from its own labels, too.
+// Open loads the labelled rows from a state folder. labelsFrom says whose labels the node learns from; "me" is always added.
 func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
 	s := &Store{
 		folder: folder, log: log, from: labelsFrom, announce: func(cluster.News) {}, changed: func() {},
@@ -67,7 +67,7 @@ type Config struct {
 	From []string // whose labels this node learns from: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
 
-	KeepsTest bool // this node owns a secret test set; its labelled rows may be from that, so they are never sent
+	KeepsTest bool // this node owns a hidden test, so it shares no labelled rows: they may be rows of that test
 }
 
 // Start opens this node's labelled rows, serves /labels, and shares the rows with members. It also fetches the rows of the
@@ -107,7 +107,7 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 }
 
 // Rows returns the labelled rows that this node shares with members, or a sample if there are many. Pictures are never
-// shared, and a node that owns a secret test set shares nothing.
+// shared, and a node that owns a hidden test shares nothing.
 func (s *Store) Rows() []Row {
 	if s.keepsTest {
 		return []Row{}
@@ -191,7 +191,7 @@ func (s *Store) replaceWithoutUndo(own []Packed) error {
 
 // replace overwrites this node's labelled rows, and announces the change. The caller must hold s.mu.
 func (s *Store) replace(own []Packed) error {
-	if len(own) > MaxRows { // lock out releases before 0.3.0, which would truncate a file this long
+	if len(own) > MaxRows { // make releases before 0.3.0 refuse the folder: they would truncate a file this long
 		if err := s.folder.Upgrade(); err != nil {
 			return err
 		}

@@ -72,8 +72,8 @@ func (s routes) changeLabels(change func() error) server.Handler {
 	}
 }
 
-// checkHere refuses a request to keep labelled rows on this machine (here=true) if the node cannot promise that. Unless it
-// was started with --here, members can fetch all rows that it stores.
+// checkHere returns an error if a request asks to keep its labelled rows on this machine (here=true), but the node was
+// started without --here. Members can fetch all rows that such a node stores.
 func (s routes) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
 	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
@@ -166,7 +166,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	if err != nil {
 		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
 	}
-	s.Team.Refresh() // now, so that the next batch prediction waits until the members are scored on the new rows
+	s.Team.Refresh() // rebuild the view at once, so that the next batch waits until members are scored on the new rows
 	reply := s.labelsNow()
 	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
@@ -182,7 +182,8 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 // maxPictures limits the pictures of one table. Each takes 20 KB as a labelled row.
 const maxPictures = 3000
 
-// samplePictures limits a column of pictures to maxPictures, chosen by hash. It empties the other cells, and counts them.
+// samplePictures keeps maxPictures cells of a column of pictures, chosen by hash. It sets the other cells to "", and returns
+// how many those are.
 func samplePictures(cells []string) (emptied int) {
 	if len(cells) <= maxPictures {
 		return 0

@@ -34,8 +34,8 @@ func (r Row) Key() string { return rowmatch.FeatureKey(r.Features) }
 
 func (r Row) isPicture() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUnknown() }
 
-// A Packed is a Row with its features encoded as JSON. A node holds its rows in this form and unpacks only the sample that
-// it learns from: as a map, the 220 numbers of a picture take six times the memory.
+// A Packed is a Row with its features encoded as JSON, to save memory: the 220 numbers of a picture take six times as much in
+// a map. A node holds its rows in this form, and unpacks only the sample that it learns from.
 type Packed struct {
 	Label string
 
@@ -89,8 +89,8 @@ func distinct[R labelled](all []R, keyOf func(R) string) []R {
 	return kept
 }
 
-// stableSample picks n rows by hash, regardless of their order. It includes every label, unless there are over n/4 labels.
-// Adding rows changes little of the sample, so members' cached votes stay useful.
+// stableSample picks the n rows with the lowest hashes. Unlike a random sample, it changes little when rows are added, so
+// most of the members' cached votes on it stay usable. Each label gets at least one row, unless there are over n/4 labels.
 func stableSample[R labelled](rows []R, n int) []R {
 	if len(rows) <= n {
 		return rows

@@ -19,13 +19,13 @@ import (
 
 // Each owner has a file in these subfolders of the state folder.
 const (
-	lentFolder     = "lent"      // its copy
-	manifestFolder = "manifests" // its newest manifests, which change more often, and outlive a withdrawn copy; since format 7
+	lentFolder     = "lent"      // the owner's copy; see the type borrowed
+	manifestFolder = "manifests" // the newest manifests: they change more often than the copy, and outlive it; since format 7
 )
 
 const (
 	MaxCopies = 50  // copies that a node keeps from its teammates
-	maxOwners = 500 // owners of copies and of withdrawals
+	maxOwners = 500 // owners that a node keeps track of, including those who have withdrawn their copy
 )
 
 var errNoRoom = fmt.Errorf("this node has %d lent models already", MaxCopies)
@@ -41,9 +41,9 @@ type borrowed struct {
 
 // A loan is what this node has from one owner. Any field may be nil.
 type loan struct {
-	newest *manifest  // the owner's last word; older manifests are refused
-	copy   *team.Copy // the copy that votes; it is older than newest until the new parts have come
-	parcel *Parcel    // copy as it is passed on; nil if a release before 0.7.0 has lent it
+	newest *manifest  // the newest manifest seen from the owner; older ones are refused
+	copy   *team.Copy // the copy that votes; it lags behind newest while new parts are being downloaded
+	parcel *Parcel    // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
 }
 
 // isComplete reports whether this node has all that the newest manifest describes.
@@ -55,7 +55,7 @@ func (l loan) isComplete() bool {
 type Copies struct {
 	folder *state.Folder
 	log    *slog.Logger
-	table  *heldout.Votes // opens the held-out votes of copies; may be nil
+	table  *heldout.Votes // this node's table, which decrypts the held-out votes in copies; may be nil
 
 	mu        sync.Mutex
 	loans     map[identity.ID]loan
@@ -158,7 +158,7 @@ func (c *Copies) lacks(o offer) bool {
 	return isNews && (o.Withdrawal || hasRoom(c.loans, o.Owner))
 }
 
-// setManifest stores m if it is its owner's newest.
+// setManifest stores m, unless this node already has that manifest or a newer one from the same owner.
 func (c *Copies) setManifest(m *manifest) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -179,8 +179,8 @@ func (c *Copies) setManifest(m *manifest) error {
 	return nil
 }
 
-// apply makes m its owner's newest manifest. If m has new parts, the old copy votes until these have come, unless its owner
-// has switched on --members-only.
+// apply records m as the newest manifest of its owner. If m names a new model or new votes, the old copy keeps voting until
+// they are downloaded. The old copy is deleted at once if m is a withdrawal, or if m also switches on --members-only.
 func (c *Copies) apply(m *manifest) {
 	l := c.loans[m.owner]
 	l.newest = m
@@ -195,7 +195,7 @@ func (c *Copies) apply(m *manifest) {
 	c.loans[m.owner] = l
 }
 
-// setParcel stores a loaded parcel, unless it was withdrawn or replaced while it was on its way.
+// setParcel stores a loaded parcel, unless a newer manifest or a withdrawal arrived during its download.
 func (c *Copies) setParcel(p *Parcel) {
 	copied := p.asCopy(c.table)
 	text, _ := json.Marshal(borrowed{p.owner, p.Card.Card, *copied, p.signed, p.votes}) // cannot fail: the card came as JSON
@@ -207,7 +207,7 @@ func (c *Copies) setParcel(p *Parcel) {
 	}
 }
 
-// setUnsigned stores the copy of a release before 0.7.0.
+// setUnsigned stores a copy without a manifest, as lent by a release before 0.7.0. hasChanged also saves it to disk.
 func (c *Copies) setUnsigned(fetched *borrowed, hasChanged bool) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -250,7 +250,8 @@ func (c *Copies) All() map[identity.ID]*team.Copy {
 	return all
 }
 
-// Prune deletes the copies for which isLent is false. Withdrawals stay, so that no old copy comes back.
+// Prune deletes the copies for which isLent is false. It keeps withdrawals: without them, this node would accept an old copy
+// again from a teammate who still has one.
 func (c *Copies) Prune(isLent func(identity.ID, team.Edition) bool) {
 	for id, l := range c.snapshot() {
 		if l.newest.isWithdrawal() || isLent(id, l.newest.edition()) {

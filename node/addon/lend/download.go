@@ -13,13 +13,14 @@ import (
 	"caucus/node/team"
 )
 
-// A request for a file has the file's SHA-256 and the number of bytes received so far. The reply has the SHA-256 of the
-// sender's file, and the missing bytes. So an interrupted download resumes, and an unchanged model is not sent again.
+// The download protocol: a request is the SHA-256 of the file, then the number of bytes received so far. The reply is the
+// SHA-256 of the sender's file, then the remaining bytes, or the whole file if the two hashes differ. So an interrupted
+// download resumes, and an unchanged model is not sent again.
 
-// A source sends such a request to a member, and returns the reply.
+// A source sends a download request to one member, and returns the reply.
 type source = func(have []byte) (io.ReadCloser, error)
 
-// Send writes the reply to the request have.
+// Send answers a download request for file. have is the request: the hash and length of what the requester already has.
 func Send(w io.Writer, file, have []byte) error {
 	sum := sha256.Sum256(file)
 	if at, same := bytes.CutPrefix(have, sum[:]); same && len(at) == 8 {
@@ -36,7 +37,7 @@ type download struct {
 	refused *uint32 // version of an unsigned model that was unusable and is not requested again; nil if none
 }
 
-// read downloads the rest of the file. It starts over if the sender's file is another one.
+// read downloads the rest of the file. It starts from the beginning if the sender's file has a different hash.
 func (d *download) read(ask source) error {
 	stream, err := ask(binary.BigEndian.AppendUint64(d.sum[:], uint64(len(d.file))))
 	if err != nil {
@@ -55,7 +56,8 @@ func (d *download) read(ask source) error {
 	return err
 }
 
-// part returns the file with the given hash. That is old if it has not changed.
+// part returns the part of a copy (its model or its votes) that has the hash sum. It returns old if that has this hash, and
+// otherwise downloads the part. An empty sum means that the copy has no such part, and gives nil.
 func (d *download) part(sum, old []byte, ask source) ([]byte, error) {
 	if len(sum) != sha256.Size {
 		return nil, nil
@@ -84,7 +86,7 @@ func (c *Copies) state(id identity.ID) (loan, *download) {
 	return c.loans[id], c.downloads[id]
 }
 
-// errUnusable marks a failure that another attempt would not mend.
+// errUnusable marks a copy that is itself faulty, so downloading it again would not help.
 var errUnusable = errors.New("the copy cannot be used")
 
 // fetchParts downloads the parts of m that this node lacks, and stores the copy. For each owner, only one call may run at a
@@ -114,7 +116,8 @@ func (c *Copies) fetchParts(m *manifest, askModel, askVotes source) (err error) 
 	return nil
 }
 
-// LacksUnsigned reports whether m lends with a release before 0.7.0, this node lacks its current model, and there is room.
+// LacksUnsigned reports whether this node should download an unsigned copy from m: m lends with a release before 0.7.0, this
+// node lacks m's current model, and there is room for it.
 func (c *Copies) LacksUnsigned(m *team.Member) bool {
 	if m.Profile == nil || m.CardPending || !m.Lends || m.Edition.Run != 0 || !hasRoom(c.snapshot(), m.ID) {
 		return false
@@ -123,7 +126,7 @@ func (c *Copies) LacksUnsigned(m *team.Member) bool {
 	return (old.copy == nil || old.copy.Version != m.Version) && (d.refused == nil || *d.refused != m.Version)
 }
 
-// FetchUnsigned downloads the model of such a member. For each member, only one call may run at a time.
+// FetchUnsigned downloads the model of a member for which LacksUnsigned is true. Only one call per member may run at a time.
 func (c *Copies) FetchUnsigned(m *team.Member, ask source) (err error) {
 	if !hasRoom(c.snapshot(), m.ID) {
 		return errNoRoom

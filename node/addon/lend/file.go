@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	fileFormat  = "caucus model" // as in model files, so that an older release asks for an update
+	fileFormat  = "caucus model" // the same as in model files, so that an older release asks the user to update
 	fileVersion = 7
 	maxFile     = (maxManifest + maxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
 )
@@ -35,8 +35,8 @@ type parcelFile struct {
 	Votes    []byte `json:"votes,omitempty"`
 }
 
-// WriteFile returns a copy as a file to send by mail. model is a model file or answers. The file says nothing about the
-// owner's team, and so no team accepts it from a node that would pass it on.
+// WriteFile returns a signed copy as a file to send by mail. model is a model file or an answers file. The manifest names no
+// team, so the copy votes only where a user loads the file: nodes cannot pass it on to each other.
 func WriteFile(key *identity.Key, name string, card team.Card, model []byte, votes *heldout.Votes) ([]byte, error) {
 	card.Credit, card.KeepsTest, card.HandsOut, card.Asks = nil, false, "", ""
 	votes.ForFile(&card)
@@ -48,17 +48,17 @@ func WriteFile(key *identity.Key, name string, card team.Card, model []byte, vot
 	return packed.Bytes(), err
 }
 
-// IsFile reports whether a file begins like one of WriteFile.
+// IsFile reports whether start is the beginning of a file that WriteFile made.
 func IsFile(start []byte) bool {
 	z, err := gzip.NewReader(bytes.NewReader(start))
 	if err != nil {
 		return false
 	}
-	text, _ := io.ReadAll(io.LimitReader(z, 64)) // ignore the error: start is cut off
+	text, _ := io.ReadAll(io.LimitReader(z, 64)) // ignore the error: start is only the beginning of the gzip stream
 	return bytes.Contains(text, []byte(`,"manifest":`))
 }
 
-// ReadFile loads an untrusted file of WriteFile.
+// ReadFile verifies and loads a file that WriteFile made. The file is treated as untrusted input.
 func ReadFile(packed []byte) (*Parcel, error) {
 	var text []byte
 	z, err := gzip.NewReader(bytes.NewReader(packed))
@@ -86,7 +86,8 @@ func ReadFile(packed []byte) (*Parcel, error) {
 	return p, nil
 }
 
-// Unsigned makes a parcel of a model from another kind of file, such as a pack. Its id depends on its name and its content.
+// Unsigned makes a parcel of a model that came without a manifest, for example in a pack. The model has no known owner, so
+// the owner's id is derived from name and file.
 func Unsigned(name string, saved time.Time, card team.Card, file []byte, model ml.Model) *Parcel {
 	seed := sha256.Sum256(append(sumOf(file), name...))
 	card.Lends, card.Credit, card.Kind = true, nil, reach.Printable(card.Kind, 64)
@@ -94,18 +95,18 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 	return &Parcel{manifest: m, file: file, model: model}
 }
 
-// Trained makes a parcel of a file of "caucus train".
+// Trained makes a parcel of a model file that "caucus train" saved.
 func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Parcel, error) {
 	card := team.Card{Card: model.Card().Redacted(0), Format: team.CardFormat}
-	// A digest that matches nobody lets the exam try the model on this node's rows. That is fair, because the file has
-	// fingerprints, and so the model flags the rows that it was trained on.
+	// Make up a table digest that matches no member's, so that the exam tests this model on this node's rows. The test is
+	// fair even if the model was trained on some of them: it has fingerprints of its training rows, and flags those.
 	card.Digest = hex.EncodeToString(sumOf(file))
 	return Unsigned(name, saved, card, file, model), card.Check()
 }
 
-// CheckRoom says why a node cannot hold all these members from files.
+// CheckRoom returns an error if the mailed copies (--with) are too many or too large for one node.
 func CheckRoom(mailed []*Parcel) error {
-	const maxTotal = 8 * maxSize // a node needs several times that, since old and new files are loaded during a change
+	const maxTotal = 8 * maxSize // real memory use is several times this: a change of settings holds both old and new files
 	total := 0
 	for _, p := range mailed {
 		total += len(p.file) + len(p.votes)

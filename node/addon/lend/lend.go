@@ -5,11 +5,11 @@
 //	model     a model file, or answers                                                      model.go, package answers
 //	votes     its held-out votes, which only somebody with the same table can decrypt       package heldout
 //
-// A parcel comes in three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file
+// A parcel arrives in one of three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file
 // (file.go, mailed.go). In each case it becomes a team.Copy, which is examined and weighed like any member.
 //
-// Only the newest manifest of an owner counts, and the end of lending is a manifest too. So the order in which news arrives
-// does not matter. transfer.go and download.go move the parts, and copies.go stores them.
+// An owner stops lending by signing a manifest without a model: a withdrawal. Only an owner's newest manifest counts, so
+// manifests may arrive in any order. transfer.go and download.go move the parts, and copies.go stores them.
 package lend
 
 import (
@@ -31,8 +31,8 @@ type Config struct {
 	File    []byte                            // this node's model file or answers; nil if it lends nothing
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
 	HeldOut *heldout.Votes                    // this node's table and held-out votes; may be nil
-	Mailed  []*Parcel                         // the members of --with
-	Private []string                          // columns whose words must not leave, not even in a teammate's copy
+	Mailed  []*Parcel                         // the copies loaded from the files given with --with
+	Private []string                          // private columns: a teammate's copy that has one is not passed on
 }
 
 // retryDelay is the pause after a failed exchange with a member.
@@ -70,7 +70,7 @@ func Start(s *server.Server, c Config) error {
 	}
 	// The newest file comes first, so that the order of --with does not decide who votes.
 	slices.SortFunc(e.mailed, func(a, b mailedCopy) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.owner, b.owner)) })
-	t.Cluster.KeepContacts(func(id identity.ID) bool { return copies.All()[id] != nil }) // or their copies would expire with them
+	t.Cluster.KeepContacts(func(id identity.ID) bool { return copies.All()[id] != nil }) // forgetting an owner deletes its copy
 	e.serveOffers()
 	e.serveParts()
 	e.addRoutes(s)
@@ -87,7 +87,8 @@ func Start(s *server.Server, c Config) error {
 	return nil
 }
 
-// show deletes the copies that are no longer lent, and gives the others to the team.
+// show deletes the copies that are no longer lent. It publishes the rest, and the mailed ones, in team.Facts so that they
+// vote.
 func (e *exchange) show() {
 	e.showing.Lock()
 	defer e.showing.Unlock()
@@ -100,7 +101,8 @@ func (e *exchange) show() {
 	}
 }
 
-// isLent reports whether an owner is still a member, and has sent no card that ends the loan of the given edition.
+// isLent reports whether this node may keep a copy of the given edition. It may not if the owner is no longer a member, or
+// has since sent a card that says that it lends nothing.
 func (e *exchange) isLent(owner identity.ID, edition team.Edition) bool {
 	card, m := e.team.CardOf(owner), e.team.Now().Member(owner)
 	switch {

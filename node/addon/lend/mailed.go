@@ -13,11 +13,11 @@ import (
 	"caucus/node/team"
 )
 
-// A mailedCopy is a member from a file.
+// A mailedCopy is a copy that the user gave this node as a file (--with). It votes like a member.
 type mailedCopy struct {
 	owner identity.ID
 	*team.Copy
-	membersOnly *team.Copy // votes in place of Copy if the owner has lent the team a copy with --members-only
+	membersOnly *team.Copy // Copy with MembersOnly set; used if the owner lends to this team with --members-only
 }
 
 func newMailedCopy(owner identity.ID, c *team.Copy) mailedCopy {
@@ -28,8 +28,9 @@ func newMailedCopy(owner identity.ID, c *team.Copy) mailedCopy {
 	return mailedCopy{owner, c, &closed}
 }
 
-// addMailed adds the members from files to the team's copies, so that each owner counts once. Of two copies, the newer wins,
-// unless the owner is online. The notes name the files that never vote, or count as one with who may be somebody else.
+// addMailed adds the mailed copies to copies, which has one entry per owner. If an owner has two copies, the newer wins,
+// except that a file never replaces the lent copy of an owner who is online. The notes warn the user about each file that
+// never votes, or that is counted as another member although it may come from a different person.
 func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string) {
 	v, loans := e.team.Now(), e.copies.snapshot()
 	for _, mailed := range e.mailed {
@@ -62,7 +63,8 @@ func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string)
 	return notes
 }
 
-// replaces reports whether m is newer than another copy of its owner. Only the copies of a node have editions.
+// replaces reports whether m is newer than another copy of the same owner. It compares their editions, or their times if one
+// has no edition: only a copy made by a running node has one.
 func (m mailedCopy) replaces(other *team.Copy) bool {
 	if other.Profile == nil || m.Profile.Edition.Run == 0 || other.Profile.Edition.Run == 0 {
 		return m.Time.After(other.Time)
@@ -92,8 +94,9 @@ func (e *exchange) possibleOwners(copies map[identity.ID]*team.Copy) map[identit
 	return all
 }
 
-// ownerAmong returns the id under which a mailed copy votes. "caucus export" and "caucus train" need no node, and so their
-// files don't have the key of one. Such a file belongs to the member with its name, or else to one with its very model.
+// ownerAmong returns the id under which a mailed copy votes. "caucus export" and "caucus train" run without a node, so the id
+// in their files matches no member. Such a file is assigned to the member with the same name, or else to a member with the
+// same table and model. If there is neither, it keeps its own id.
 func (m mailedCopy) ownerAmong(members map[identity.ID]namedCard) (_ identity.ID, note string) {
 	if _, ok := members[m.owner]; ok {
 		return m.owner, ""

@@ -80,7 +80,7 @@ func parseManifest(signed []byte) (*manifest, error) {
 
 func (m *manifest) isWithdrawal() bool { return m != nil && len(m.ModelSum) == 0 }
 
-// edition returns the zero Edition if m is nil.
+// edition returns the edition of the manifest's card, or the zero Edition if m is nil.
 func (m *manifest) edition() team.Edition {
 	if m == nil {
 		return team.Edition{}
@@ -93,15 +93,17 @@ func (m *manifest) hasPartsOf(other *manifest) bool {
 	return other != nil && bytes.Equal(m.ModelSum, other.ModelSum) && bytes.Equal(m.VotesSum, other.VotesSum)
 }
 
-// A Parcel is a copy with all that it needs to travel without its owner.
+// A Parcel is a complete copy: the signed manifest, and the model and held-out votes that it names. Any node can verify a
+// parcel and pass it on, without asking the owner.
 type Parcel struct {
 	*manifest
 	file  []byte   // the model file, or the answers
 	votes []byte   // see heldout.Votes.Seal
-	model ml.Model // file, loaded
+	model ml.Model // the model loaded from file
 }
 
-// load checks the parts against the manifest, and loads the model. It reuses the model of old, which may be nil, if it can.
+// load checks the parts against the manifest's hashes, and sets p.model. old is the owner's previous copy, or nil. If old has
+// the same file, its loaded model is reused.
 func (p *Parcel) load(old *team.Copy) (err error) {
 	if !bytes.Equal(sumOf(p.file), p.ModelSum) || !bytes.Equal(sumOf(p.votes), p.VotesSum) || len(p.votes) > maxVotes {
 		return errors.New("it was changed after its owner had signed it")
@@ -116,13 +118,13 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 	if p.model, err = Read(p.file, p.Card.Card); err != nil {
 		return err
 	}
-	if m, ok := p.model.(interface{ KeepsRows() bool }); ok && m.KeepsRows() { // or "caucus privacy FILE" would not be true
+	if m, ok := p.model.(interface{ KeepsRows() bool }); ok && m.KeepsRows() { // "caucus privacy FILE" says that a copy has no rows
 		return errors.New("its model has rows inside, which a copy never has")
 	}
 	return nil
 }
 
-// asCopy returns a loaded parcel as the team uses it. own has this node's table, and may be nil.
+// asCopy converts a loaded parcel to a team.Copy. own, which may be nil, decrypts the held-out votes with this node's table.
 func (p *Parcel) asCopy(own *heldout.Votes) *team.Copy {
 	version := uint32(p.Card.Edition.Run) + uint32(p.Card.Edition.Change)
 	return &team.Copy{

@@ -15,15 +15,16 @@ import (
 	"caucus/node/team"
 )
 
-// Whenever its offers change, a node tells them to each member. It offers its own manifest, and those of owners who are
-// away. The member then fetches what is newer than its own. In a team where nobody lends, nothing is sent.
+// topicOffers carries a node's list of offers: one for its own manifest, and one for each offline owner whose copy it has. A
+// node sends the list to every member whenever it changes. The member then fetches the manifests that are newer than those it
+// has. In a team where nobody lends, nothing is sent.
 var topicOffers = cluster.Topic{Name: "copy-offers", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
 
-// signedSince is the format of the first release that signs copies and passes them on.
+// signedSince is the first card format (Card.Format) whose nodes sign copies and pass them on.
 const signedSince = 7
 
-// An offer names a manifest that the sender has. It is not signed, so it can only cause a download, or a name in the list of
-// missing members.
+// An offer tells a member that the sender has a certain manifest. Offers are not signed, so they are not trusted: the most
+// that one can do is start a download, or add a name to the list of missing members.
 type offer struct {
 	Owner      identity.ID     `json:"owner"`
 	Name       string          `json:"name"`
@@ -43,20 +44,22 @@ type receipt struct {
 	HasYours bool    `json:"has_yours"` // the receiver has the sender's current copy
 }
 
-// told records which offers a member got. It forgets them when it restarts.
+// told records the offers that this node last sent to a member. A member that restarts loses them, and must get them again.
 type told struct {
 	offers  []offer
-	version uint32 // the member's version at that time
+	version uint32 // the member's Version when they were sent, to detect a restart
 }
 
-// mayPassOn reports whether a loan is the owner's last word, belongs to this team, and has no private column.
+// mayPassOn reports whether this node may send a borrowed copy or a withdrawal to other members. It must be complete and up
+// to date, be signed for this team, and have none of the columns in Config.Private.
 func (e *exchange) mayPassOn(l loan) bool {
 	hasColumn := func(name string) bool { return l.newest.Card.Find(name) >= 0 }
 	return l.isComplete() && !slices.ContainsFunc(e.own.Private, hasColumn) &&
 		e.team.Cluster.Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
 }
 
-// isOutdated reports whether the owner has sent this node a card from a later run than that of an offered copy.
+// isOutdated reports whether the owner has restarted since it signed the offered manifest, as its card shows. A withdrawal
+// stays valid after a restart, unless the owner lends again.
 func (e *exchange) isOutdated(o offer) bool {
 	card := e.team.CardOf(o.Owner)
 	return card != nil && card.Edition.Run > o.Edition.Run && (!o.Withdrawal || card.IsLender())
@@ -144,10 +147,11 @@ func (e *exchange) serveOffers() {
 // A heardOffer is an offer that this node has received.
 type heardOffer struct {
 	offer
-	isSpent bool // fetching it again would bring nothing: the sender has no such copy, or the copy is unusable
+	isSpent bool // don't fetch it again: the sender has no such copy, it is unusable, or there is no room
 }
 
-// hear adds a member's offers to those that it made before. Two lists can overtake each other, so the newest edition stays.
+// hear records the offers that a member has sent. Its lists can arrive out of order, so an offer replaces the earlier one for
+// the same owner only if its edition is newer.
 func (e *exchange) hear(from identity.ID, offers []offer) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -179,7 +183,8 @@ func (e *exchange) spend(from identity.ID, o offer) {
 	}
 }
 
-// wanted returns the offers of a member that this node should fetch. An owner who is online is asked itself.
+// wanted returns the offers of a member that this node should fetch. It skips offers for another owner who is online, since
+// that owner's copy is fetched from the owner directly.
 func (e *exchange) wanted(from identity.ID) (offers []offer) {
 	for _, o := range e.heardFrom(from) {
 		if !o.isSpent && (o.Owner == from || !e.isOnline(o.Owner)) && e.lacks(o.offer) {
@@ -189,13 +194,13 @@ func (e *exchange) wanted(from identity.ID) (offers []offer) {
 	return offers
 }
 
-// lacks reports whether an offer is news to this node, and may be stored.
+// lacks reports whether this node needs the offered copy or withdrawal, and may store it.
 func (e *exchange) lacks(o offer) bool {
 	return o.Edition.Run > 0 && e.copies.lacks(o) && e.team.Cluster.Admits(o.Owner, o.Team) && !e.isOutdated(o)
 }
 
-// introduceOwners makes the owners of offered copies known to the cluster. So they are named as missing while their copies
-// are on the way, and if these cannot come.
+// introduceOwners adds the owners of offered copies to the cluster's known members. Answers then list such an owner as
+// missing until its copy has been downloaded, or for good if the copy cannot be passed on.
 func (e *exchange) introduceOwners() {
 	loans := e.copies.snapshot()
 	for _, m := range e.team.Now().Members[1:] {

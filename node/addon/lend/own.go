@@ -17,7 +17,7 @@ const runFile = "lent-run"
 // HasLent reports whether the node of a state folder has ever lent something.
 func HasLent(folder *state.Folder) bool { return state.Exists(folder.Path(runFile)) }
 
-// A lender signs what this node lends or, if it lent something earlier, that it no longer does.
+// A lender signs this node's manifests: for its copy or, if the node has stopped lending, a withdrawal.
 type lender struct {
 	Config
 	team *team.Team
@@ -34,7 +34,8 @@ func newLender(t *team.Team, c Config) *lender {
 	if err != nil && c.File == nil {
 		return l
 	}
-	// The saved number helps if the clock was set back, and the clock helps if the file is damaged or from a backup.
+	// run must grow with each start. Using last+1 covers a clock that was set back. Using the clock covers a file that is
+	// damaged or was restored from a backup.
 	last, _ := strconv.ParseInt(string(saved), 10, 63)
 	l.run = max(last+1, time.Now().UnixMilli())
 	if err := t.Folder.WriteOrRetry(runFile, strconv.AppendInt(nil, l.run, 10)); err != nil {
@@ -76,7 +77,7 @@ func (l *lender) current() *Parcel {
 	return p
 }
 
-// leave withdraws the copy from the current team. Whoever joins this node afterwards gets it as usual.
+// leave withdraws this node's copy from the current team only. If the node later has a new team, it lends there as usual.
 func (l *lender) leave() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

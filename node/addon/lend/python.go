@@ -14,7 +14,7 @@ import (
 // Settings for comparing an exported ONNX file with the original Python model.
 const (
 	comparedRows = 200     // each row is compared twice: complete, and with one value missing
-	maxMismatch  = 1. / 50 // share of rows that may differ, because float32 moves a few across a threshold
+	maxMismatch  = 1. / 50 // share of rows that may differ: rounding to float32 moves a few across a decision threshold
 	tolerance    = 1e-3    // tolerance for regressions, as a share of the range of the predictions
 )
 

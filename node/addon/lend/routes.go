@@ -25,7 +25,7 @@ func (e *exchange) addRoutes(s *server.Server) {
 	s.Route("GET /export", server.Owner, e.export).Doc(nil, api.Export{},
 		"What this node lends, as a file for --with. ?name= gives its member another name.")
 	s.OnRemove = append(s.OnRemove, func(string) bool {
-		e.show() // a file may now vote in place of the member, and the reply says so
+		e.show() // a mailed copy may take the removed member's place, and the reply must mention that
 		return false
 	})
 	s.OnLeave = append(s.OnLeave, func(ctx context.Context) {
@@ -37,8 +37,8 @@ func (e *exchange) addRoutes(s *server.Server) {
 	})
 }
 
-// awaitMembers waits until all members are online, or until settleTimeout. A node that is started only to leave would else be
-// gone before anybody can hear that its copy is withdrawn.
+// awaitMembers waits until all members are online, or until settleTimeout. A node that was started only to leave the team has
+// no connections at first. Without this wait, it would exit before any member got its withdrawal.
 func (e *exchange) awaitMembers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
 	defer cancel()

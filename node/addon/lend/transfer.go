@@ -15,7 +15,7 @@ import (
 	"caucus/node/team"
 )
 
-// The request for a manifest has the id of its owner. The other three are downloads: see Send.
+// The topics that transfer a copy. A request on topicManifest is the owner's id. The other three use the protocol of Send.
 var (
 	topicManifest = cluster.Topic{Name: "copy-manifest", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
 	topicCopy     = downloadTopic("copy", api.SentCopies) // the member's own model; all releases since 0.2.0 know it
@@ -35,7 +35,8 @@ func downloadTopic(name, content string) cluster.Topic {
 
 var errNotHere = errors.New("this node has no such copy")
 
-// find returns the first parcel or withdrawal that this node may send and that matches. If there is none, it is empty.
+// find returns a parcel or withdrawal that this node may send, and for whose manifest matches is true. It searches the
+// borrowed copies, then this node's own. If there is none, it returns an empty Parcel.
 func (e *exchange) find(matches func(*manifest) bool) Parcel {
 	for _, l := range e.copies.snapshot() {
 		if !e.mayPassOn(l) || !matches(l.newest) {
@@ -78,7 +79,7 @@ func (e *exchange) serveParts() {
 	})
 }
 
-// canFetchFrom reports whether m has something that this node wants, and is not already fetching elsewhere.
+// canFetchFrom reports whether m offers a copy that this node wants and is not already downloading.
 func (e *exchange) canFetchFrom(m *team.Member) bool {
 	isFree := func(owner identity.ID) bool { _, isBusy := e.fetching.Load(owner); return !isBusy }
 	return isFree(m.ID) && e.copies.LacksUnsigned(m) || slices.ContainsFunc(e.wanted(m.ID), func(o offer) bool { return isFree(o.Owner) })
@@ -117,7 +118,8 @@ func (e *exchange) fetchOnce(owner identity.ID, name string, fetch func() error)
 	return err
 }
 
-// fetchOffer downloads a manifest, and then its parts. Only the manifest is believed, not the offer.
+// fetchOffer downloads the manifest that an offer names, and then its parts. The offer is not signed, so the checks that it
+// passed are repeated on the signed manifest.
 func (e *exchange) fetchOffer(from identity.ID, o offer, ask func(cluster.Topic) source) error {
 	m, err := fetchManifest(o.Owner, ask(topicManifest))
 	switch {

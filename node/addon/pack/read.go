@@ -35,7 +35,7 @@ func Read(packed []byte) (team.Packed, error) {
 	return model{team.Build(*facts)}, nil
 }
 
-// ReadMembers is like Read, but returns each model as a member of its own, without the weights of the team.
+// ReadMembers is like Read, but returns each model as a separate member. The vote weights saved in the pack are not used.
 func ReadMembers(packed []byte) (members []*lend.Parcel, _ error) {
 	f, facts, err := read(packed)
 	if err != nil {
@@ -49,7 +49,7 @@ func ReadMembers(packed []byte) (members []*lend.Parcel, _ error) {
 		if i > 0 {
 			loaded = facts.Copies[idOf(i)].Model
 		}
-		for _, digest := range []*string{&card.Digest, &card.Order} { // each pack numbers its tables from 1
+		for _, digest := range []*string{&card.Digest, &card.Order} { // in a pack, a digest is only a serial number: make it unique
 			if *digest != "" {
 				*digest = prefix + *digest
 			}
@@ -127,8 +127,8 @@ func (f file) facts() (team.Facts, error) {
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
 }
 
-// redacted hides the categories on a model card from before release 0.4.0, which lists even rare ones that could identify a
-// person. card.Groups keeps them, because its cluster centroids cannot be read without them.
+// redacted hides the categories on a model card from before release 0.4.0. Such a card lists even rare categories, which
+// could identify a person. card.Groups keeps its own list, because its cluster centroids have one value per category.
 func redacted(card team.Card) team.Card {
 	if card.Least > 0 {
 		return card
@@ -140,8 +140,8 @@ func redacted(card team.Card) team.Card {
 	return card
 }
 
-// checkMeans refuses a team whose cluster centroids would need too much memory: each has a value per column and per
-// category.
+// checkMeans refuses a team whose cluster centroids would need too much memory. Each centroid takes one value for every
+// column and every category that any member has.
 func checkMeans(facts team.Facts) error {
 	groups, features := 0, map[[2]string]bool{}
 	for _, p := range facts.Cards {

@@ -8,8 +8,8 @@ import (
 	"io"
 )
 
-// The models of a file share one memory limit, as a defence against decompression bombs. A limit on the compression ratio
-// would not work: a legitimate bayes model with 240 labels grows 97 times, to 10 MB.
+// All models in a pack share one memory limit, as a defence against decompression bombs. A limit on the compression ratio
+// would refuse good files: a bayes model with 240 labels unpacks to 97 times its size, which is only 10 MB.
 const (
 	baseMemory = 400 << 20 // bytes allowed for any file, however small
 	maxGrowth  = 16        // extra memory allowed per byte of the file; enough for forests, which compress worst

@@ -87,7 +87,8 @@ func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path strin
 	return api.NewProblem(http.StatusBadRequest, s.StripDir(err.Error()))
 }
 
-// DiscardBody reads the rest of the request. Otherwise Firefox and Safari show a broken connection in place of our error.
+// DiscardBody reads and drops the rest of the request body. If the node replies with an error before it has read the whole
+// upload, Firefox and Safari show a broken connection instead of that error.
 func DiscardBody(c *gin.Context) { _, _ = io.Copy(io.Discard, c.Request.Body) }
 
 // StripDirs removes the path of the upload folder from each note.

@@ -34,8 +34,8 @@ const unfinished = ".unfinished" // subfolder for uploads in progress
 
 // A Store manages the uploads of one node.
 type Store struct {
-	dir    string         // gets all new uploads
-	oldDir string         // has those of releases before 0.7.0; differs from dir only on Windows
+	dir    string         // the folder for all new uploads
+	oldDir string         // where releases before 0.7.0 put uploads; differs from dir only on Windows
 	prefix *regexp.Regexp // matches the folder part of an upload's path
 
 	mu   sync.Mutex
@@ -56,7 +56,7 @@ func Open(m *machine.Machine, folder *state.Folder) *Store {
 
 func (s *Store) dirs() []string { return slices.Compact([]string{s.dir, s.oldDir}) }
 
-// locate returns the path that an upload has, if it exists.
+// locate returns the path of an upload: in dir if it is there, and otherwise in oldDir, where it need not exist.
 func (s *Store) locate(name string) string {
 	if path := filepath.Join(s.dir, name); state.Exists(path) {
 		return path
@@ -79,7 +79,7 @@ func (s *Store) inUse(name string) bool {
 }
 
 func sameFile(a, b string) bool {
-	x, _ := os.Stat(a) // a missing file is the same as no other
+	x, _ := os.Stat(a) // ignore the error: os.SameFile returns false for a missing file
 	y, _ := os.Stat(b)
 	return a == b || os.SameFile(x, y)
 }
@@ -264,8 +264,7 @@ func install(whole, path string) error {
 	return nil
 }
 
-// freeName keeps an upload from replacing a file that the node is using: ship.csv then becomes a new name such as
-// ship-2.csv.
+// freeName returns name or, if the node is using a file of that name, an unused one such as ship-2.csv for ship.csv.
 func (s *Store) freeName(name string) string {
 	stem, _, _ := strings.Cut(name, ".")
 	for n, free := 2, name; ; n, free = n+1, fmt.Sprint(stem, "-", n, name[len(stem):]) {

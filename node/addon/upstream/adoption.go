@@ -7,7 +7,8 @@ import (
 	"caucus/ml"
 )
 
-// An Adoption records the names that a model took from its team, for a start at which no teammate is online.
+// An Adoption records the column and label names that a model copied from a teammate. It is saved so that the model has these
+// names after a restart, even if no teammate is online.
 type Adoption struct {
 	Columns []string        `json:"columns"` // the model's own column names, such as feature0
 	Labels  []string        `json:"labels"`  // the model's own labels
@@ -15,7 +16,7 @@ type Adoption struct {
 	Answers []ml.Prediction `json:"answers"` // the model's answers to synthetic rows, if the order of its columns matters
 }
 
-// RecordAdoption describes how Adopt has turned own into named.
+// RecordAdoption returns the Adoption for a model. own is the model before Adopt, and named is what Adopt returned.
 func RecordAdoption(ctx context.Context, own Nameless, named ml.Model) (a Adoption, err error) {
 	before := own.Card()
 	a = Adoption{Columns: ml.Names(before.Columns), Labels: before.Labels, Card: named.Card()}
@@ -26,8 +27,8 @@ func RecordAdoption(ctx context.Context, own Nameless, named ml.Model) (a Adopti
 	return a, err
 }
 
-// Apply returns own with the recorded names. The model may have been fitted anew, so Apply returns nil if its own names
-// have changed, or its answers don't confirm the order of the columns.
+// Apply returns own with the recorded names. The model may have been retrained since, so Apply returns nil if its original
+// names have changed, or if column order matters and its predictions do not correlate with the recorded Answers.
 func (a Adoption) Apply(ctx context.Context, own Nameless) ml.Model {
 	if card := own.Card(); !slices.Equal(ml.Names(card.Columns), a.Columns) || !slices.Equal(card.Labels, a.Labels) {
 		return nil
@@ -40,7 +41,8 @@ func (a Adoption) Apply(ctx context.Context, own Nameless) ml.Model {
 	return named
 }
 
-// dependsOnOrder reports whether named has got column names that are only right in one order.
+// dependsOnOrder reports whether the adopted column names could be in the wrong order: the model had only placeholder names
+// before, has real ones in named, and reads its inputs by position.
 func dependsOnOrder(ctx context.Context, before ml.Card, named ml.Model) bool {
 	return isNumbered(before.Columns) && !isNumbered(named.Card().Columns) && isPositional(ctx, named)
 }

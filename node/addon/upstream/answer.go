@@ -83,7 +83,8 @@ func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 	return answer{}, refuse("the server answers without a prediction: %.100s", toJSON(value))
 }
 
-// startsWithLabel reports whether list[0] is the prediction, as in ["cat",0.9], [1,0.9] or, for a picture, ["cat","dog"].
+// startsWithLabel reports whether list[0] is the predicted label. That is so for a label with its score, as in ["cat",0.9] or
+// [1,0.9], and for a picture model's list of labels, as in ["cat","dog"].
 func startsWithLabel(list []any, card ml.Card) bool {
 	name, isName := list[0].(string)
 	score, isScore := number(list[1])
@@ -188,7 +189,7 @@ func keysFor(names []string, card ml.Card) []string {
 	if likely == nil {
 		likely = others
 	}
-	if len(likely) > 1 || slices.Contains(names, "prediction") { // guess only if one key fits, and "prediction" is absent, not just null
+	if len(likely) > 1 || slices.Contains(names, "prediction") { // guess only if one key fits and "prediction" is absent
 		likely = nil
 	}
 	vague := slices.Index(labelKeys, "result") // keys from here on may hold a status such as "success", so try the target's name first

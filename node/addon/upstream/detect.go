@@ -25,7 +25,8 @@ type failure struct {
 // maxRealRows limits the real rows used for format detection. One is too few: it may be unusual or have missing values.
 const maxRealRows = 3
 
-// inBackoff reports whether it is too early to repeat the detection, which takes over 40 requests. The delay doubles.
+// inBackoff reports whether it is too early to repeat the detection, which takes over 40 requests. The delay is the time from
+// the first failure to the latest, so it doubles with each attempt. It is at least 5 s and at most a minute.
 func (f *failure) inBackoff() bool {
 	return time.Since(f.at) < min(max(f.at.Sub(f.since), 5*time.Second), time.Minute)
 }
@@ -123,7 +124,7 @@ func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
 // whose URL exists but rejected the request, and the most informative error.
 func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ *candidate, refused []candidate, reason *refusal) {
 	var same, retryable *candidate
-	learnt := s.Card().TakesFile() // true stops reading column names from error replies; a picture model has none
+	learnt := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
 	for i := 0; i < len(all); i++ {
 		g := all[i]
 		differ, err := s.test(ctx, &g, rows)
@@ -164,7 +165,8 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 	return cmp.Or(retryable, same), refused, reason
 }
 
-// wantsRealRows reports whether a request that followed the server's schema may have failed only for its synthetic values.
+// wantsRealRows reports whether the format is probably right although the server refused it: the request followed the
+// server's own schema, so the server may have rejected only the synthetic values.
 func (g candidate) wantsRealRows(no *refusal) bool {
 	if g.fields == nil || no.missing != nil {
 		return false
@@ -259,8 +261,8 @@ func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ 
 		}
 		differ = differ || !reflect.DeepEqual(a, first)
 	}
-	// While the labels are unknown, an answer with several words may be an error message rather than a label, so reject it.
-	// Detection runs again once the labels are known.
+	// While the labels are unknown, an answer cannot be checked against them. One with several words may be an error message,
+	// so reject it if it is long or the same for all rows. Detection runs again once the labels are known.
 	if isSentence := strings.ContainsAny(first.label, " '"); isSentence && !card.Predicts() && g.fields == nil && (!differ || len(first.label) > 60) {
 		return false, refuse("the server answers %.200q", first.label)
 	}

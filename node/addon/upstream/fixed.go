@@ -71,7 +71,7 @@ var secretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^co
 // refuses, and the node forwards that message to its caller.
 func redactSecrets(reply []byte, req *http.Request) []byte {
 	const minLength = 6         // a shorter value might appear in the reply by chance
-	if req.ContentLength == 0 { // without a body, the query parameters are the row's values
+	if req.ContentLength == 0 { // a request without a body has the row's values in its query, and nothing is hidden
 		return reply
 	}
 	for name, values := range req.URL.Query() {

@@ -16,12 +16,13 @@ import (
 
 // This file checks whether a model without column names expects its columns in the same order as a teammate's model.
 
-// Thresholds for the correlation of two models' predictions. Of 72 model pairs on 8 tables with the right column order, 18
-// correlated below 0.6, and swaps gained up to 0.17 by chance. These values detect 66 of 76 harmful orders.
+// Thresholds for the correlation of two models' predictions. A gain is how much a swap of columns raises that correlation.
+// They were measured on 72 pairs of models on 8 tables. Even with the right column order, 18 pairs correlated below 0.6, and
+// swaps gained up to 0.17 by chance. These thresholds detect 66 of 76 harmful orders.
 const (
 	minCorrelation = 0.6  // a lower correlation does not confirm the column order
 	minGain        = 0.08 // a smaller gain from reordering the columns is noise
-	clearGain      = 0.25 // a rise in correlation above this always counts; a smaller one must go 60% of the way to 1
+	clearGain      = 0.25 // a larger gain always counts; a smaller one must close 60% of the gap to a correlation of 1
 	maxSwaps       = 3
 )
 
@@ -79,7 +80,8 @@ func asIris(ctx context.Context, own Nameless, team ml.Card) (ml.Model, verdict)
 	for i := 0; i < iris.Len(); i += 5 {
 		t.rows, t.answers = append(t.rows, iris.Row(i)), append(t.answers, ml.Prediction{Label: iris.Y[i]})
 	}
-	// Don't check a model that lacks a species (it is often wrong in any order) or is remote (tunnels limit requests).
+	// Skip the check for a model that knows only some of the Iris species, since it is often wrong in any column order. Skip
+	// it for a remote model too, since tunnels limit the number of requests.
 	if c := named.Card(); len(c.Labels) == len(iris.Labels) && c.Asks == "" && isPositional(ctx, named) {
 		if _, better := t.betterOrder(ctx, named); better != nil || ctx.Err() != nil {
 			return named, wrongOrder

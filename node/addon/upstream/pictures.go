@@ -19,9 +19,8 @@ type numbering struct {
 	saysIndex bool     // the answer 1 means labels[1], even if another label is named "1"
 }
 
-// tryPictures works out which label each of the model's class indexes means: it sends some training pictures, and returns
-// the mapping with the best accuracy. note is a warning if even that accuracy is less than a quarter of the way from chance
-// to 100%.
+// tryPictures works out which label each of the model's class indexes means: it sends some training pictures, and returns the
+// most accurate mapping. note is a warning if even that is little better than guessing (with two labels, below 62.5%).
 func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, note string) {
 	const minPictures, maxPictures, timeout = 6, 36, 10 * time.Second
 	card, end := s.cardOf(g), time.Now().Add(timeout)

@@ -45,8 +45,8 @@ func (u upload) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, e
 		answer, err := base.ask(ctx, withDefaultPath(base.URL, "/predict"), map[string]string{u.field: u.inJSON(file)})
 		return []any{answer}, cmp.Or(err, errorIn(answer))
 	}
-	// Apps check the file's extension. The name is random because many save uploads by name, so concurrent ones would
-	// collide.
+	// The file name needs the right extension, because apps check it. It is random because many apps save an upload under its
+	// name, so concurrent requests with one name would overwrite each other.
 	kind := http.DetectContentType(file)
 	name := rand.Text()[:12] + "." + strings.Replace(path.Base(kind), "jpeg", "jpg", 1)
 	var body bytes.Buffer // writes to a Buffer cannot fail, so errors are ignored below
@@ -70,7 +70,7 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, r
 	var all []candidate
 	for _, name := range names {
 		all = append(all, candidate{format: upload{field: name}, columns: columns})
-		if s.Card().TakesFile() || isPictureField(name) { // try base64 only if the app seems to want pictures: any text model accepts it
+		if s.Card().TakesFile() || isPictureField(name) { // base64 only if it seems to want pictures: a text model accepts it too
 			all = append(all, candidate{format: upload{field: name, inJSON: base64.StdEncoding.EncodeToString}, columns: columns})
 			all = append(all, candidate{format: upload{field: name, inJSON: picture.Inline}, columns: columns})
 		}

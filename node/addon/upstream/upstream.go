@@ -109,8 +109,8 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	return WithNames(card, names)
 }
 
-// canName reports whether the server's columns can be renamed, position by position, after the list names. Either all must
-// match in order, or none: a partial match suggests that the order differs.
+// canName reports whether the server's columns can be paired by position with names, the columns given by the user. The two
+// lists must have the same names in the same order, or no name in common. Anything between suggests a different order.
 func canName(names, columns []ml.Column) bool {
 	return len(names) == len(columns) && !isNumbered(names) && (countCommon(names, columns) == 0 || sameOrder(names, columns))
 }

@@ -4,11 +4,11 @@
 // The file, since format 7, with numbers in little-endian order:
 //
 //	"caucus answers\n"
-//	32 bytes    salt, so that a row has other keys in a file for other rows
+//	32 bytes    salt: a hash of all rows, so that one row has different keys in files for different sets of rows
 //	4 bytes     number of rows with an answer; equal rows share a record
 //	1 byte      number of groups
 //	1 per column of the card: 1 if the column is part of the key, else 0
-//	a record for the mean of each group on the owner's card, with the key 0: see groups.go
+//	one record per group on the owner's card, with key 0: the model's answer for the group's mean (see groups.go)
 //	records for the rows, sorted by key:
 //	  8 bytes   key: the start of SHA-256(salt, rowmatch.QuestionHash)
 //	  2 bytes   index of the label; 65535 if the model abstains
@@ -66,7 +66,7 @@ func keyOf(salt, row hash) []byte {
 	return sum[:keySize]
 }
 
-// Is reports whether a file has answers, and not a model.
+// Is reports whether file is an answers file, rather than a model file.
 func Is(file []byte) bool { return bytes.HasPrefix(file, []byte(magic)) }
 
 // Count returns the number of answered rows in a file, or 0 if it is a file of another kind.
@@ -77,7 +77,8 @@ func Count(file []byte) int {
 	return int(binary.LittleEndian.Uint32(file[rowsAt:]))
 }
 
-// A Model answers from a file. It searches the file's bytes, and so needs no more memory than these.
+// A Model predicts by looking rows up in an answers file. It does a binary search in the file's bytes, so it needs no more
+// memory than the file itself.
 type Model struct {
 	card    ml.Card
 	salt    hash
@@ -87,7 +88,7 @@ type Model struct {
 	size    int // bytes of one record
 }
 
-// Read opens an untrusted file. card is that of the model which gave the answers.
+// Read opens an answers file, which may come from anyone. card describes the model that gave the answers.
 func Read(file []byte, card ml.Card) (*Model, error) {
 	m := &Model{card: card, size: recordSize(card)}
 	body := file[min(headerSize(card), len(file)):]
@@ -107,7 +108,7 @@ func Read(file []byte, card ml.Card) (*Model, error) {
 // Card returns the card of the model which gave the answers.
 func (m *Model) Card() ml.Card { return m.card }
 
-// Needs reports whether the column with this index is needed to find a row.
+// Needs reports whether the column with this index is part of the key by which rows are looked up.
 func (m *Model) Needs(column int) bool { return slices.Contains(m.keyed, column) }
 
 // find returns the record of a row without its key, or nil.

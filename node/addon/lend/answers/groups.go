@@ -9,8 +9,9 @@ import (
 	"caucus/node/question"
 )
 
-// A teammate with another table has no known answer for any lent row, so she could not notice swapped labels or another
-// unit. For her, a file also has the model's answers to the means of its groups, which any member may ask a running node.
+// A teammate who trained on a different table knows the right answer for none of the lent rows, and so could not detect
+// swapped labels or a different unit. For that check, an answers file also has the model's prediction for the mean of each
+// group (cluster) of its training rows. Any member could ask a running node for these anyway.
 
 // AddMeans asks the model about the mean of each group. s may be nil. It adds nothing if the model fails on such made-up
 // rows, or has a rate limit.
@@ -36,8 +37,8 @@ func (w *Writer) AddMeans(ctx context.Context, s *groups.Set) {
 	}
 }
 
-// ByNearestGroup returns a rough model for exams: it answers each row as the lender answered the nearest mean of s. It
-// returns nil if the file has no answers for these groups.
+// ByNearestGroup returns an approximation of the lender's model, for exams. For each row, it finds the nearest group in s,
+// and gives the lender's answer for that group's mean. It returns nil if the file has no answers for these groups.
 func (m *Model) ByNearestGroup(s *groups.Set) ml.Model {
 	if s == nil || len(m.means) == 0 || len(m.means) != len(s.Rows)*m.size {
 		return nil

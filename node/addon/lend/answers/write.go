@@ -16,7 +16,7 @@ import (
 	"caucus/node/question"
 )
 
-// A Writer asks a model about rows, part by part, and makes the file of its answers.
+// A Writer builds an answers file. Call Add for each chunk of rows, and then File.
 type Writer struct {
 	model   ml.Model
 	card    ml.Card
@@ -29,7 +29,7 @@ type Writer struct {
 	reason    string // why the model abstained the first time
 }
 
-// Check says why a model with this card cannot lend its answers to the given number of rows.
+// Check returns an error if a model with this card cannot lend its answers to the given number of rows.
 func Check(card ml.Card, rows int) error {
 	switch {
 	case card.IsPictures():
@@ -45,8 +45,8 @@ func Check(card ml.Card, rows int) error {
 	return nil
 }
 
-// NewWriter returns a Writer for a model that has passed Check. card is its card as teammates get it, since they must read a
-// row as the Writer does. The dropped columns are in no key.
+// NewWriter returns a Writer for a model that has passed Check. card must be the redacted card that teammates get, so that
+// they compute the same key for a row as the Writer. The dropped columns are left out of the keys.
 func NewWriter(model ml.Model, card ml.Card, dropped []string) *Writer {
 	w := &Writer{model: model, card: card}
 	for j, c := range card.Columns {
@@ -77,7 +77,7 @@ func (w *Writer) Add(ctx context.Context, asked question.Rows) error {
 	return nil
 }
 
-// encode leaves out why a model abstains, since the reason may quote the row.
+// encode returns a prediction's record, with key 0. It omits the reason for an abstention, which may quote the row.
 func (w *Writer) encode(p ml.Prediction) []byte {
 	record := make([]byte, recordSize(w.card))
 	label, values := record[keySize:], record[keySize+labelSize:]
@@ -106,7 +106,8 @@ func (w *Writer) Warning() string {
 	return fmt.Sprintf("your model has no answer for %d of %s: %s", w.abstained, ml.CountRows(w.Len()), w.reason)
 }
 
-// File returns the answers. The same rows and answers give the same file, so teammates need not fetch it after a restart.
+// File returns the finished answers file. The same rows and answers always give the same bytes, so teammates need not
+// download it again when the owner restarts.
 func (w *Writer) File() ([]byte, error) {
 	if w.abstained == w.Len() {
 		return nil, errors.New(w.Warning())

@@ -28,8 +28,8 @@ const (
 	maxExamples   = 20
 	rowsPerMinute = 30
 	maxRowBytes   = 8 << 10 // limits the cost of a row, since servers charge per token
-	// maxPromptBytes keeps a prompt within Ollama's context of 4,096 tokens, past which it silently drops messages.
-	// It is low because each digit can cost a whole token.
+	// maxPromptBytes keeps a prompt within Ollama's context of 4,096 tokens, past which Ollama silently drops messages. It
+	// allows so few bytes per token because rows are mostly digits, and each digit can cost a whole token.
 	maxPromptBytes = 6000
 )
 
@@ -243,8 +243,8 @@ type chatMessage struct {
 	Content string `json:"content"`
 }
 
-// messages builds the prompt for a row. The values are untrusted and may attempt prompt injection, so they stay inside JSON
-// strings, apart from the instructions. At worst, a value can choose the label of its own row.
+// messages builds the prompt for a row. The row's values are untrusted and may attempt prompt injection, so they are sent as
+// JSON in a separate message from the instructions. At worst, an injection changes the label of the row that contains it.
 func (m *Model) messages(row string) []chatMessage {
 	target := "the label"
 	if m.card.Target != "" {

@@ -22,16 +22,16 @@ type Finder struct {
 	note  atomic.Value // string: whose names were adopted, or why none were
 	taken atomic.Bool
 
-	nameless upstream.Nameless // the model as it came; nil if it cannot adopt names
-	saved    *saved            // the names of the last start, or nil
+	nameless upstream.Nameless // this node's model without adopted names; nil if it cannot adopt any
+	saved    *saved            // the names that were adopted before the last restart, or nil
 	restored atomic.Bool       // the model has the saved names, until a teammate's replace them
 
 	mu    sync.Mutex // held while the model changes
 	tried []*team.Profile
 }
 
-// Start returns a Finder that looks for column and label names to adopt whenever the team changes. If the node stays in its
-// team, the model begins with the names of the last start.
+// Start returns a Finder that looks for column and label names to adopt whenever the team changes. staysInTeam says that the
+// node is in the same team as before its restart. Then the model starts with the names that it adopted earlier.
 func Start(t *team.Team, staysInTeam bool) *Finder {
 	n := &Finder{team: t}
 	n.nameless, _ = t.Now().Self.Model.(upstream.Nameless)
@@ -73,7 +73,7 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 			failed = failed || err != nil && m.MaxRows == 0
 			return predictions, err
 		}
-		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // adopted columns are shown to strangers, with their ranges
+		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // a public node would reveal a members-only teammate's columns
 			others, cards = append(others, upstream.Teammate{Name: m.Name, Card: m.Card.Card, Groups: m.Groups, Predict: predict}), append(cards, m.Profile)
 		}
 	}

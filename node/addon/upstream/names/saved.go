@@ -19,7 +19,7 @@ type saved struct {
 	MembersOnly bool   `json:"members_only"` // the card may have value ranges that a public node must not show
 }
 
-// load returns the names of the last start, or nil if there are none that this node may use.
+// load returns the names that were adopted before the restart, or nil if there are none that this node may use.
 func load(t *team.Team) *saved {
 	var s saved
 	text, _ := os.ReadFile(t.Folder.Path(savedFile)) // the file is missing until names are adopted
@@ -43,7 +43,7 @@ func (n *Finder) save(ctx context.Context, named ml.Model, note string) error {
 	return n.team.Folder.WriteOrRetry(savedFile, text)
 }
 
-// restore gives the model the names of the last start, if they still fit.
+// restore gives the model the names that it had adopted before the restart, if they still fit.
 func (n *Finder) restore(ctx context.Context) {
 	if n.saved == nil || n.restored.Load() {
 		return
