@@ -23,7 +23,8 @@ import (
 	"caucus/node/team"
 )
 
-// startAddOns starts all that is not core. Each add-on registers its own routes and topics, and keeps its own files.
+// startAddOns starts the optional features in node/addon. Each registers its own HTTP routes and message topics, and keeps
+// its own files.
 func (n *Node) startAddOns(c Config, s *server.Server) error {
 	files := c.Uploads
 	if files == nil {
@@ -63,7 +64,8 @@ func (c Config) keepsTest() bool {
 	return c.HiddenTest.Test != nil || hiddentest.HasKeptATest(c.Folder.Path(hiddentest.Dir))
 }
 
-// isRemoteStudent reports whether the node was trained on a handed-out table, and reaches its class through a tunnel.
+// isRemoteStudent reports whether the node was trained on a teacher's table (--hand-out), and reaches the other members
+// through a tunnel.
 func (c Config) isRemoteStudent() bool {
 	urls := cluster.MemberURLs(c.Folder)
 	for _, link := range c.Join {
@@ -74,7 +76,7 @@ func (c Config) isRemoteStudent() bool {
 
 func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
 	l := lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed}
-	if c.HiddenTest.State.Offers > 0 { // students may have learnt from these columns before they were dropped
+	if c.HiddenTest.State.Offers > 0 { // a table was handed out, so students' models may have columns that were dropped later
 		l.Private = c.Drop
 	}
 	return l

@@ -29,15 +29,15 @@ type Config struct {
 	Name        string                       // name of the node and its state folder; the default is like ana-knn
 	DisplayName string                       // overrides the name that other members see
 	Model       ml.Model                     // the model that votes
-	Params      map[string]string            // the hyperparameters of Model as typed, for the list of tries
+	Params      map[string]string            // Model's hyperparameters as the user typed them, shown in a student's GET /tries
 	Groups      *groups.Set                  // summary of the training rows for other members; nil sends none
 	Table       *dataset.Dataset             // training data, also used to score the members' models; requires Groups
 	MinRows     int                          // categories in fewer rows are kept private; Groups must be built with the same minimum
 	File        string                       // path of the training data, for messages; may be empty
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
-	LentCopy    []byte                       // Model as a file for other members, from lend.Pack, or its answers; nil if nothing is lent
-	Mailed      []*lend.Parcel               // members that came as files
+	LentCopy    []byte                       // the serialised Model (lend.Pack) or its predictions, for teammates; nil shares neither
+	Mailed      []*lend.Parcel               // other people's models, loaded from files (--with); they vote like members
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
 	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent
 	Tunnel      string                       // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none
@@ -47,10 +47,10 @@ type Config struct {
 	Token       *identity.Token              // the team's token if it is set from outside, as in Compose
 	StateRoot   string                       // parent of all state folders; the default is in the user's home
 	Folder      *state.Folder                // the state folder, if it is open already; the node closes it
-	Port        *Port                        // the port, if it is open already; the node then closes neither it nor Folder
+	Port        *Port                        // an open port to reuse; if set, the caller must close both Port and Folder
 	Setup       server.Setup                 // lets the page change the node's settings
 	Uploads     *uploads.Store               // files uploaded from the web page; nil means the store in the state folder
-	LabelsFrom  []string                     // members whose labelled rows this node learns from: me, members, or names
+	LabelsFrom  []string                     // whose labelled rows to learn from: "me", "members" (all), or members' names
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
 	HiddenTest  hiddentest.Config            // the node's hidden test, and the training table that it gives to members or got from one
 	CoreOnly    bool                         // start no add-ons
@@ -64,7 +64,7 @@ type Config struct {
 	privacy.Switches
 }
 
-// ShownName returns the name that the node gets. Its folder must be open.
+// ShownName returns the node's name as other members will see it. c.Folder must be open.
 func (c Config) ShownName() string {
 	if c.DisplayName != "" {
 		return c.DisplayName
@@ -83,7 +83,7 @@ func (c Config) restartCommand(setting, value string) string {
 	return fmt.Sprintf("stop this node, and start one with --%s=%s", setting, value)
 }
 
-// OpenFolder opens the state folder that the node gets: the first free one for its name.
+// OpenFolder opens the node's state folder: the first one for c.Name that no other running node uses.
 func (c Config) OpenFolder() (*state.Folder, error) {
 	m := c.Machine.OrThis()
 	if c.StateRoot == "" {

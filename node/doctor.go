@@ -21,7 +21,7 @@ const (
 	withModel = "Is anything wrong with my model?"
 )
 
-// doctor says what works, what does not, and what to do.
+// doctor serves "caucus doctor": it checks the node's address, team and model, and suggests a fix for each problem.
 func (n *Node) doctor() []api.Finding {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second) // a language model may need 15 s
 	defer cancel()
@@ -80,7 +80,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 	return f
 }
 
-// checkModel asks this node's model one question, and compares it with the others.
+// checkModel has this node's model predict an example row. It also reports mismatches with the teammates' tables.
 func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	wrong := func(what, do string) {
 		found = append(found, api.Finding{Question: withModel, What: what, Do: do})
@@ -108,10 +108,10 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	for _, d := range view.Findings()[:min(len(view.Findings()), 5)] {
 		wrong(d.Text, "To see your files side by side, run: caucus compare")
 	}
-	if err == nil { // after an error, the notes would only repeat it
+	if err == nil { // if Predict failed, the model's notes would only repeat that error
 		for _, note := range members[0].Notes {
 			if m, ok := model.(*llm.Model); ok && slices.Contains(m.Notes(), note) {
-				continue // this note only counts the tokens used
+				continue // a language model's note only reports its token usage, which is no problem
 			}
 			wrong("Perhaps: "+note, "Compare your columns with those of a teammate.")
 		}

@@ -18,10 +18,11 @@ import (
 	"caucus/node/api"
 )
 
-// joinTimeout limits the wait for the team at the start. After it, the node is ready and answers alone.
+// joinTimeout is how long a starting node waits to join its team. After that it reports ready, even if it is still alone.
 const joinTimeout = 10 * time.Second
 
-// searchEvery is the number of attempts to join for each search nearby, which calls all nodes on this machine.
+// searchEvery says that only every fifth attempt to join also searches for nearby teammates, because a search calls all nodes
+// on this machine.
 const searchEvery = 5
 
 // join joins a team through one of the links, in the background. It retries until one works, and sends the result of the
@@ -51,12 +52,14 @@ func (n *Node) join(ctx context.Context, d discovery) {
 	})
 }
 
-// joinOne tries the links in order until one works, and with search also nearby members of their teams. A link that is dead
-// or leads to this node counts as success if the node has found that team anyway.
+// joinOne tries the links in order until one works. If search is set and a link fails, it looks for a member of that link's
+// team on this machine or in the local network. A dead link counts as success if the node has found the team anyway, and so
+// does a link to this node itself.
 func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems error) {
 	for _, link := range n.links {
 		err := tryLink(ctx, n.machine, link, n.cluster.Join)
-		// Even a call that works can miss the link's team: this node or an old teammate may have the address now.
+		// Success does not prove that we joined the link's team: its address may belong to this node, or to our previous
+		// team.
 		hasMissed := n.leadsToOtherTeam(link) || !isAccepted(err) && n.isAlone()
 		if search && hasMissed {
 			if found, ok := d.redirect(ctx, link, err); ok {
@@ -76,7 +79,7 @@ func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems 
 
 func isAccepted(err error) bool { return err == nil || errors.Is(err, session.ErrSelf) }
 
-// hasTokenOf reports whether the node of a state folder already has a link's token.
+// hasTokenOf reports whether the team token saved in folder equals the token in link.
 func hasTokenOf(folder *state.Folder, link identity.Link) bool {
 	own, _ := folder.Token()
 	return link.Token != nil && *link.Token == own
@@ -159,7 +162,7 @@ func LinkVariants(ctx context.Context, m *machine.Machine, link identity.Link) [
 	return []identity.Link{link}
 }
 
-// localToken asks a node of the same user for its token, or returns nil.
+// localToken returns the team token of the node that this user runs on this machine at address's port, or nil.
 func localToken(ctx context.Context, m *machine.Machine, address string) *identity.Token {
 	running, _ := api.SavedRunning(m) // if this fails, joining says that the token is missing
 	for _, r := range running {
@@ -174,8 +177,8 @@ func localToken(ctx context.Context, m *machine.Machine, address string) *identi
 	return nil
 }
 
-// otherScheme corrects common mistakes: tunnels have https and no port, nodes have http and a port.
-// Sessions are encrypted anyway.
+// otherScheme returns address with http and https swapped if its scheme looks mistyped, or "". Tunnel URLs have https and no
+// port; node URLs have http and a port. Falling back to http is safe, since members encrypt their traffic themselves.
 func otherScheme(address string) string {
 	u, err := url.Parse(address)
 	switch {
@@ -208,7 +211,7 @@ func advise(m *machine.Machine, folder *state.Folder, link identity.Link, err er
 	case errors.Is(err, session.ErrToken) && link.Token == nil:
 		return advice{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
 	case errors.Is(err, session.ErrOtherTeam) && hasTokenOf(folder, link) && cluster.HasMembers(folder):
-		return fmt.Errorf("a node of another team has the address %s now.%s", link.URL, KeepsTrying) // no ErrToken, which ends a start
+		return fmt.Errorf("a node of another team has the address %s now.%s", link.URL, KeepsTrying) // don't wrap ErrToken: it would abort the start
 	case errors.Is(err, session.ErrToken):
 		return advice{"this link is not valid any more. " + askForLink, err}
 	case errors.Is(err, session.ErrFull):
@@ -234,8 +237,8 @@ func (n *Node) setJoinErr(err error) {
 	n.team.Changed()
 }
 
-// JoinProblem says why this node is not in its team, or nil if it is. While it was away, the team may
-// have got another token.
+// JoinProblem returns why this node is not in its team, or nil if it is. Besides a failed join, the reason can be that the
+// team changed its token while this node was offline.
 func (n *Node) JoinProblem() error {
 	here, _ := n.others()
 	return n.joinProblem(here)
@@ -260,8 +263,8 @@ func (n *Node) joinProblem(here []string) error {
 	return nil
 }
 
-// HasNotJoined reports whether this node is outside the team that it should be in. A member that starts again with its
-// link while all others are away is not: its answers name those who are missing.
+// HasNotJoined reports whether this node is outside the team that it should be in. It is false for a member that restarts
+// with its own team's link while all teammates are offline: its replies already list them as missing.
 func (n *Node) HasNotJoined() bool {
 	problem := n.JoinProblem()
 	switch {

@@ -46,8 +46,9 @@ func (d discovery) localURLs() (urls []string) {
 // redirect returns a link to a nearby member of link's team, if there is one. failure is the result of calling the link's
 // own address.
 //
-// A removed member keeps the old token, and must not attract those who have an old link. So there is no search if this
-// node, or the one at the link's address, has a token that may have replaced the link's.
+// Removing a member replaces the team's token, but the removed member keeps the old one. A search with an old link could thus
+// join the removed member. So there is no search if this node, or the one at the link's address, may have a newer token than
+// the link.
 func (d discovery) redirect(ctx context.Context, link identity.Link, failure error) (_ identity.Link, ok bool) {
 	own, replacements := d.folder.Token()
 	switch {
@@ -65,8 +66,8 @@ func (d discovery) redirect(ctx context.Context, link identity.Link, failure err
 	return identity.Link{URL: url, Token: link.Token, Discovered: true}, url != ""
 }
 
-// NearbyLinks returns links to nearby members of the teams in c.Join. Call it if the links' senders don't answer.
-// c.Folder must be open.
+// NearbyLinks returns links to members of the teams in c.Join on this machine or in the local network. Call it if nobody
+// answers at the links' own addresses. c.Folder must be open.
 func NearbyLinks(ctx context.Context, c Config) (links []identity.Link) {
 	d := c.discovery("")
 	for _, link := range c.Join {
@@ -87,7 +88,7 @@ func (n *Node) nearby(c Config) (find func(context.Context) []string, advertise 
 	d := c.discovery(n.url)
 	network := nearby.New(n.port.address().Port, func() identity.Token { token, _ := n.folder.Token(); return token })
 	n.onClose(network.Close)
-	hasToken := func() bool { return len(n.links) == 0 || !n.isAlone() || cluster.HasMembers(n.folder) } // not before the first join
+	hasToken := func() bool { return len(n.links) == 0 || !n.isAlone() || cluster.HasMembers(n.folder) } // false until a new node has joined
 	find = func(ctx context.Context) []string {
 		switch {
 		case !hasToken():

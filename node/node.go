@@ -52,12 +52,12 @@ type Node struct {
 	closed  sync.Once
 }
 
-// Start starts a node. When it returns, the node answers questions; joining goes on.
+// Start starts a node. When it returns, the node serves requests; it joins its team in the background (see Joined).
 func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), links: c.Join, joined: make(chan error, 1)}
 	n.switches, n.privacyFlags, n.addOns = c.Switches, c.privacyFlags(), noAddOns
-	started := n // error returns set n to nil before the deferred call runs
+	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs
 	defer func() {
 		if err != nil {
 			started.Close()
@@ -115,8 +115,8 @@ func (n *Node) openFolder(c *Config) (err error) {
 		n.onClose(n.folder.Close)
 	}
 	n.folder.Rename(c.ShownName())
-	// Removing a member replaces the team's token and raises its number. Don't overwrite such a token with the older
-	// c.Token.
+	// number counts how often the team has replaced its token, which it does to remove a member. If it ever has, the saved
+	// token is newer than c.Token, so keep it.
 	if token, number := n.folder.Token(); c.Token != nil && token != *c.Token && number == 0 {
 		return n.folder.SetToken(*c.Token, 0)
 	}
@@ -147,7 +147,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	return nil
 }
 
-// newServer returns the HTTP side of the core. It answers nothing until serve is called.
+// newServer returns the node's HTTP server, without add-ons. It handles no request until serve is called.
 func (n *Node) newServer(c Config) *server.Server {
 	facts := c.PrivacyFacts()
 	return &server.Server{
@@ -157,7 +157,7 @@ func (n *Node) newServer(c Config) *server.Server {
 	}
 }
 
-// serve begins to answer HTTP.
+// serve starts handling HTTP requests with s, and registers the node so that the caucus commands can find it.
 func (n *Node) serve(c Config, s *server.Server) error {
 	// List this node among the machine's running nodes first: a node that joins from this machine needs the entry to get
 	// the token.
@@ -178,7 +178,7 @@ func (n *Node) serve(c Config, s *server.Server) error {
 
 func (n *Node) onClose(f func() error) { n.closers = append(n.closers, f) }
 
-// Close says goodbye to the other members and stops the node.
+// Close tells the other members that this node is shutting down, and stops it.
 func (n *Node) Close() (err error) {
 	n.closed.Do(func() {
 		for i := len(n.closers) - 1; i >= 0; i-- {

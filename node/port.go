@@ -110,7 +110,8 @@ func (p *Port) release() error {
 	return nil
 }
 
-// Close closes the port. Call it before the node leaves the cluster, or it would answer without its teammates.
+// Close closes the port. Call it before closing the cluster, or the node would go on answering requests without its
+// teammates' votes.
 func (p *Port) Close() error {
 	if p.unregister != nil { // do this before freeing the port: the next node on it registers under the same file name
 		p.unregister()

@@ -51,7 +51,8 @@ func (c Config) InCopy() string {
 	return text
 }
 
-// Export returns what a node with this configuration would lend, as a file that key signs. It starts no node.
+// Export returns a file, signed with key, that holds the copy of the model (or its answers) that a node with this
+// configuration would lend to teammates. It starts no node.
 func (c Config) Export(key *identity.Key) ([]byte, error) {
 	card := c.card()
 	card.Format = team.CardFormat
@@ -67,7 +68,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version,
 	}
-	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a contest table's file name is just a hash: omit it
+	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash
 		f.File = filepath.Base(c.File)
 	}
 	for _, member := range c.Mailed {
@@ -82,7 +83,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	return f
 }
 
-// countSentRows adds the rows that go to a remote model server to the privacy counter, including probes at the start.
+// countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.
 func (n *Node) countSentRows(model ml.Model) {
 	if far, ok := model.(upstream.SendReporter); ok {
 		far.OnSend(func(rows int) {

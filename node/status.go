@@ -64,7 +64,8 @@ func (n *Node) invitation(members []api.Member) string {
 	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
 }
 
-// privacyFlags returns the flags with which a teammate's table is as well protected as that of this node.
+// privacyFlags returns this node's privacy flags (--drop, --groups, --here) for the invitation, so that a teammate who pastes
+// it gets the same protection.
 func (c Config) privacyFlags() (flags string) {
 	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
 		flags = " --drop " + shell.Quote("+"+strings.Join(c.Drop, ","))
@@ -90,8 +91,8 @@ func (n *Node) FetchTable(ctx context.Context) error { return n.addOns.fetchTabl
 // JoinLink returns the link with which another node joins this team.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 
-// Status says whether this node is in its team, and if not, why and what to do. The last line has the
-// short answer.
+// Status reports whether this node is in its team. The last line of text states that, with the reason for a failure; any
+// advice on reconnecting comes before it.
 func (n *Node) Status() (in bool, text string) {
 	here, missing := n.others()
 	in, text = n.status(here, missing)
@@ -124,7 +125,7 @@ func (n *Node) searchHelp(here, names []string) string {
 	}
 	for _, m := range n.cluster.Away() {
 		switch {
-		case m.Left && m.Program != "": // the member was connected since our start, so this node is reachable
+		case m.Left && m.Program != "": // it was connected during this run and then shut down, so the network is fine
 			return ""
 		case m.Left: // the member left before this node started
 			names = append(names, m.Name)
@@ -157,7 +158,7 @@ func (n *Node) LinkNote() string {
 // is online, the second list also has those that dropped out days ago.
 func (n *Node) others() (here, missing []string) {
 	for _, m := range n.team.Now().Members[1:] {
-		if m.Since.IsZero() || m.CardPending && m.Profile == nil { // only a copy of its model is here, or its model card is still to come
+		if m.Since.IsZero() || m.CardPending && m.Profile == nil { // skip absent lenders, and members whose card has not arrived
 			continue
 		}
 		if m.Online {
@@ -188,7 +189,7 @@ func (n *Node) isAlone() bool {
 	return !slices.ContainsFunc(n.cluster.Members(), func(m cluster.Member) bool { return m.Online })
 }
 
-// listNames lists names, but not all if there are many.
+// listNames joins up to three names, and counts the rest: "ana, bo, cy, 2 more".
 func listNames(names []string) string {
 	if len(names) > 3 {
 		names = append(names[:3:3], fmt.Sprintf("%d more", len(names)-3))
@@ -196,7 +197,7 @@ func listNames(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// OthersPredict returns the column that the others predict, if nobody predicts the same as this node.
+// OthersPredict returns a teammate's target column if no teammate has the same prediction task as this node, or else "".
 func (n *Node) OthersPredict(context.Context) (target string) {
 	for _, m := range n.team.Now().Members[1:] {
 		switch {

@@ -40,8 +40,8 @@ func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) 
 	a := &addresses{restartCommand: c.restartCommand}
 	given := c.PublicURL
 	if c.Tunnel != "" {
-		// Tunnelled requests also come from 127.0.0.1. A separate port tells them apart from local ones, even with forged
-		// headers.
+		// Requests through a tunnel come from 127.0.0.1, as local ones do. Give the tunnel its own port, so that the server
+		// can tell them apart without trusting HTTP headers, which can be forged.
 		entrance, err := n.machine.Listen("127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("there is no port for the tunnel: %w. Start with --tunnel=", err)

@@ -18,10 +18,10 @@ const (
 	NotAsked = "not asked" // the row had to stay on this machine, which has no copy of the member's model
 )
 
-// Statuses of a joint answer.
+// Statuses of a joint answer, which is the prediction that combines all members' votes.
 const (
 	StatusOK       = "ok"
-	StatusPartial  = "partial"  // someone is missing, more than half voted
+	StatusPartial  = "partial"  // more than half of the members voted, but not all
 	StatusMinority = "minority" // half or fewer voted
 	StatusSingle   = "single"   // there is only this node
 	StatusTie      = "tie"
@@ -55,7 +55,7 @@ type Question struct {
 	Options
 }
 
-// Options say how /consensus asks and counts. In a GET they are query parameters.
+// Options control how /consensus collects and combines the votes. In a GET they are query parameters.
 type Options struct {
 	Method  string `json:"method,omitempty" query:"method" description:"how to count: auto, majority, soft or learnt"`
 	Quorum  int    `json:"quorum,omitempty" query:"quorum" description:"fail if fewer members vote"`
@@ -100,7 +100,7 @@ type Consensus struct {
 	Interval   []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
 	Target     string             `json:"target,omitempty"`   // the column that is predicted
 	Close      bool               `json:"close,omitempty"`    // regression: the spread of the votes is small relative to the usual error
-	SelfWeight float64            `json:"own_part,omitempty"` // share of the answer reserved for this node's vote; included in Votes
+	SelfWeight float64            `json:"own_part,omitempty"` // share of the total weight reserved for this node's vote; counted in Votes
 	Anyone     *Anyone            `json:"anyone,omitempty"`   // the answer without extra weight for this node's vote, if it differs
 	Status     string             `json:"status"`
 	Clear      bool               `json:"clear"`           // the answer is confident, and no member with much weight disagrees
@@ -144,10 +144,10 @@ type Vote struct {
 	Label         string             `json:"label,omitempty"`
 	Probabilities map[string]float64 `json:"probabilities,omitempty"`
 	Weight        float64            `json:"weight,omitempty"` // the vote's share of the answer; all weights add up to 1
-	Knows         float64            `json:"knows,omitempty"`  // of all voters' training rows like this row, the share that it has
+	Knows         float64            `json:"knows,omitempty"`  // this member's share of all voters' training rows that resemble the row
 	Read          *float64           `json:"read,omitempty"`   // fraction of the model's input that the row supplied; nil if complete
 	Lacks         []string           `json:"lacks,omitempty"`  // up to three important columns without a known value, most important first
-	Needed        *bool              `json:"needed,omitempty"` // false: its vote came too late, and could not change the answer
+	Needed        *bool              `json:"needed,omitempty"` // false: the round ended without it, as it could not change the label
 	Copy          time.Time          `json:"copy,omitzero"`    // if a local copy of the member's model voted: when it was made
 	MS            float64            `json:"ms,omitempty"`
 }
@@ -209,7 +209,7 @@ type Round struct {
 	Status  string            `json:"status"`
 	Summary string            `json:"summary"`
 	Votes   map[string]string `json:"votes"` // label by name of the member
-	Mine    bool              `json:"mine"`  // this node was asked, so a user can supply the true answer by quoting ID
+	Mine    bool              `json:"mine"`  // this node was asked and has kept the row, so POST /labels accepts this ID
 
 	Row map[string]ml.Value `json:"row,omitempty"` // the features, if this node was asked and there are not too many
 }

@@ -8,19 +8,19 @@ type Board struct {
 	Target   string  `json:"target"`
 	Rows     int     `json:"rows"`      // number of rows in the test
 	IsNumber bool    `json:"is_number"` // regression: a lower figure is better
-	IsMain   bool    `json:"is_main"`   // show this in place of the usual scores: the reader owns the test, or its owner uses --hand-out
+	IsMain   bool    `json:"is_main"`   // show this board instead of the scoreboard: the reader owns the test, or the owner is a teacher
 	Entries  []Entry `json:"entries"`   // the best first, and last those without a rank
 
 	Note string `json:"note,omitempty"` // since 0.7.0: a remark about the whole test
 
-	// Since 0.7.0. Either may be missing.
-	Together *Reference `json:"together,omitempty"` // the joint answer of the ranked models, out of fold
-	Always   *Reference `json:"always,omitempty"`   // the same answer for every row
+	// Two scores to compare the entries with, since 0.7.0. Either may be nil.
+	Together *Reference `json:"together,omitempty"` // the cross-validated score of all ranked models voting together
+	Always   *Reference `json:"always,omitempty"`   // the score of predicting the same answer for every row
 
-	WhyNoTogether string `json:"why_no_together,omitempty"` // set if Together is withheld; a rounded board says it in Note
+	WhyNoTogether string `json:"why_no_together,omitempty"` // why Together is withheld; on a board with rounded scores, Note says it
 }
 
-// A Reference is a score to compare the entries of a Board with. It has no rank, and is nobody's mark.
+// A Reference is a baseline to compare the entries of a Board with. It belongs to no member, and has no rank.
 type Reference struct {
 	Name   string  `json:"name"`   // such as "together" or "always no"
 	Figure float64 `json:"figure"` // this field and the next are as in Entry
@@ -38,7 +38,7 @@ type Marks struct {
 	Board     *Board    `json:"board"` // unrounded scores; a past test of release 0.6.0 has no target and 0 rows
 }
 
-// An Entry is one member on a Board, with its last model.
+// An Entry is one member's line on a Board. It has the score of the member's latest model.
 type Entry struct {
 	Node   string  `json:"node"` // the member's id
 	Name   string  `json:"name"` // unique within the board

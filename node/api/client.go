@@ -20,7 +20,7 @@ import (
 // maxReply is the size of the largest reply that a Client reads.
 const maxReply = 64 << 20
 
-// Client asks one node. Its methods return a *Problem if the node refuses.
+// Client calls the HTTP API of one node. If the node replies with an error status, its methods return a *Problem.
 type Client struct {
 	URL      string
 	Password string
@@ -82,7 +82,7 @@ func (c *Client) Card(ctx context.Context) (Card, error) {
 	return call[Card](ctx, c, http.MethodGet, "/card", nil)
 }
 
-// RedactedCard is like Card, but has only the values that members get.
+// RedactedCard is like Card, but returns the card as teammates get it: without rare categories and exact ranges.
 func (c *Client) RedactedCard(ctx context.Context) (Card, error) {
 	return call[Card](ctx, c, http.MethodGet, "/card?told", nil)
 }
@@ -124,7 +124,7 @@ func (c *Client) Evaluate(ctx context.Context, t TestTable) (Evaluation, error) 
 	return call[Evaluation](ctx, &noTimeout, http.MethodPost, "/evaluate", t)
 }
 
-// Weights says how much each member counts.
+// Weights returns the weight of each member's vote.
 func (c *Client) Weights(ctx context.Context) (Weights, error) {
 	return call[Weights](ctx, c, http.MethodGet, "/weights", nil)
 }

@@ -21,7 +21,7 @@ type Difference struct {
 // Comparison is the reply of GET /compare.
 type Comparison struct {
 	Differences []Difference `json:"differences"`
-	Columns     []SideBySide `json:"columns"` // the row count, the target, then the features with notable ones first
+	Columns     []SideBySide `json:"columns"` // in order: the row count, the target, Notable features, other features
 }
 
 // SideBySide compares one column across the members.
@@ -35,5 +35,5 @@ type SideBySide struct {
 type Values struct {
 	Who   string    `json:"who"`
 	Text  string    `json:"text"`
-	Range []float64 `json:"range,omitempty"` // lowest, middle and highest; dates are days since 1970
+	Range []float64 `json:"range,omitempty"` // minimum, median and maximum; dates are days since 1970
 }

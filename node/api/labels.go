@@ -10,13 +10,13 @@ type Labelled struct {
 // Labels is the reply of GET /labels and POST /labels.
 type Labels struct {
 	Node  string         `json:"node"`  // the node's name
-	From  string         `json:"from"`  // whose labelled rows this node learns from: me, members, or names
+	From  string         `json:"from"`  // whose labelled rows this node learns from: "me", "members" (all), or members' names
 	Used  int            `json:"used"`  // number of labelled rows that the node learns from
 	Given map[string]int `json:"given"` // number of labelled rows, by member name
 	Note  string         `json:"note,omitempty"`
 	Here  bool           `json:"here,omitempty"` // this node's labelled rows and pictures stay on its machine
 
-	Leaves string `json:"leaves,omitempty"` // since 0.6.0: describes what members receive if Here is false
+	Leaves string `json:"leaves,omitempty"` // since 0.6.0: tells the user what teammates get of these rows if Here is false
 }
 
 // Weights is the reply of GET /weights: the members' vote weights, as learnt from rows with known answers.
@@ -36,7 +36,7 @@ type MemberWeight struct {
 	Name    string  `json:"name"`
 	Model   string  `json:"model"`
 	Weight  float64 `json:"weight"` // weight learnt from the member's results; all members' add up to 1
-	Counts  float64 `json:"counts"` // its mean effective weight, which also favours rows like its training data
+	Counts  float64 `json:"counts"` // its mean share of an answer, which also depends on each row's similarity to its data
 	Correct int     `json:"correct"`
 	Counted int     `json:"counted"`         // rows that it answered and was not trained on
 	Error   float64 `json:"error,omitempty"` // mean absolute error, for regression

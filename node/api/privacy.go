@@ -26,7 +26,7 @@ const (
 type Sheet struct {
 	Title    string         `json:"title"`
 	Sections []SheetSection `json:"sections"`
-	Sent     []Sent         `json:"sent"` // counts of what has left; one of Sections shows them as text
+	Sent     []Sent         `json:"sent"` // how much data was sent; one of the Sections has the same counts as text
 }
 
 // A SheetSection lists what one group of recipients gets.
@@ -38,7 +38,7 @@ type SheetSection struct {
 // A SheetLine describes one kind of data that the recipients get.
 type SheetLine struct {
 	Text  string     `json:"text"`
-	Stop  string     `json:"stop,omitempty"`  // what to type to stop sending it
+	Stop  string     `json:"stop,omitempty"`  // the command that stops the node from sending this data
 	Table [][]string `json:"table,omitempty"` // the values that are sent; the first row has the column titles
 	Long  bool       `json:"long,omitempty"`  // a screen shows only the first rows of the table
 }

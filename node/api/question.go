@@ -94,7 +94,7 @@ func (f *Features) UnmarshalJSON(b []byte) error {
 		return json.Unmarshal(b, &f.List)
 	case '{':
 		err := json.Unmarshal(b, &f.ByName)
-		var lists map[string][]ml.Value // R writes a value as a list of one
+		var lists map[string][]ml.Value // R encodes a single value as a list: {"Age": [29]}
 		if err == nil || json.Unmarshal(b, &lists) != nil {
 			return err
 		}

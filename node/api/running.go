@@ -48,8 +48,8 @@ func (r Running) Save(m *machine.Machine) (remove func(), err error) {
 	return func() { os.Remove(path) }, nil
 }
 
-// FindRunning returns the nodes that run on this machine, the newest first. It removes the
-// files of nodes that ended without doing so.
+// FindRunning returns the nodes that run on this machine, the newest first. It deletes the stale files of nodes that no
+// longer listen, as after a crash.
 func FindRunning(m *machine.Machine) ([]Running, error) {
 	saved, err := SavedRunning(m)
 	return slices.DeleteFunc(saved, func(r Running) bool {

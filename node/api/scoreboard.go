@@ -28,7 +28,8 @@ type Evaluation struct {
 
 	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: Confusion with no extra weight for this node, if different
 
-	// Unasked names members that could be scored if this node sent them its rows. File is the file with these rows, if any.
+	// Unasked names the online members without a score because this node has not sent them its rows. File is the file that
+	// holds those rows, if any.
 	Unasked []string `json:"unasked,omitempty"`
 	File    string   `json:"file,omitempty"`
 
@@ -94,7 +95,7 @@ type Score struct {
 	Rank   int     `json:"rank,omitempty"`   // 1 is the best; 0 if it cannot be compared with the others
 	Counts float64 `json:"counts,omitempty"` // the member's share of the total vote weight, averaged over the rows
 	Note   string  `json:"note,omitempty"`   // a remark, such as why the member is not measured
-	Origin string  `json:"origin,omitempty"` // since 0.6.0: whether it had seen most rows in training, as a vote.Origin such as held_out
+	Origin string  `json:"origin,omitempty"` // since 0.6.0: the most common vote.Origin of its votes, such as held_out
 
 	CountsAnyone *float64 `json:"counts_anyone,omitempty"` // since 0.7.0: Counts with no extra weight for this node, if different
 

@@ -4,7 +4,7 @@ package api
 // /settings returns all but Join and NewContest. PATCH /settings treats an omitted field like a flag omitted from the
 // command line.
 type Settings struct {
-	Data        *string            `json:"data,omitempty"` // an upload's name; empty: Iris, or the table given to students
+	Data        *string            `json:"data,omitempty"` // the name of an Upload; empty means Iris or, for a student, the teacher's table
 	Label       *string            `json:"label,omitempty"`
 	As          *string            `json:"as,omitempty"`
 	Sheet       *string            `json:"sheet,omitempty"`
@@ -21,7 +21,7 @@ type Settings struct {
 	Name        *string            `json:"name,omitempty"`   // the node's name; before 0.7.0, it changes only together with Join
 
 	Ignore     *[]string `json:"ignore,omitempty"`      // since 0.7.0
-	With       *[]string `json:"with,omitempty"`        // since 0.7.0; all files that vote: uploads, or names from GET /settings
+	With       *[]string `json:"with,omitempty"`        // since 0.7.0; all model files (--with): uploads, or names from GET /settings
 	NewContest *bool     `json:"new-contest,omitempty"` // since 0.7.0; only in PATCH requests
 }
 
@@ -39,7 +39,7 @@ type Setup struct {
 	Switches map[string]string `json:"switches"`           // for each on/off setting, a sentence on what the node shares when it is on
 	Progress *Progress         `json:"progress,omitempty"` // set while a change is being prepared
 
-	LendsAnswers bool `json:"lends_answers,omitempty"` // Settings.Lend is about answers (--answers), not the model; since 0.7.0
+	LendsAnswers bool `json:"lends_answers,omitempty"` // since 0.7.0: Settings.Lend shares predictions (--answers), not the model
 }
 
 // A ModelKind is a kind of model that Caucus can fit.

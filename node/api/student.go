@@ -1,6 +1,6 @@
 package api
 
-// TakenTable is the reply of GET /table, since 0.7.0: the start of the table that was handed out to this node.
+// TakenTable is the reply of GET /table, since 0.7.0: a preview of the training table that this node got from its teacher.
 type TakenTable struct {
 	Columns []string   `json:"columns"`
 	Label   string     `json:"label"`  // the column to predict
@@ -21,13 +21,13 @@ type Recipe struct {
 type Try struct {
 	Number   int      `json:"number"` // the first try is 1
 	Settings Recipe   `json:"settings"`
-	Only     []string `json:"only,omitempty"` // the model's columns, if they are fewer than the ignored ones
+	Only     []string `json:"only,omitempty"` // the columns that the model uses; set only if this list is shorter than Settings.Ignore
 	Table    string   `json:"table"`          // identifies the version of the handed-out table
 	Figure   float64  `json:"figure"`         // cross-validated accuracy or mean absolute error on that table
 	Mark     *Mark    `json:"mark,omitempty"` // nil until the hidden test has measured the model
 
 	IsCurrent  bool `json:"is_current"`
-	IsOnBoard  bool `json:"is_on_board"` // the hidden test has measured this try last
+	IsOnBoard  bool `json:"is_on_board"` // the leaderboard shows this try, since it was the last one scored
 	IsOutdated bool `json:"is_outdated"` // the table or the test has changed since
 	IsBest     bool `json:"is_best"`     // it has the best mark and, among equal marks, the best Figure
 }

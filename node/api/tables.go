@@ -13,7 +13,7 @@ type Table struct {
 	Probabilities bool     `json:"probabilities,omitempty"`
 	Labels        []string `json:"labels,omitempty"`
 	Sure          bool     `json:"sure,omitempty"`  // add a confidence column before the prediction
-	Exact         bool     `json:"exact,omitempty"` // predictions and probabilities have all their digits
+	Exact         bool     `json:"exact,omitempty"` // don't round predictions and probabilities
 	// Pictures has each row's picture in base64, if the team predicts from pictures. The CSV cells are then only echoed.
 	Pictures []string `json:"pictures,omitempty"`
 	Options
@@ -32,10 +32,11 @@ type ScoredTable struct {
 	Notes   []string    `json:"notes,omitempty"`
 	Number  bool        `json:"number,omitempty"` // the prediction is a number, so there are no labels
 	Doubts  []Doubt     `json:"doubts"`           // the rows to check, in the order of the table; nil from nodes before 0.3.0
-	Differ  int         `json:"differ,omitempty"` // rows whose answer changes if this node's own vote gets no extra weight
+	Differ  int         `json:"differ,omitempty"` // number of rows whose answer would change without this node's extra weight
 }
 
-// MemberSuffix ends the name of a member's column in a ScoredTable if another added column, such as prediction, has that name.
+// MemberSuffix is appended to a member's column name in a ScoredTable if that name is taken. For example, a member called
+// "prediction" gets the column "prediction (member)".
 const MemberSuffix = " (member)"
 
 // A Doubt is a row that a person should check.

@@ -37,7 +37,7 @@ type Member struct {
 	Model    string    `json:"model"`
 	Program  string    `json:"program,omitempty"` // the member's Caucus version, such as 0.2.0
 	URL      string    `json:"url"`               // where outsiders can ask it
-	Via      string    `json:"via,omitempty"`     // the member that relays to it
+	Via      string    `json:"via,omitempty"`     // the member that relays messages to it, if there is no direct connection
 	State    string    `json:"state"`             // online, offline or other task
 	Reason   string    `json:"reason,omitempty"`
 	Since    time.Time `json:"since"`
@@ -50,13 +50,13 @@ type Member struct {
 	Asks     string    `json:"asks,omitempty"`           // an external host to which the member's model sends rows
 	CopyOf   string    `json:"copy_of,omitempty"`        // a member with the same kind of model, from the same data
 	Copy     time.Time `json:"copy,omitzero"`            // when the member lent this node a copy of its model
-	Measured int       `json:"measured,omitempty"`       // how many members have measured its model on their rows
+	Measured int       `json:"measured,omitempty"`       // number of members that have scored this member's model on their own rows
 	Notes    []string  `json:"notes,omitempty"`
 	MS       float64   `json:"ms,omitempty"` // how long its last vote took
 
 	// Since 0.7.0.
-	FromFile    bool `json:"from_file,omitempty"`    // it votes from a file (--with); State is Offline then
-	LentAnswers int  `json:"lent_answers,omitempty"` // it lends no model, but its answers to this many rows
+	FromFile    bool `json:"from_file,omitempty"`    // its model was loaded from a file (--with); State is Offline then
+	LentAnswers int  `json:"lent_answers,omitempty"` // it shares no model, but its stored predictions for this many rows
 }
 
 // Card is the reply of GET /card: the node's input columns, target and labels.
@@ -69,8 +69,8 @@ type Card struct {
 	Role    string `json:"role,omitempty"`   // since 0.7.0: Teacher or Student, if a member hands out a table
 	ml.Card
 	Classes []string `json:"classes"` // all members' labels; the "prediction" of a joint answer is an index into this list
-	// Others lists columns that only teammates' models use. This node's table has them as constants, or else they are
-	// marked Empty.
+	// Others lists the columns that only teammates' models use. Those that are constant in this node's table come first. The
+	// rest have Empty set, which makes them optional in the page's form.
 	Others []ml.Column `json:"others,omitempty"`
 }
 
@@ -85,7 +85,7 @@ type Removed struct {
 	Name        string   `json:"name"`
 	Unconfirmed []string `json:"unconfirmed"`    // members that need the new join link
 	Invitation  string   `json:"invitation"`     // the new arguments of "caucus serve" with which teammates join
-	Note        string   `json:"note,omitempty"` // set if the member still votes here, from a file
+	Note        string   `json:"note,omitempty"` // set if the member's model still votes here, because it was loaded with --with
 }
 
 // Finding is one line of GET /doctor.

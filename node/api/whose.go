@@ -1,7 +1,7 @@
 package api
 
-// Values of Options.For. By default, this node's own vote gets more extra weight the more the row resembles its training
-// rows.
+// Values of Options.For, which says whose data a row is like. If it is empty, this node's own vote gets an extra weight that
+// grows with the row's similarity to this node's training rows.
 const (
 	ForMe     = "me"     // this node's vote gets its full extra weight, whatever the row
 	ForAnyone = "anyone" // this node's vote gets no extra weight
@@ -21,8 +21,8 @@ const (
 	NotMeasured = "not measured" // measuring is not possible; Worth.Text says why
 )
 
-// Values of Worth.Verdict: how the team, with no extra weight for this node's vote, compares with this node's model alone
-// on this node's rows. Better and Worse are significant at 95 % confidence.
+// Values of Worth.Verdict: whether the team predicts this node's rows better than this node's model alone. Here the team
+// gives this node's vote no extra weight. Better and Worse are significant at 95 % confidence.
 const (
 	Better  = "better"
 	Worse   = "worse"
@@ -38,8 +38,8 @@ type Worth struct {
 	Text       string  `json:"text"`             // the whole result as sentences
 	SelfWeight float64 `json:"own_part"`         // self weight: the share of an answer reserved for this node's vote, from 0 to 1
 
-	// The scores are set only if the team was evaluated on enough real rows. Cluster means sent in place of rows don't
-	// count.
+	// The scores are set only if the team was evaluated on enough real rows. They are not set if this node sent only the
+	// means of its clusters of rows, to keep the rows private.
 	Rows     int     `json:"rows,omitempty"`
 	Alone    float64 `json:"alone,omitempty"`    // accuracy of this node's model from 0 to 1, or its error if Number is set
 	Together float64 `json:"together,omitempty"` // accuracy of the joint answer

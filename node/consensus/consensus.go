@@ -24,7 +24,7 @@ import (
 
 const (
 	gracePeriod     = 50 * time.Millisecond  // minimum wait for further votes once the label is decided
-	showGracePeriod = 300 * time.Millisecond // the same wait if the votes are displayed: enough for all on a normal network
+	showGracePeriod = 300 * time.Millisecond // that minimum with Options.Show: enough for all votes on a normal network
 )
 
 // Options control how a round asks the members and counts their votes.
@@ -35,13 +35,13 @@ type Options struct {
 	WaitAll  bool          // wait for every vote, even if the label is already decided
 	Show     bool          // the votes are displayed, so wait a little longer for late ones
 	Explain  bool          // also explain which values decide the answer; only for a single row
-	Internal bool          // the rows are synthetic, as for an explanation: skip rate-limited members, leave Round.Consensus nil
+	Internal bool          // the rows are generated, as by explain: skip members with a row limit; Round.Consensus stays nil
 	Here     bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
-	Exam     bool          // for scoring: get out-of-fold votes on training rows, so prefer members to local copies of their models
+	Exam     bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
 	Unlisted bool          // don't list the round among the recent ones, and don't announce it
 	OnVote   func(api.Vote)
 
-	NotJoined bool // the node has failed to join its team, which the first note says
+	NotJoined bool // the node has failed to join its team; the reply's first note then warns of that
 }
 
 // A Round is one question to all members, and what they answered.
@@ -71,7 +71,7 @@ type voter struct {
 	ballots        []vote.Ballot // one for each row, if the outcome is api.OK
 	took           time.Duration
 	lacks          []string // the model's columns that no row has a value for, the most important first
-	notLent        int      // the number of rows that its lent answers don't cover
+	notLent        int      // number of rows that its stored predictions (team.Answers) don't cover
 	lacksKeyColumn bool     // the model is much worse without the columns listed in lacks
 }
 
@@ -134,7 +134,7 @@ func (r *Round) awaitVotes(arrivals <-chan arrival, start time.Time) {
 			if r.voters[got.index] = got.voter; r.options.OnVote != nil {
 				r.options.OnVote(r.votes(r.count(0))[got.index])
 			}
-			wait := gracePeriod + time.Since(start) // allow as long again: a member reached through a relay takes twice the time
+			wait := gracePeriod + time.Since(start) // wait as long again as the round has taken: a relayed vote needs twice the time
 			if r.options.Show {
 				wait = max(wait, showGracePeriod)
 			}
@@ -167,7 +167,7 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	if o.Internal && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")
 	}
-	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // rows for explanations and plots are built from model cards, and leak them
+	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // rows for explanations and plots reveal values from members' cards
 	if fromCards && m.Copy == nil && r.IsShutOut(m) {
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}

@@ -24,8 +24,8 @@ func (r *Round) explain(ctx context.Context) {
 		c.Because = "Why is for tables: a picture has no values that could be changed one by one."
 		return
 	}
-	// Ask about the unchanged row again, for comparison: rate-limited members don't vote this time, so the answer may
-	// differ.
+	// Row 0 is the unchanged row, as a baseline. The first answer cannot serve as one: members with a row limit (MaxRows)
+	// voted on it, but are not asked about the changed rows.
 	questions, changed := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column changed in each row
 	tried := 0
 	for j, v := range asked {

@@ -20,7 +20,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	var unused []string
 	for j, name := range asked.List {
 		switch {
-		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // ignore empty columns, except a file's unused ones
+		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip empty columns, except a file's that no model uses
 		case view.HasColumn(name):
 			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
@@ -41,7 +41,8 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	return notes[:min(len(notes), maxNotes)]
 }
 
-// lackingColumnNotes warns if a file lacks columns that members' models need. In a single row, gaps count as deliberate.
+// lackingColumnNotes warns if a file or a batch lacks columns that members' models need. A single row gets no warning: its
+// user probably left them out on purpose.
 func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 	if !asked.FromFile && asked.Len() < 2 {
 		return nil
@@ -120,8 +121,8 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 	for _, m := range voters {
 		if onCard := columnOf(m, asked.List[column]); onCard != nil && onCard.Text {
 			c := *onCard
-			// Check accepts any category if the model card omits some (c.Hidden counts them). If the card lists at least half,
-			// pretend that it omits none, so that Check flags the unlisted ones.
+			// A card omits rare categories (c.Hidden counts them), so Check accepts any value if c.Hidden > 0. If the card
+			// lists at least half of the categories, clear c.Hidden, so that Check flags every unlisted value.
 			if c.Hidden <= len(c.Values) {
 				c.Hidden = 0
 			}

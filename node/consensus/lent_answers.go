@@ -9,8 +9,9 @@ import (
 	"caucus/node/team"
 )
 
-// beyondAnswers handles a member whose lent answers don't cover all rows. It returns the member's own node if that may be
-// asked. Otherwise it returns m, and the number of rows without an answer.
+// beyondAnswers handles a member that has lent stored predictions (team.Answers) instead of a model. If they don't cover all
+// rows and the member's node can be asked, it returns the member set up to ask that node. Otherwise it returns m, and the
+// number of rows that are not covered.
 func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, notLent int) {
 	if answers, ok := m.Model.(team.Answers); ok {
 		notLent = answers.CountUnknown(rows)
@@ -21,7 +22,8 @@ func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, no
 	return m, notLent
 }
 
-// withoutAnswers returns the outcome for a member that cannot be asked, and has lent an answer to none of the rows.
+// withoutAnswers returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
+// rows.
 func (r *Round) withoutAnswers(m *team.Member) voter {
 	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "it has lent its answers only for other rows"}
 	lacking := m.Lacking(r.Rows.Filled())

@@ -39,7 +39,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 				out.Measured++
 			}
 		}
-		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // a model server reports its health
+		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // an external model adds its own status notes
 			out.Notes = append(out.Notes, own.Notes()...)
 		}
 		r.mu.Lock()

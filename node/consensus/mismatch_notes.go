@@ -25,7 +25,8 @@ func (r *Round) missingColumnsDoubt(t tally) string {
 	return missingColumnsText(names)
 }
 
-// missingColumnsNotes warns if any voter relies on a column that a batch lacks. A single row gets missingColumnsDoubt.
+// missingColumnsNotes warns if a batch lacks a column that some voter relies on. For a single row, missingColumnsDoubt gives
+// that warning instead.
 func (r *Round) missingColumnsNotes() []string {
 	var names []string
 	for _, v := range r.voters {

@@ -11,9 +11,9 @@ import (
 	"caucus/node/team"
 )
 
-// away names the teammates that would vote, but are offline and were not asked. It skips those that left on purpose before
-// yesterday without lending, and those whose name a current member has. justGone is how many of the named were still seen
-// today or yesterday.
+// away names the offline teammates that would have voted, and are not in r.Members. justGone counts those of them that were
+// online today or yesterday. It skips a teammate whose name a current member has, and one that shut down on purpose before
+// yesterday and lends no copy of its model.
 func (r *Round) away() (names []string, justGone int) {
 	if r.options.Here { // a local-only round would not ask them anyway
 		return nil, 0
@@ -46,13 +46,14 @@ func (r *Round) offline() []string {
 	return names
 }
 
-// joinNote warns if the node has failed to join its team. Anybody may read it, so it has no address.
+// joinNote warns if the node has failed to join its team. The note omits the team's address, because clients without the
+// password see it too.
 func (r *Round) joinNote() []string {
 	if !r.options.NotJoined {
 		return nil
 	}
 	effect := "it answers alone"
-	if slices.ContainsFunc(r.Voters[1:], (*team.Member).CanVote) { // such as earlier teammates, or their copies
+	if slices.ContainsFunc(r.Voters[1:], (*team.Member).CanVote) { // its previous teammates, or their copies, may still vote
 		effect = "votes of that team may be missing"
 	}
 	return []string{"this node has NOT joined the team of its link, so " + effect + `. "caucus members" says why`}

@@ -22,7 +22,7 @@ var topicRound = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnsw
 
 const (
 	maxRounds            = 200
-	maxRowBytes          = 16 << 10 // roughly; a larger row is not stored, so users cannot attach its true answer to the round later
+	maxRowBytes          = 16 << 10 // approximate limit for storing a round's row; without the row, users cannot label the round
 	maxAnnouncementBytes = 16 << 10
 	maxListedColumns     = 20 // List omits a row that has more columns
 )
@@ -102,7 +102,8 @@ func (r *Recent) Record(round *Round) {
 	}
 }
 
-// IsUnlisted reports whether no person has asked for the round, as with the example that the page shows at its start.
+// IsUnlisted reports whether the round is kept out of the list of recent rounds. That is for rounds that no person asked for,
+// such as the example that the page shows when it opens.
 func (r *Round) IsUnlisted() bool { return r.options.Unlisted }
 
 // receive stores a round that another member announced.

@@ -25,8 +25,8 @@ type SingleAnswer struct {
 	targetRange *ml.NumberCard
 }
 
-// AskOne asks one member, or this node itself if id is empty. Labels are numbered as in the
-// joint answer, so that old scripts can compare the answers of several nodes.
+// AskOne asks one member, or this node itself if id is empty. Label indexes refer to the whole team's labels, so that a
+// script that calls /predict on several nodes can compare their predictions.
 func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows, here bool) (*SingleAnswer, error) {
 	m := view.Self
 	if id != "" {
@@ -63,7 +63,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	return &SingleAnswer{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, targetRange: m.Number}, nil
 }
 
-// ownModelTimeout is the least time that /predict gives this node's model. A round has a shorter one, since it can do
+// ownModelTimeout is the minimum timeout for this node's model in /predict. /consensus waits less, because it can answer
 // without a slow voter.
 const ownModelTimeout = 30 * time.Second
 

@@ -62,8 +62,8 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 	return out, nil
 }
 
-// spareColumns is how many more members or labels a request may list than the team has. A large file comes in several
-// requests that all need the same output columns, even if members leave in between.
+// spareColumns is by how many the members or labels listed in a request may exceed the team's. A large file is sent in
+// several requests that all list the same output columns, so they may name members that have left since the first one.
 const spareColumns = 250
 
 // newColumns returns an empty result that lists the members and the labels that get an output column.

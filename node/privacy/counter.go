@@ -17,7 +17,7 @@ import (
 const (
 	sentFile   = "sent.json" // file in the state folder that stores the Counts
 	saveDelay  = 2 * time.Second
-	maxEntries = 5000 // pairs of recipient and content kind; a team of a hundred has 700
+	maxEntries = 5000 // limit on the counted pairs of recipient and kind of content; a team of a hundred has 700
 
 	// Strangers is the recipient ID for all clients without the password.
 	Strangers identity.ID = ""

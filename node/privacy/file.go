@@ -11,7 +11,7 @@ import (
 	"caucus/node/team"
 )
 
-// A File is the input of file.txt, which says what is in a .caucus file.
+// A File is the data for the template file.txt, which tells the user what a .caucus file contains.
 type File struct {
 	Name, Version string // Version is the release that reads the file
 	Bytes         int
@@ -21,7 +21,7 @@ type File struct {
 	Trained       *train.Model // set for a file of "caucus train"
 }
 
-// A FileMember is one model in a File, or its answers.
+// A FileMember is one member in a File: its model, or its stored predictions for some rows.
 type FileMember struct {
 	Name        string
 	Saved       time.Time
@@ -30,13 +30,14 @@ type FileMember struct {
 	SealedBytes int // size of the encrypted held-out votes
 }
 
-// MayTellRareCases is false, since the card in a file no longer changes. See Facts.MayTellRareCases.
+// MayTellRareCases is the counterpart of Facts.MayTellRareCases for the templates. It is always false, because no
+// cross-validation can add to a card that is saved in a file.
 func (FileMember) MayTellRareCases() bool { return false }
 
-// IsCopy reports whether the file is one of "caucus export" or node.save.
+// IsCopy reports whether the file is a copy of one member, written by "caucus export" or by node.save in Python.
 func (f File) IsCopy() bool { return !f.IsPack && f.Trained == nil }
 
-// Sheet returns the whole sheet of a copy. For a pack or a file of "caucus train", it has one section.
+// Sheet renders the report on what the file contains. It has several sections if f.IsCopy(), and otherwise one.
 func (f File) Sheet() api.Sheet {
 	return api.Sheet{Title: "What is in " + f.Name, Sections: render("file", f, f.table)}
 }
@@ -48,7 +49,8 @@ func (f File) table(name string) [][]string {
 	return Facts{Card: f.Members[0].Card}.table(name)
 }
 
-// RareWords returns a table of the categories that the models have and their cards hide, or nil if there are none.
+// RareWords returns a table of the rare categories that the models in the file reveal although their redacted cards omit
+// them, or nil if there are none.
 func (f File) RareWords() (rows [][]string) {
 	for _, m := range f.Members {
 		shown := map[[2]string]bool{}

@@ -29,7 +29,7 @@ var (
 type rule struct {
 	staysHere    bool   // the content reveals this node's rows, so --here blocks it
 	anyMember    bool   // sent even to members whose release is too old to honour --members-only
-	passedOn     bool   // may carry teammates' data, so their --members-only applies too (except to replies)
+	passedOn     bool   // may include teammates' data, so any member's --members-only restricts it too, except in a reply
 	blockedReply string // the reply to send if the content is blocked; empty means an error
 }
 

@@ -29,8 +29,8 @@ type Facts struct {
 	Nearby        bool
 	Public        string // the node's Internet address, or its tunnel
 	Members       []*team.Member
-	Borrowed      []string // the teammates whose copies this node keeps
-	Mailed        []string // the members from files (--with)
+	Borrowed      []string // the teammates that have lent this node a copy of their model
+	Mailed        []string // the members whose models were loaded from files (--with)
 	Least         int      // minimum size of a cluster of training rows whose mean is shared (--groups)
 	Drop          []string // columns excluded with --drop
 	Labelled      int      // number of labelled rows
@@ -63,12 +63,14 @@ func (f Facts) DropMore() string {
 	return f.With("drop", strings.Join(append(slices.Clone(f.Drop), "COLUMN"), ","))
 }
 
-// ChecksLeaks reports whether the model card tells members, now or soon, the result of a notebook's target leakage check.
+// ChecksLeaks reports whether the model card has the result of a notebook's check for target leakage, or may get one when
+// cross-validation ends.
 func (f Facts) ChecksLeaks() bool {
 	return f.Card.LeakCheck != team.LeakCheck{} || f.Card.Folds == team.FoldsSoon
 }
 
-// MayTellRareCases reports whether a running cross-validation may yet add a rare label's recall to the shared model card.
+// MayTellRareCases reports whether a classifier's cross-validation is still running. Its result may add the recall of a rare
+// label to the card that members get.
 func (f Facts) MayTellRareCases() bool { return f.Card.Folds == team.FoldsSoon && f.Card.Number == nil }
 
 // Ask returns the command line that runs a caucus subcommand against this node.
@@ -110,7 +112,8 @@ func (f Facts) Sheet() api.Sheet {
 	return sheet
 }
 
-// render executes the named template, and parses its lines. table returns the tables that they name.
+// render executes the named template, and parses its output by the first character of each line: "#" begins a section, "-" is
+// a statement, ">" is its Stop command, and "|" names its table, which the function table supplies.
 func render(name string, facts any, table func(name string) [][]string) (sections []api.SheetSection) {
 	var all strings.Builder
 	if err := sentences.ExecuteTemplate(&all, name, facts); err != nil {

@@ -13,7 +13,7 @@ import (
 
 func columnsTable(list []ml.Column) [][]string {
 	rows := [][]string{{"column", "rare words", "predicts alone", "values"}}
-	isMeasured := slices.ContainsFunc(list, func(c ml.Column) bool { return c.Tells > 0 }) // notebooks and servers measure nothing
+	isMeasured := slices.ContainsFunc(list, func(c ml.Column) bool { return c.Tells > 0 }) // Tells is 0 for all external models
 	for _, c := range list {
 		rare, tells := strconv.Itoa(c.Hidden), "-"
 		if c.IsFreeText() { // its words are neither listed nor counted
@@ -99,7 +99,7 @@ func InCopy(whole ml.Card, minRows int) string {
 		"that fewer than %d rows have (your table has %d).", max(minRows, ml.MinRows), len(whole.RareCategories(minRows)))
 }
 
-// InAnswers says what others can find out from lent answers.
+// InAnswers tells the user what teammates can learn from stored predictions for this many rows (--answers).
 func InAnswers(rows int) string {
 	return fmt.Sprintf("The copy has your answers to %s, but neither these rows nor your model. "+
 		"Whoever guesses one of the rows can confirm it, and read its answer.", ml.CountRows(rows))

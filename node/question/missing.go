@@ -10,7 +10,8 @@ import (
 	"caucus/node/api/shell"
 )
 
-// lacks returns the member's columns that n does not have, even after one-hot encoding or decoding.
+// lacks returns those of a member's columns that n cannot supply, even by one-hot encoding or decoding. member is the index
+// of the names in columns.
 func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 	given := map[int]bool{}
 	for key := range n.alike {
@@ -77,7 +78,7 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	default:
 		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", strongest.Name, strongest.Tells, own.Target)
 	}
-	if len(names) == len(own.Columns) { // don't suggest --drop: no column would be left
+	if len(names) == len(own.Columns) { // don't suggest --ignore: no column would be left
 		return note
 	}
 	return note + ". To learn without them, add this to the command that trains the model: --ignore " + shell.Quote(strings.Join(names, ","))

@@ -44,7 +44,7 @@ func (n Names) Find(name string) int {
 	return -1
 }
 
-// unnamedFirst pairs what Caucus and pandas call a first column that has no name in its file.
+// unnamedFirst maps between two names for a first column without a header: Caucus says "column1", and pandas "Unnamed: 0".
 var unnamedFirst = map[string]string{"column1": "Unnamed: 0", "Unnamed: 0": "column1"}
 
 // spellings returns the indexes of the columns that are spelled like name.

@@ -55,8 +55,8 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 			category := ml.LabelKey(given)
 			named := slices.ContainsFunc(dummies, func(d dummy) bool { return d.category == category })
 			for _, d := range dummies {
-				// A category without a column of its own (drop_first) sets all its one-hot columns to 0, but only where
-				// both are words or both numbers: age_missing is no one-hot column of age=30.
+				// A category may have no one-hot column (pandas' drop_first); then all of them become 0. Do that only if the
+				// value and the column's suffix are both words or both numbers, so that age=30 does not set age_missing to 0.
 				c := &columns[d.index]
 				if row[d.index].IsUnknown() && (named || (c.Text || c.Max == 1) && isNumber(category) == isNumber(d.category)) {
 					row[d.index] = dummyValue(c, d.category == category)

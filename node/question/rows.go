@@ -238,8 +238,8 @@ func ListNames(names []string) string {
 	return strings.Join(short, ", ")
 }
 
-// markPercentages turns bare numbers in this node's percentage columns into explicit percentages. Only this node knows
-// whether its users write 12% as 0.12 or as 12, and teammates may have been trained on either.
+// markPercentages turns plain numbers in this node's percentage columns into ml.Percent values, such as 0.12 into 12%. A
+// teammate could not do that: only this node knows whether its users write 12% as 0.12 or as 12.
 func (r *Rows) markPercentages(own []ml.Column, names Names) {
 	copied := false
 	for j := range own {
@@ -251,7 +251,7 @@ func (r *Rows) markPercentages(own []ml.Column, names Names) {
 		}
 		for _, index := range r.Sources(own[j].Name, names) {
 			c := own[j]
-			// If any cell of the file writes a percentage on the scale 0 to 100, read all that way: 1 is then 1%, not 100%.
+			// If some cell can only be on the scale 0 to 100, read the whole column on that scale: 1 then means 1%, not 100%.
 			if r.FromFile && slices.ContainsFunc(r.Values, func(row ml.Row) bool {
 				x, _ := row[index].Number()
 				read, _ := c.Read(row[index])

@@ -43,7 +43,8 @@ type Chunk struct {
 }
 
 // Known returns the non-missing values of row i by column name, for storing. Unlike Rows.Known, it keeps a cell such as "5
-// kg" as text, which may be a category for a teammate, provided that this node's model still reads it as 5.
+// kg" as text, because a teammate's model may treat that as a category. It does so only if this node's model still parses the
+// text as 5.
 func (p *Chunk) Known(i int) map[string]ml.Value {
 	known := p.Rows.Known(i)
 	for j, name := range p.List {
@@ -116,7 +117,8 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
 		return &TableReader{Reader: reader, names: names, forms: forms, own: own, target: names.Find(own.Target), labels: map[string]string{}}, nil
 	}
-	// pandas' "Unnamed: 0" matches column1, so it is no sign of a header.
+	// To detect a header, ignore the model's "Unnamed: ..." columns from pandas. "Unnamed: 0" matches "column1", the name
+	// that the reader invents for the first column of a file without a header.
 	named := NamesOf(slices.DeleteFunc(slices.Clone(own.Columns), func(c ml.Column) bool { return strings.HasPrefix(c.Name, "Unnamed: ") }))
 	var notes []string
 	if forms == nil {

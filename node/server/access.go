@@ -107,7 +107,8 @@ func (s *Server) IsLocal(r *http.Request) bool {
 		localHost.MatchString(r.Host) && (origin == "" || strings.EqualFold(origin, "http://"+r.Host))
 }
 
-// viewFor returns the team as the client may see it: without the password, teammates with --members-only are hidden.
+// viewFor returns the team as the client may see it. Teammates that use --members-only are hidden from a client without the
+// password.
 func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 	if s.HasPassword(c.Request) {
 		return v
@@ -115,7 +116,8 @@ func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 	return v.Public
 }
 
-// CountSent records for GET /privacy that n items were sent, unless the client has the password.
+// CountSent adds n items of the kind what to the counts in GET /privacy. Replies to the owner (a client with the password)
+// are not counted.
 func (s *Server) CountSent(c *gin.Context, what string, n int) {
 	if !s.HasPassword(c.Request) {
 		s.Sent.Add(privacy.Strangers, what, n)

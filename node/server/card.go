@@ -14,7 +14,7 @@ import (
 func (s *Server) card(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
-	whole := isOwner && !c.Request.URL.Query().Has("told") // the web page sets ?told to get no private values: its examples go to members
+	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the page sends rows built from it to members
 	if v.Schema != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Schema.Columns, v.Schema.LeftOut
 	} else if whole {
@@ -68,8 +68,8 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 
 const maxOtherColumns = 30 // more fields would swamp the page's form
 
-// mergeKnownValues extends column by the categories and range that it has for other members, and reports whether any uses
-// it.
+// mergeKnownValues adds to column the categories and the range of the other members' columns of that name. It reports whether
+// any of them has such a column.
 func mergeKnownValues(column *ml.Column, others []*team.Member) (used bool) {
 	column.Values = slices.Clone(column.Values)
 	for _, m := range others {

@@ -55,14 +55,15 @@ func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	if o.Timeout > 0 {
 		wait = o.Timeout
 	}
-	if o.Here { // no teammate will be asked about these rows, so do not wait long for one that hangs
+	if o.Here { // only local models vote, so don't wait long for an evaluation that a hanging teammate delays
 		wait = weightsTimeout
 	}
 	return s.awaitExam(c, o, wait, func(v *team.View) bool { return v.Measured })
 }
 
-// awaitStudentsExam is AwaitWeights for a single row. Only a student waits, since her node learns weights only on demand.
-// She does not wait for classmates who are still cross-validating: in a class, somebody always is.
+// awaitStudentsExam is AwaitWeights for a single row. It waits only on a student's node, which learns the vote weights only
+// when a request needs them. It does not wait for classmates to finish cross-validating, because in a class there is always
+// one who has not.
 func (s *Server) awaitStudentsExam(c *gin.Context, v *team.View, o *consensus.Options) *team.View {
 	if s.Team.Now().Role != api.Student || o.Unlisted {
 		return v

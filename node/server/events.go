@@ -12,7 +12,7 @@ import (
 	"caucus/node/team"
 )
 
-// stream sends each vote as it comes, then the answer.
+// stream runs a round, and sends each vote as a server-sent event when it arrives, followed by the joint answer.
 func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o consensus.Options, quorum int) {
 	o.OnVote = func(v api.Vote) { sendEvent(c, "vote", v) }
 	r := consensus.Ask(c.Request.Context(), v, asked, o)
@@ -49,7 +49,8 @@ func (s *Server) events(c *gin.Context) (any, error) {
 	return nil, s.ServeFeeds(c, append([]Feed{core}, s.Feeds...)...)
 }
 
-// weightsForPage is like GET /weights, except that an open page hurries no exam in a class.
+// weightsForPage returns what GET /weights does. In a class it returns the current weights without calling Await, which would
+// start an evaluation just because a page is open.
 func (s *Server) weightsForPage(c *gin.Context) any {
 	v := s.Team.Now()
 	if v.Role == "" {

@@ -15,8 +15,8 @@ import (
 	"caucus/node/server/web"
 )
 
-// A Feed produces server-sent events until ctx ends. send drops an event that equals the last one of its name, and reports
-// whether it was new.
+// A Feed produces server-sent events by calling send, until ctx ends. send skips an event whose body equals that of the
+// previous event with the same name, and reports whether it sent the event.
 type Feed func(ctx context.Context, send func(name string, body any) bool)
 
 const (
@@ -63,8 +63,8 @@ func sendChanges(ctx context.Context, events chan<- string) func(string, any) bo
 	}
 }
 
-// writeEvents writes the stream. For another machine it is one gzip stream, in which an event that resembles an earlier one
-// takes few bytes.
+// writeEvents writes the events to the client. For a remote client, all events share one gzip stream, so an event that
+// resembles an earlier one compresses to a few bytes.
 func (s *Server) writeEvents(c *gin.Context, events <-chan string) {
 	setStreamHeaders(c)
 	out, flush := io.Writer(c.Writer), func() error { return nil }
@@ -77,7 +77,7 @@ func (s *Server) writeEvents(c *gin.Context, events <-chan string) {
 	defer ClearReplyTimeout(c)
 	const comment = ": still here\n\n"
 	for event := comment; ; {
-		_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Now().Add(replyTimeout)) // only in-memory connections lack deadlines
+		_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Now().Add(replyTimeout)) // fails only for in-memory connections
 		if _, err := io.WriteString(out, event); err != nil || flush() != nil {
 			return
 		}

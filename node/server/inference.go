@@ -18,9 +18,8 @@ import (
 	"caucus/node/team"
 )
 
-// This file speaks the Open Inference Protocol, version 2, which KServe, Triton and MLflow
-// speak, too: https://github.com/kserve/open-inference-protocol. There are two models: this
-// node's own, and "consensus".
+// This file implements the Open Inference Protocol, version 2, which KServe, Triton and MLflow also use:
+// https://github.com/kserve/open-inference-protocol. It serves two models: this node's own, and "consensus".
 
 const consensusModel = "consensus"
 

@@ -16,7 +16,7 @@ const (
 	maxPublicBody       = 1 << 20
 	maxPublicTableReply = 16 << 20
 	maxPublicRows       = 20_000
-	smallBody           = 512             // bytes; smaller questions are always let in
+	smallBody           = 512             // bytes; a request up to this size needs no slot, unless it may be a picture
 	maxLargeRequests    = 2               // large requests served at once, for each of Server.publicSlots and pictureSlots
 	slotTimeout         = 5 * time.Second // how long a large request without the password waits for its turn
 	bodyTimeout         = 10 * time.Second
@@ -53,7 +53,7 @@ func (s *Server) limit(c *gin.Context) {
 		c.Next() // run the handler before the semaphore is released
 		return
 	}
-	// Errors are ignored: only in-memory connections lack deadlines.
+	// Ignore the errors: setting a deadline fails only for in-memory connections.
 	connection := http.NewResponseController(c.Writer)
 	_ = connection.SetReadDeadline(time.Now().Add(timeout))
 	_ = connection.SetWriteDeadline(time.Now().Add(replyTimeout))

@@ -49,7 +49,7 @@ func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.O
 }
 
 // MergeOptions adds the URL's options to o, and sets o.Here if the node runs with --here. Every route that takes rows must
-// call it, or they could be sent to teammates against the user's wish.
+// call it, or rows that must stay on this machine could be sent to teammates.
 func (s *Server) MergeOptions(o *api.Options, query url.Values) error {
 	o.Here = o.Here || s.Here
 	o.Method = cmp.Or(o.Method, query.Get("method"))
@@ -102,8 +102,8 @@ func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
 				continue
 			}
 			err := setOption(o, name, row.ByName[name].String())
-			// An invalid "for" is tolerated if it may be a column that the model ignores. An invalid "here" is not, so that
-			// a typo such as here=ture does not send the row to teammates.
+			// Accept an invalid value of "for" if it may be a column of the training file that the model does not use. Make
+			// no such exception for "here": a typo such as here=ture must fail, not send the row to teammates.
 			mayBeLeftOut := err != nil && name == "for" && len(v.Schema.LeftOut) > 0
 			if isColumn || mayBeLeftOut {
 				continue

@@ -107,6 +107,6 @@ func (s *Server) addCoreRoutes() {
 	s.Route("PATCH /settings", LocalOwner, s.changeSetup).Doc(api.Settings{}, api.Setup{},
 		"Start this node again with other settings. If it asks first, with status 409, send it again with ?confirm=true. It may ask twice.")
 	s.Route("GET /events", Owner, s.events)
-	s.Route("POST /events", Owner, s.events) // Cloudflare's quick tunnels hold back the events of a GET
+	s.Route("POST /events", Owner, s.events) // Cloudflare's quick tunnels buffer an event stream if it answers a GET
 	s.Route("GET /metrics", Owner, Wrap(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
 }

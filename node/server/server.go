@@ -44,7 +44,7 @@ type Server struct {
 
 	routes       []*Route
 	metrics      *metrics
-	guestStreams atomic.Int32  // see MaxGuestStreams
+	guestStreams atomic.Int32  // number of open event streams of clients without the password
 	publicSlots  chan struct{} // semaphore for large requests from clients without the password
 	pictureSlots chan struct{} // semaphore for picture uploads from clients with the password
 }
@@ -53,13 +53,13 @@ type Server struct {
 type Hooks struct {
 	OnRound      []func()                             // called after each joint answer that somebody has asked for
 	Feeds        []Feed                               // add events to /events
-	OnAwait      []func() (done func())               // called when a request begins to wait for the team; done is called when the wait ends
+	OnAwait      []func() (done func())               // called when Server.Await begins to wait; done is called when the wait ends
 	OnRemove     []func(nameOrID string) (found bool) // called to forget a removed member
 	OnLeave      []func(context.Context)              // called before this node leaves its team, while the members can still be reached
 	WeightsReady []func(*team.View) bool              // GET /weights waits a moment for all of these to return true
 }
 
-// Handler returns all that the node serves on its port. Call it once, after the add-ons have started.
+// Handler returns the handler for all of the node's routes and its web page. Call it once, after the add-ons have started.
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
 	s.publicSlots, s.pictureSlots = make(chan struct{}, maxLargeRequests), make(chan struct{}, maxLargeRequests)

@@ -9,7 +9,7 @@ import (
 	"caucus/node/api"
 )
 
-// phone returns the node's URL as a QR code. It has no password, since anybody in the room may scan it.
+// phone returns the node's URL as a QR code. The URL omits the password, since anybody in the room may scan the code.
 func (s *Server) phone(*gin.Context) (any, error) {
 	url := s.Team.Cluster.Self().URL
 	code, err := qr.Encode(url, qr.M)

@@ -20,7 +20,7 @@ import (
 // Topics of the questions that members ask each other.
 var (
 	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes}    // format: see wire.go
-	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes} // topicVote's name in 0.1.0
+	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes} // the name of topicVote in release 0.1.0
 )
 
 func askedRows(ctx context.Context, body []byte) (string, int) {
@@ -117,7 +117,7 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		ballots[i].MissingShare = m.Importance.MissingShare(rows[i])
 		if m.Number != nil {
 			outside, _ := m.Importance.ExtraMargin(rows[i])
-			ballots[i].ExtraMargin = outside + max(0, m.ErrorBoundFor(rows[i])-m.Number.Most) // forecasts err more
+			ballots[i].ExtraMargin = outside + max(0, m.ErrorBoundFor(rows[i])-m.Number.Most) // a forecast further ahead has a larger error
 		}
 	}
 	return ballots, nil
@@ -135,8 +135,9 @@ func originOf(p ml.Prediction) vote.Origin {
 	return vote.NewRow
 }
 
-// redactReasons masks private values, such as rare categories, in a model's reasons for abstaining. External models may
-// write anything there. Built-in models name only rounded ranges, so they need this only if a whole range is private.
+// redactReasons masks private values, such as rare categories, in a model's reasons for abstaining. An external model may
+// write anything there. A built-in model quotes only rounded ranges, so its reasons need masking only if the card hides a
+// column's range altogether.
 func (p *Profile) redactReasons(model ml.Model, predictions []ml.Prediction) {
 	var clean func(string) string
 	for i, prediction := range predictions {
@@ -182,8 +183,8 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	return DecodePredictions(reply, len(rows))
 }
 
-// voteHandler returns the handler that serves remote.Predict. unweighted is for 0.1.0 callers, which count all votes
-// equally.
+// voteHandler returns the handler that answers another member's remote.Predict. unweighted is for callers on release 0.1.0,
+// which count all votes equally: a model that knows only one label then abstains, or it would distort their answer.
 func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.Now().Self

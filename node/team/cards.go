@@ -24,13 +24,16 @@ import (
 const cardsFile = "cards.json"
 
 var (
-	// topicCard requests a member's Card, as a cardReply in JSON. Since 0.7.0 it sends the hash of the caller's Card.Groups.
+	// topicCard requests a member's Card; the reply is a cardReply in JSON. Since 0.7.0 the request has the hash of the
+	// caller's Card.Groups.
 	topicCard = cluster.Topic{Name: "card", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
-	// topicMet asks a member how many online members' model cards it has. It replies, in JSON, once it has the caller's.
+	// topicMet lets a joining node wait until a member has received its model card. The member replies only then, with the
+	// number of online teammates whose cards it has, in JSON.
 	topicMet = cluster.Topic{Name: "met", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
 )
 
-// A cardReply omits the card's Groups if the caller has the same, as members with one table do. They are most of its bytes.
+// A cardReply is a member's Card. Groups makes up most of a card's size, so it is omitted (SameGroups) if the caller's own
+// Groups are identical, as they are when both were trained on the same table.
 type cardReply struct {
 	Card
 	SameGroups bool `json:"same_summary,omitempty"`
@@ -64,10 +67,11 @@ func (t *Team) exchangeCards() {
 	})
 }
 
-// cardFor returns this node's model card, adapted to the asking member's release. Releases before 0.4.0 detect a shared
-// training table only by identical statistics, so if the table is shared, the card repeats the asker's statistics. They
-// also get a percentage target on their own scale (12 or 0.12). Release 0.1.0 treats 007 and 7 as different labels, so it
-// gets its own spelling.
+// cardFor returns this node's model card, adapted to the release of the member that asks for it:
+//   - Before 0.5.0, a member cannot handle a model for pictures, and gets a request to update instead.
+//   - Before 0.4.0, it recognises a shared training table only by identical statistics, so it gets its own statistics back
+//     if the table is shared. It also gets a percentage target on its own scale (12 or 0.12).
+//   - Release 0.1.0 treats 007 and 7 as different labels, so it gets the labels in its own spelling.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	program := t.Cluster.Program(id)
 	if t.Now().Self.IsPictures() && caucus.CompareVersions(program, picturesSince) < 0 {
@@ -137,7 +141,7 @@ func (v *View) withCurrentCards() (ids []identity.ID) {
 // AwaitCards waits until this node and all online members have each other's cards, so that the next question gets all
 // votes. Releases before 0.3.0 reject topicMet: they fetch cards on demand.
 func (t *Team) AwaitCards(ctx context.Context) {
-	const maxAsked = 12             // a sample suffices; a hundred members asking all would send 10,000 requests
+	const maxAsked = 12             // ask only some members: in a team of 100, everyone asking everyone is 10,000 requests
 	others := map[identity.ID]int{} // the number of cards that each member reports
 	t.Await(ctx, func(v *View) bool {
 		met, expected := v.withCurrentCards(), 1

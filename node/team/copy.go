@@ -12,7 +12,8 @@ import (
 	"caucus/ml/groups"
 )
 
-// A Copy votes on this node in place of a member. It is a snapshot of the member's model, or of its Answers to some rows.
+// A Copy is a snapshot of a teammate's model, or of its predictions for some rows (Answers), which the teammate has lent to
+// this node. It votes on this node in the teammate's place.
 type Copy struct {
 	Name    string    // the lender's name
 	Version uint32    // version of the lender's card and model
@@ -26,8 +27,8 @@ type Copy struct {
 	Mailed  bool      `json:"-"` // the user gave this node the copy as a file (--with)
 }
 
-// A CopyTable relates the training table of a copy to this node's. The digests on the copy's card cannot, since they may be
-// keyed with another token.
+// A CopyTable says whether a copy was trained on the same table as this node. Comparing the hashes on the two cards would not
+// work: they are keyed with the team's token, and the copy may have been made under another token.
 type CopyTable struct {
 	SameCells, SameOrder bool
 	HeldOut              func(row int) ml.Prediction // the out-of-fold vote for a row of this node's table; nil if the copy has none
@@ -37,11 +38,11 @@ type CopyTable struct {
 type Answers interface {
 	ml.Model
 	CountUnknown(rows []ml.Row) int
-	Needs(column int) bool               // whether rows are found by this column
-	ByNearestGroup(*groups.Set) ml.Model // a rough model for exams, or nil
+	Needs(column int) bool               // reports whether this column is part of the key for looking up a row
+	ByNearestGroup(*groups.Set) ml.Model // predicts the answer for the nearest cluster mean, for evaluation; may be nil
 }
 
-// IsAnswers reports whether the copy has only answers. c may be nil.
+// IsAnswers reports whether the copy holds stored predictions (Answers) instead of a model. c may be nil.
 func (c *Copy) IsAnswers() bool {
 	if c == nil {
 		return false
@@ -56,7 +57,8 @@ func (m *Member) HasLentModel() bool { return m.Lent != nil && !m.Lent.IsAnswers
 // IsMailed reports whether the member is not online, and this node has its copy from a file (--with).
 func (m *Member) IsMailed() bool { return !m.Online && m.Lent != nil && m.Lent.Mailed }
 
-// ByNearestGroup returns m with the rough model that comes with its lent answers, or nil if there is none.
+// ByNearestGroup returns m with an approximate model, for a member that has lent only stored predictions: each row gets the
+// member's prediction for the nearest cluster mean of its training rows. It returns nil if the copy has no such predictions.
 func (m *Member) ByNearestGroup() *Member {
 	if !m.Lent.IsAnswers() || m.Lent.Profile == nil {
 		return nil
@@ -71,8 +73,8 @@ func (m *Member) ByNearestGroup() *Member {
 // IsLender reports whether teammates may fetch a copy of the member's model, or of its answers.
 func (c *Card) IsLender() bool { return c.Lends || c.LentAnswers > 0 }
 
-// An Edition orders the cards of one node, also across restarts. It is zero for a node that has never lent anything, and
-// before release 0.7.0.
+// An Edition is a version number that tells which of a node's cards is newer, even across restarts. It is zero for a node
+// that has never lent anything, and before release 0.7.0.
 type Edition struct {
 	Run    int64 `json:"run"`    // grows with each start; a node lends the same copy during a whole run
 	Change int   `json:"change"` // grows with each change of the card
@@ -125,7 +127,7 @@ func (f Facts) cardsWithCopies() map[identity.ID]*Profile {
 		if c.Table.SameOrder {
 			p.Order = self.Order
 		}
-		if sent == nil && c.Table.SameOrder && c.Table.HeldOut == nil { // this node can neither read the votes nor has asked for them
+		if sent == nil && c.Table.SameOrder && c.Table.HeldOut == nil { // no out-of-fold votes from the copy or its owner
 			p.Folds = ""
 		}
 		p.MembersOnly = p.MembersOnly || c.Mailed && sent != nil && sent.MembersOnly
@@ -134,7 +136,7 @@ func (f Facts) cardsWithCopies() map[identity.ID]*Profile {
 	return cards
 }
 
-// withLenders returns the other members, and those that are away but have left a copy.
+// withLenders returns f.Others, plus the absent members that have lent this node a copy, sorted by name.
 func (f Facts) withLenders() []cluster.Member {
 	members := slices.Clone(f.Others)
 	for id, c := range f.Copies {
@@ -146,7 +148,8 @@ func (f Facts) withLenders() []cluster.Member {
 	return members
 }
 
-// chooseLentModel lets the copy c vote for m if it matches m's card p, unless m is online and may have a newer model.
+// chooseLentModel sets m.Lent to the copy c if c has the columns and labels of m's card p. It also sets m.Copy, so that c
+// votes for m, unless m is online and may have a newer model.
 func (m *Member) chooseLentModel(c *Copy, p *Profile) {
 	if c == nil || !c.Mailed && !p.IsLender() {
 		return

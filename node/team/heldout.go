@@ -19,7 +19,7 @@ func (p *Profile) HasFolds() bool {
 	return p != nil && (p.Folds == FoldsReady || p.Folds == FoldsReported)
 }
 
-// SetFolds tells the others whether the model of this node has held-out votes.
+// SetFolds publishes on this node's card whether its model has out-of-fold predictions; folds is a value such as FoldsReady.
 func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds = folds }) }
 
 // A LeakCheck is the result of a notebook's check of its own model for target leakage.
@@ -94,8 +94,8 @@ func (t *Team) OwnCard() Card {
 	return t.facts.Cards[t.Folder.Key().ID()].Card
 }
 
-// InExam returns a copy of m for evaluation on rows with known answers. It gives out-of-fold votes on its training rows
-// (see LookUp), and a failure of its model is an error instead of an abstention.
+// InExam returns a copy of m for evaluation on rows with known answers. For rows that it was trained on, the copy gives
+// out-of-fold predictions (see LookUp). If its model fails, it returns an error instead of abstaining.
 func (m Member) InExam() *Member {
 	m.inExam = true
 	if r, isRemote := m.Model.(*remote); isRemote {

@@ -88,11 +88,11 @@ type Card struct {
 
 	// Since format 7.
 	LeakCheck   LeakCheck `json:"leak_check,omitzero"`
-	LentAnswers int       `json:"lent_answers,omitempty"` // teammates may fetch its answers to this many rows; Lends is false then
+	LentAnswers int       `json:"lent_answers,omitempty"` // number of rows whose predictions it lends instead of its model
 	Edition     Edition   `json:"edition,omitzero"`
 
-	// Credit says how well each model predicts this member's training rows, by the model's owner. It covers the models that
-	// teammates have lent to the member, and its own, which is scored out of fold.
+	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
+	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
 

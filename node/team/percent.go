@@ -32,7 +32,8 @@ func largest(c ml.Card) (maxAbs float64, percent bool) {
 
 // factor returns the multiplier that converts one card's targets to the other's unit: 100, 0.01, or 1.
 func factor(from, to ml.Card) float64 {
-	// Compare two cards' largest targets, one without and one with a % sign: next to 45%, 0.4 is a fraction, but 40 is not.
+	// areFractions guesses whether targets without a % sign are fractions, from the largest target of each card. If the other
+	// card goes up to 45%, then 0.4 is a fraction (40%), but 40 is already a percentage.
 	areFractions := func(plain, percentages float64) bool {
 		return plain > 0 && 10*plain < percentages && plain <= max(1, percentages/50)
 	}
@@ -84,7 +85,7 @@ func (p *Profile) IsConverted() bool { return p != nil && p.original != nil }
 // Original returns the card as the member sent it, before unit conversion. The member's model matches this card.
 func (p *Profile) Original() Card { return cmp.Or(p.original, p).Card }
 
-// Answer converts a true target value that the member supplied to this node's unit, such as 0.12 to 12%.
+// Answer takes a true target value in the member's unit, and converts it to this node's unit, such as 0.12 to 12%.
 func (p *Profile) Answer(answer string) string {
 	if !p.IsConverted() {
 		return answer

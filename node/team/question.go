@@ -14,8 +14,8 @@ func (v *View) Rows(features []api.Features) (question.Rows, error) {
 	return question.Read(v.Schema.Card.Card, v.Schema.Names, features)
 }
 
-// usualNumbers returns, for each column of v.Schema, the range of numbers that no voter needs to convert; see IsUsual. It
-// returns nil unless all voters have the same column names and types, in the same order.
+// usualNumbers returns, for each column of v.Schema, the range of numbers that all voters can take without conversion; see
+// IsUsual. It returns nil unless all voters have the same column names and types, in the same order.
 func (v *View) usualNumbers() []ml.Span {
 	usual := slices.Repeat([]ml.Span{{Low: math.Inf(-1), High: math.Inf(1)}}, len(v.Schema.Columns))
 	alike := func(a, b ml.Column) bool { return a.Name == b.Name && a.Text == b.Text }

@@ -18,7 +18,7 @@ type Match uint8
 const (
 	OtherTable   Match = iota
 	OtherColumns       // the target columns are equal, but a feature is missing or differs: see MismatchedColumn
-	SameGroups         // the tables have equal group means; releases before 0.5.0 publish nothing stronger
+	SameGroups         // equal cluster means (Card.Groups); the best evidence that releases before 0.5.0 send
 	SameOrder          // the tables have equal target columns, row by row
 	SameCells          // all their cells are equal, in any order of the rows
 )
@@ -40,7 +40,7 @@ func (p *Profile) MatchOf(other *Profile) Match {
 		return SameOrder
 	case inOrder:
 		return OtherColumns
-	case misfit == "": // group means are relative to the column ranges, so those must match too
+	case misfit == "": // cluster means are scaled to the column ranges, so they prove nothing unless the ranges match
 		return SameGroups
 	}
 	return OtherTable
@@ -48,8 +48,9 @@ func (p *Profile) MatchOf(other *Profile) Match {
 
 func isSameDigest(a, b string) bool { return a != "" && a == b }
 
-// MismatchedColumn names a column that keeps another member's out-of-fold votes from counting as votes on p's rows, or
-// returns "". Either that member relies on the column and p does not have it (lacks is true), or their values in it differ.
+// MismatchedColumn names a column in which the other member's table differs from p's, or returns "". Either the other model
+// relies on the column and p lacks it (lacks is true), or the two have different values in it. With such a column, the other
+// member's out-of-fold predictions are not predictions for p's rows.
 func (p *Profile) MismatchedColumn(other *Profile) (column string, lacks bool) {
 	if lacking := other.Lacks(p.Names); lacking != "" {
 		return lacking, true

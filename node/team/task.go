@@ -68,7 +68,7 @@ func otherColumns(a, b *Profile) string {
 	if isSameDigest(a.Digest, b.Digest) { // the models use different columns of one table
 		return ""
 	}
-	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // embedding and file columns are compatible
+	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // picture models need no common column
 		return "it has no column in common with this node. Give the same columns the same names in both files"
 	}
 	return ""

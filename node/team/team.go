@@ -109,7 +109,7 @@ func (t *Team) Refresh() *View {
 	t.facts.Others, t.facts.Away = t.Cluster.MembersAndAway()
 	maps.DeleteFunc(t.facts.Cards, func(id identity.ID, _ *Profile) bool { return id != t.facts.Self.ID && !t.Cluster.Knows(id) })
 	facts := t.facts
-	facts.Copies = maps.Clone(facts.Copies) // a copy stops voting as soon as its owner is out, even if it is deleted later
+	facts.Copies = maps.Clone(facts.Copies) // hide the copies of removed members at once; the lend add-on deletes them later
 	maps.DeleteFunc(facts.Copies, func(id identity.ID, c *Copy) bool { return !c.Mailed && !t.Cluster.Knows(id) })
 	v := Build(facts)
 	if old := t.view.Swap(v); old != nil {

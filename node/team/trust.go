@@ -26,7 +26,7 @@ type Trust struct {
 	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // members whose out-of-fold predictions are implausible or proved false
 }
 
-// In returns a member's weight factor. It is negligible if the member's labels seem swapped, such as yes for no.
+// In returns the trust in a member: its fitted weight factor, or a negligible one if its labels seem swapped.
 func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	if doubt.Swapped {
 		return weight.Negligible
@@ -34,8 +34,9 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	return t.Learnt(id)
 }
 
-// Factors returns the factors of a member's weight that don't depend on the row. TrustCap, which applies if a question
-// lacks a column that the member relies on, is the lowest trust among the members with its table (equal PoolID).
+// Factors returns the factors of a member's weight that don't depend on the row. TrustCap limits the member's trust when a
+// question lacks a column that its model relies on. It is the lowest trust among the members with the same table (equal
+// PoolID).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
 	f := weight.Factors{Trust: t.In(m.ID, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
 	for _, other := range team {
@@ -63,7 +64,7 @@ type OwnExam struct {
 type Credit struct {
 	Right []float64 `json:"right"` // score from 0 to 1 in each cluster of the member's training rows
 
-	// An example, if the model's labels seem swapped: Says is the predicted label, and Where is the true one.
+	// An example, set if the model's labels seem swapped: it predicts Says for rows whose true label is Where.
 	Says  string `json:"says,omitempty"`
 	Where string `json:"where,omitempty"`
 }
@@ -82,7 +83,7 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 	for g := range m.Groups.Rows {
 		right = append(right, slices.Repeat([]float64{-1}, len(team)))
 		for j, other := range team {
-			// A model that is not shared with teammates is scored only on its owner's rows, which flatters it, so skip it.
+			// Skip a model that is not lent: it was scored only on its owner's rows, so it would look too good.
 			if c, ok := m.Credit[other.ID]; ok && include(other) && other.Lends {
 				right[g][j] = c.Right[g]
 			}
@@ -91,8 +92,9 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 	return right
 }
 
-// addDoubts marks the members whose labels seem to mean something else. This node's findings (own) come first. Without one,
-// a member is marked if most members that tested it, and at least two, found its labels swapped.
+// addDoubts sets the Doubt of each member whose labels seem to mean something else. It takes this node's own finding from
+// own. If there is none, it marks the labels as swapped if at least two members found that, and they are the majority of
+// those who tested the model.
 func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
 	for _, m := range team {
@@ -156,7 +158,7 @@ func (v *View) Worth() api.Worth {
 // fingerprint hashes everything in the view that affects the team's evaluation. If it changes, the evaluation is repeated.
 func (v *View) fingerprint() uint64 {
 	h := fnv.New64()
-	fmt.Fprint(h, v.Labelled, len(v.Members)-len(v.Voters)) // a newcomer is a voter until its card shows another task
+	fmt.Fprint(h, v.Labelled, len(v.Members)-len(v.Voters)) // count non-voters: a new member is one once its card shows another task
 	for _, m := range v.Voters {
 		if m.CanVote() {
 			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)

@@ -51,7 +51,7 @@ type View struct {
 	Findings    func() []api.Difference  // mismatches between the members' tables; built lazily
 
 	Schema *Profile // the columns that questions have: those of this node's model, or those saved in a Packed model
-	Asked  *View    // the team that answers questions: this view, or the one inside this node's Packed model if nobody else votes
+	Asked  *View    // the view to ask: this one or, if this node's model is Packed and votes alone, the packed team's
 
 	Public         *View // the view for clients without the password: it omits teammates with --members-only
 	IsAlone        bool  // no teammate is known, online or offline
@@ -174,7 +174,7 @@ func (v *View) AllTeammatesAway() bool {
 	return !v.IsAlone && !slices.ContainsFunc(v.Voters[1:], (*Member).CanVote)
 }
 
-// Replaced is closed when there is a newer view.
+// Replaced returns a channel that is closed when there is a newer view.
 func (v *View) Replaced() <-chan struct{} { return v.replaced }
 
 // Member returns the member with this id, or nil.

@@ -16,7 +16,7 @@ import (
 //	rows:        how many rows, how many columns, then each value: a byte (0 unknown, 1 number,
 //	             2 text), and the number or the text; a final byte 1 marks a request that evaluates the model
 //	predictions: how many, then for each: the label, the sum of its flags, why it abstains,
-//	             how many probabilities, the probabilities, and the number
+//	             how many probabilities, the probabilities, and the number if the flag hasNumber is set
 //
 // Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
 // protocol buffers. Releases before 0.5.0 ignore that final byte.

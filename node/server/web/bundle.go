@@ -28,8 +28,8 @@ func newResource(contentType string, content []byte) resource {
 	return resource{contentType + "; charset=utf-8", content, gzipped.Bytes(), fmt.Sprintf("%.6x", sha256.Sum256(content))}
 }
 
-// resources returns the page and the files that it links to, by their paths. They are built at the first request, so
-// contributors need no build step. Each link gets the version of its file, so that browsers can keep the file for good.
+// resources returns the page and the files that it links to, by URL path. They are built at the first request, so
+// contributors need no build step. Each link includes a hash of its file (?v=...), so browsers can cache the file forever.
 var resources = sync.OnceValue(func() map[string]resource {
 	all := map[string]resource{
 		"/page.js":  newResource("text/javascript", bundle("page.js")),
@@ -72,7 +72,7 @@ func readEmbedded(build esbuild.PluginBuild) {
 	})
 }
 
-// must is for reading embedded files, which are part of the program.
+// must returns value, or panics if err is set. Use it only to read embedded files, where an error is a programming mistake.
 func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)

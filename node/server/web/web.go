@@ -29,7 +29,7 @@ func Handler() http.Handler {
 		h := w.Header()
 		h.Set("Content-Security-Policy", "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'")
 		h.Set("X-Content-Type-Options", "nosniff")
-		h.Set("Referrer-Policy", "no-referrer") // the link has a password
+		h.Set("Referrer-Policy", "no-referrer") // the page's URL may contain the password
 		h.Set("Cache-Control", "no-cache")
 		if found, ok := resources()[r.URL.Path]; ok {
 			found.serve(w, r)
@@ -56,7 +56,7 @@ func (f resource) serve(w http.ResponseWriter, r *http.Request) {
 
 var gzipCoding = regexp.MustCompile(`\bgzip\s*(,|$)`)
 
-// AcceptsGzip reports whether a client names gzip among its encodings, and without a weight, as browsers do.
+// AcceptsGzip reports whether the Accept-Encoding header lists gzip without a q-value, as browsers send it.
 func AcceptsGzip(r *http.Request) bool {
 	return gzipCoding.MatchString(r.Header.Get("Accept-Encoding"))
 }

@@ -25,7 +25,7 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		}
 		voters, other = append(voters, j), its
 	}
-	near, lacking := 0.0, 0.0 // of the rows with a label that these voters lack: how many resemble their data, and the total
+	near, lacking := 0.0, 0.0 // lacking counts the rows whose label these voters lack; near, those like the voters' data
 	for _, row := range exam {
 		if slices.Contains(other, row.Label) {
 			continue

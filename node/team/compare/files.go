@@ -24,7 +24,7 @@ type File struct {
 	Doubt      Doubt
 }
 
-// column returns f's counterpart of the column that another member's table has under the given name, or nil.
+// column returns f's column that corresponds to the column called name in the file in, or nil.
 func (f *File) column(name string, in *File) *ml.Column {
 	if j := f.Names.FindFor(in.Names, name); j >= 0 {
 		return &f.Columns[j]
@@ -70,10 +70,11 @@ func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []
 	return list
 }
 
-// otherMeaning returns the first sign that f's target means something else than this node's: f cannot vote here, its votes
-// on rows with known answers suggest so (f.Doubt), or it has similar rows and as many labels, but none in common (0/1
-// versus no/yes). The last sign is ignored if a third member has yet other labels: then the team has split the classes
-// among its members.
+// otherMeaning returns the first of these signs that f's target means something else than this node's:
+//   - f cannot vote with this node (f.OtherTask).
+//   - Its predictions for rows with known answers suggest it (f.Doubt).
+//   - It has similar rows and as many labels, but none in common, such as 0/1 and no/yes. This does not count if a third
+//     member has yet other labels: then the members simply know different classes.
 func otherMeaning(files []*File, f *File) []api.Difference {
 	own, n := files[0], len(f.Labels)
 	isThird := func(o *File) bool {

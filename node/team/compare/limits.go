@@ -1,13 +1,13 @@
 package compare
 
-// These thresholds detect a member whose data is coded unlike this node's, which can cost it its vote. docs/decisions
-// describes the benchmarks quoted below.
+// These thresholds detect a member whose data is coded unlike this node's. Such a member may be excluded from voting.
+// docs/decisions describes the benchmarks quoted below.
 const (
 	// Thresholds for comparing two model cards. On the ten tables of "make owners", they wrongly exclude a vote in none of
 	// 384 pairs of members. With rows split at random, they detect all 62 log-transformed targets and all 62 targets times
 	// 1,000; with rows split by their real source, 44 and 40. They detect 150 of 192 members who standardised their rows,
 	// and 127 if that was done before the split.
-	minLogRatio       = 5    // target A may be the logarithm of target B only if B's median exceeds this times A's maximum
+	minLogRatio       = 5    // target A can be log(B) only if median(B) > minLogRatio * max(A)
 	minUnitRatio      = 300  // minimum ratio of two median targets that suggests different units
 	standardTolerance = 0.15 // how far a standardised column's mean may be from 0, and its deviation from 1
 
@@ -18,10 +18,10 @@ const (
 	minZScore     = 3.2 // the correction must reduce the error by this many standard errors
 	maxErrorRatio = 0.5 // the corrected error must be below this fraction of the original error
 
-	// minCodesDensity tells a member with other names for the same classes (0/1 for no/yes) from one with other classes.
-	// Only the former has training data near this node's rows whose label it lacks, so its mean weight.Location.Density
-	// there must reach this value. Members with the same classes mostly reach 0.5 to 0.95. Those with other kinds of
-	// flower, wine or digit (two each) reach at most 0.55, and mostly under 0.35. Codes also requires a minimum number of
-	// such rows.
+	// minCodesDensity tells a member with other names for the same classes (0/1 for no/yes) from one with other classes. Take
+	// this node's rows whose label the member lacks: only the first kind of member has training data near them. So its mean
+	// weight.Location.Density on those rows must reach this value. Members with the same classes mostly reach 0.5 to 0.95.
+	// Those with other kinds of flower, wine or digit (two each) reach at most 0.55, and mostly under 0.35. Codes also
+	// requires a minimum number of such rows.
 	minCodesDensity = 0.5
 )

@@ -41,7 +41,7 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 	}
 	if a, b := own.targetRange(), f.targetRange(); targetScaleHint(a, b) != "" {
 		kind, question := api.InUnit, targetScaleHint(a, b)
-		if question == unitHint { // the targets are too far apart to blame on different rows, so warn in predictions too
+		if question == unitHint { // different rows cannot explain such a gap; InAnswer makes predictions show the warning too
 			kind = api.InAnswer
 		}
 		found = append(found, inColumn(kind, a, b, question+" If only your rows differ, all is well."))

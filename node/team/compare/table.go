@@ -55,8 +55,8 @@ func Table(files []*File, differences []api.Difference) api.Comparison {
 	return api.Comparison{Differences: differences, Columns: slices.Concat(first, differing, alike)}
 }
 
-// A line is one line of the comparison: the members with similar values in a column. It holds that column as the first of
-// them has it (first), and with the range of them all (all).
+// A line is one line of the comparison: the members that have similar values in a column. first is the column of the first of
+// these members, and all is that column widened to the range of all of them.
 type line struct {
 	first, all ml.Column
 	members    []string

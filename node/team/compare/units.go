@@ -50,10 +50,10 @@ func unitFactor(a, b *ml.Column) float64 {
 			return sureUnitFactor
 		}
 	case (a.Form.Percent || b.Form.Percent) && times > 50: // 12% and 0.12 are read as the same
-	case times >= sureUnitFactor && b.Max-b.Min < minUnitFactor*(a.Max-a.Min): // not a unit: that would also widen the range
+	case times >= sureUnitFactor && b.Max-b.Min < minUnitFactor*(a.Max-a.Min): // another unit would also widen the range
 	case times >= sureUnitFactor && b.Max > sureUnitFactor/2*a.Max && isNear(converted(times, 0), b):
 		return times
-	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // ranges overlap, or children versus adults
+	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // the ranges overlap, or ages differ as children's and adults' do
 	case times >= minUnitFactor && isSimilar(converted(times, 0), b):
 		return times
 	case a.Max < 50 && isSimilar(converted(1.8, 32), b): // Celsius and Fahrenheit
