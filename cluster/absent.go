@@ -8,8 +8,9 @@ import (
 	"caucus/cluster/session"
 )
 
-// A teammate can tell this node about a member that is away. That is believed only if the member belonged to this team,
-// and was not removed since. Each removal replaces the team's token, so a team remembers a tag for each token that it had.
+// A teammate can tell this node about a member that is offline. This node adds that member only if it belonged to this team
+// and was not removed since. The proof is a TeamTag, a hash of the token that the team had while the member was in it. Each
+// removal replaces the token, so a node keeps the tags of the team's earlier tokens too.
 
 // A TeamTag identifies one token of a team, without revealing it.
 type TeamTag string
@@ -25,15 +26,15 @@ func (c *Cluster) TeamTag() TeamTag {
 // teamTags returns the tags of the team's tokens, the current one last. The caller must hold c.mu.
 func (c *Cluster) teamTags() []TeamTag {
 	current := c.TeamTag()
-	end := 1 + slices.Index(c.tags, current) // during a removal, the next token's tag follows
+	end := 1 + slices.Index(c.tags, current) // cut after the current tag: changeToken appends the next one early
 	if end == 0 {                            // the saved tags are those of an earlier team
 		return []TeamTag{current}
 	}
 	return slices.Clone(c.tags[max(0, end-session.MaxSessions):end])
 }
 
-// Admits reports whether a node that was a member under the given token still belongs to this team. A removed node does only
-// if the token is the current one, since it must then have been invited again.
+// Admits reports whether node id still belongs to this team. since is the tag of the token that the team had when id was a
+// member. A removed node is admitted only if since is the current tag: knowing that token means that it was invited again.
 func (c *Cluster) Admits(id identity.ID, since TeamTag) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -50,8 +51,8 @@ func (c *Cluster) Introduce(id identity.ID, name string, since TeamTag) {
 	c.introduce(id, name, since, false)
 }
 
-// Readmit is like Introduce, but also adds a removed member that was invited again. The member itself must have signed the
-// tag. It reports whether the member belongs to the team.
+// Readmit is like Introduce, but also adds a removed member that was invited again. The caller must have checked that the
+// member itself signed since, the tag of its token. Readmit reports whether the member belongs to the team.
 func (c *Cluster) Readmit(id identity.ID, name string, since TeamTag) bool {
 	return c.introduce(id, name, since, true)
 }

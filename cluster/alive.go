@@ -23,12 +23,14 @@ func (s *roster) isOffline(k *peerState, hasSession bool) bool {
 	return !hasSession && (!alive || !k.givenUp.IsZero())
 }
 
-// checkSessions detects a network outage early: while memberlist rates this node as unhealthy, it closes the connections
-// that do not answer. They would stay open otherwise, and memberlist may spend minutes probing unconnected members first.
+// checkSessions detects a network outage early. While memberlist rates this node as unhealthy (its probes get no replies),
+// checkSessions pings the idle sessions and closes those that do not answer. Left alone, dead sessions would stay open, and
+// memberlist may spend minutes probing members without a session first. It returns the delay until its next run.
 func (c *Cluster) checkSessions() time.Duration {
 	const idle, timeout = 10 * time.Second, 10 * time.Second // both are long, since a member may only be busy
 	isHealthy := c.list.GetHealthScore() == 0
-	if isHealthy && c.config.Metered { // its probes are too rare to show an outage, and a ping has few bytes
+	// A metered node probes too rarely for the health score to show an outage. So it always pings, which costs few bytes.
+	if isHealthy && c.config.Metered {
 		c.sessions.CheckDirect(2*idle, timeout)
 		return 2 * c.config.Pace
 	}

@@ -64,13 +64,13 @@ type Config struct {
 	Advertise func()
 	Log       *slog.Logger
 	// Held delays all contact with known members until Release is called. Set it if the node is about to join another team,
-	// whose settings the old team should not see.
+	// so that the old team does not see the settings that are meant for the new one.
 	Held bool
 	// Pace is the interval between liveness probes. Most other intervals are derived from it. The default is 2.5 s, with
 	// which a killed node is noticed within 12 s. Tests use a shorter one.
 	Pace time.Duration
-	// Metered says that all traffic of this node probably passes another member's tunnel, which has a quota. The node then
-	// probes and gossips rarely, and leaves it to that member to notice who is gone.
+	// Metered says that all traffic of this node probably goes through another member's tunnel, which has a traffic quota.
+	// To save traffic, this node then probes and gossips rarely, and relies on that member to notice who is offline.
 	Metered bool
 }
 
@@ -176,9 +176,9 @@ func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic Topic, body []b
 func (c *Cluster) Program(id identity.ID) string { return c.sessions.Program(id) }
 
 // Fetch downloads something large from a member, such as labelled rows or a model file. It uses a separate stream, so it
-// does not delay votes. have describes what this node already has, for instance from an interrupted download, in a format
-// that the topic defines. The member's handler writes the rest. Read until io.EOF: any other error means that the data is
-// incomplete. For a member that runs 0.1.0, Fetch falls back to Ask and gets everything.
+// does not delay votes. The argument have describes what this node already has, for instance from an interrupted download,
+// in a format that the topic defines. The member sends only what is missing. Read until io.EOF: any other error means that
+// the data is incomplete. For a member that runs release 0.1.0, Fetch falls back to Ask and gets everything.
 func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have []byte) (io.ReadCloser, error) {
 	if err := c.sessions.Connect(ctx, id); err != nil {
 		return nil, err

@@ -32,13 +32,13 @@ type contact struct {
 	Left  bool     `json:"left,omitempty"`  // the member said goodbye when it stopped
 
 	Missed   bool `json:"missed,omitempty"`    // this node changed its team token after it last met the member; since 0.6.0
-	NeverMet bool `json:"never_met,omitempty"` // since 0.7.0
+	NeverMet bool `json:"never_met,omitempty"` // see Member.NeverMet; since 0.7.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
 func HasMembers(folder *state.Folder) bool { return len(savedContacts(folder)) > 0 }
 
-// HasHadToken reports whether a token is, or was, that of the team in a state folder.
+// HasHadToken reports whether token is the current or an earlier token of the team that is saved in folder.
 func HasHadToken(folder *state.Folder, token identity.Token) bool {
 	var tags []TeamTag
 	text, _ := os.ReadFile(folder.Path(tagsFile)) // ignore the error: most teams have had only one token
@@ -95,8 +95,8 @@ func (c *Cluster) load() {
 	}
 }
 
-// persistContacts saves the contacts in the background, so a slow disk does not delay dialling. It saves the first contact
-// at once, so a killed node finds its team again. Later changes are batched for a few seconds.
+// persistContacts is the background task that saves the contacts, so that a slow disk does not delay dialling. It saves the
+// first contact at once, so a killed node finds its team again. Later changes are batched for a few seconds.
 func (c *Cluster) persistContacts() time.Duration {
 	peers := time.Duration(len(c.sessions.Peers()))
 	c.saveOrWarn()
@@ -121,8 +121,8 @@ func (c *Cluster) saveOrWarn() {
 // KeepContacts sets a predicate for members that are never forgotten, however long they are away. Call it before Start.
 func (c *Cluster) KeepContacts(of func(identity.ID) bool) { c.isPinned = of }
 
-// save writes the contacts if they changed. It drops members last seen over 30 days before the most recently seen one. It
-// does not compare with today's date, so a team survives a summer break or a wrong clock.
+// save writes the contacts if they changed. It drops members that were last seen over 30 days before the most recently seen
+// member. Counting from that date instead of from today lets a team survive a summer break or a wrong clock.
 func (c *Cluster) save() error {
 	c.saveMu.Lock()
 	defer c.saveMu.Unlock()

@@ -7,8 +7,8 @@ import (
 	"caucus/cluster/identity"
 )
 
-// A Topic is a type of request between members. Question and Answer tell the Gate, which filters outgoing messages, what
-// data the request and the reply carry.
+// A Topic is a type of request between members. Its fields Question and Answer describe the data in the request and in the
+// reply. The Gate, which filters outgoing messages, decides by that description.
 type Topic struct {
 	Name             string // a short word such as "vote"
 	Question, Answer Content

@@ -14,8 +14,8 @@ import (
 	"caucus/cluster/state"
 )
 
-// Join joins the cluster that link points to. Only a link that the user typed, and no discovered one, is trusted enough
-// to be dialled through the user's web proxy.
+// Join joins the cluster that link points to. It uses the user's web proxy only if the user typed the link. A link found by
+// local discovery is not trusted that far, since a proxy bypasses the address check of reach.Dialer.
 func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	own, _ := c.config.Folder.Token()
 	token, before := own, c.teamList()
@@ -115,8 +115,9 @@ func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, e
 	return json.Marshal(c.teamList())
 }
 
-// isSameTeam reports whether the list of a peer, whose token has the given number, has a token in common with l. Releases
-// before 0.7.0 keep no tags. If the peer lacks some for that reason, a common member is enough.
+// isSameTeam reports whether l and theirs, the list that peer sent, describe the same team: whether they share a token tag.
+// number is how often peer's team has replaced its token, so a complete list has number+1 tags. Releases before 0.7.0 keep
+// no tags. So if theirs has fewer, a member in common is enough.
 func (l teamList) isSameTeam(theirs teamList, peer identity.ID, number uint64) bool {
 	if slices.ContainsFunc(l.Tags, func(tag TeamTag) bool { return slices.Contains(theirs.Tags, tag) }) {
 		return true
@@ -125,8 +126,9 @@ func (l teamList) isSameTeam(theirs teamList, peer identity.ID, number uint64) b
 	return lacksTags && slices.ContainsFunc(l.Members, func(id identity.ID) bool { return id == peer || slices.Contains(theirs.Members, id) })
 }
 
-// reconcileMembers forgets earlier teammates (before) after joining a peer (id) with a new token. In the same team, these
-// are the removed members. In another team, they are all who have not proved the new token.
+// reconcileMembers updates the known members after this node has joined peer id with a new token. before lists the earlier
+// teammates. If the team is still the same, it forgets the members that were removed meanwhile. If it is another team, it
+// forgets all earlier teammates that are not connected with the new token.
 func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, number uint64, before teamList) {
 	ctx, cancel := context.WithTimeout(ctx, session.HandshakeTimeout)
 	defer cancel()
@@ -143,7 +145,8 @@ func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, number u
 		c.removed = nil
 		for _, old := range leftBehind {
 			delete(c.known, old)
-			c.running.Go(func() { c.sessions.Drop(old) }) // if it has connected just now, it must do so again to be known
+			// The old teammate may have connected just now. Drop that session, since only a new one adds it to c.known again.
+			c.running.Go(func() { c.sessions.Drop(old) })
 		}
 	}
 	c.tags = theirs.Tags

@@ -40,7 +40,7 @@ type roster struct {
 	removed       []identity.ID          // members removed from the team, the newest last
 	tags          []TeamTag              // the team's tokens so far; read them with Cluster.teamTags
 	version       uint32                 // version of this node's model
-	announced     bool                   // peers may have seen the version field, so a model change must increment it
+	announced     bool                   // peers may have seen the current version, so ModelChanged must increment it
 	news          News                   // summary of this node's labelled rows
 	observers     []func()
 	woken         time.Time       // when all missing members were last scheduled for dialling; see wake
@@ -61,12 +61,12 @@ type peerState struct {
 	sentMetadata bool      // the peer has sent its metadata directly during the current session
 }
 
-// maxVersionGap tells a model update from a restart. A node's Member.Version starts at a random number and counts up, so
-// two versions that are this far apart come from different runs, and cannot be ordered.
+// maxVersionGap distinguishes a model update from a restart. Member.Version starts at a random number in each run of a node,
+// and counts up. So two versions that are at least this far apart come from different runs, and cannot be ordered.
 const maxVersionGap = 100
 
-// applyGossip stores metadata from memberlist, which may predate a restart or have an old URL. So once the peer has sent
-// its metadata directly, gossip is used only if it is clearly newer.
+// applyGossip stores a peer's metadata that came through memberlist. Such gossip may be from before the peer's restart, or
+// have an old URL. So once the peer has sent its metadata directly, gossip is used only if its version is clearly newer.
 func (k *peerState) applyGossip(m Member) {
 	ahead := m.Version - k.Version
 	isNewer := 0 < ahead && ahead < maxVersionGap || ahead == 0 && m.News.Turn > k.News.Turn
@@ -174,9 +174,9 @@ func (c *Cluster) NumJoining() int {
 	return len(c.others(func(_ *Member, k *peerState, _ bool) bool { return k.lastSeen.IsZero() }))
 }
 
-// Knows reports whether a node has been a member, and has neither left permanently nor been forgotten. Once it is false,
-// callers delete their copies of the member's model and model card. So it stays true until the member list is saved (or
-// saving fails): otherwise a crash could leave this node waiting for a member whose files are gone.
+// Knows reports whether a node has been a member, and has neither left permanently nor been forgotten. Once Knows is false,
+// callers delete their copies of the member's model and model card. So Knows stays true until the member list is saved (or
+// saving fails). Otherwise, after a crash, the saved list could name a member whose files are already deleted.
 func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,9 +18,9 @@ type News struct {
 	Labels  int    `json:"labels"`
 	Version uint32 `json:"version"` // changes whenever the labelled rows do
 
-	// Turn grows with each change, so that updates can be put in order; it is 0 before release 0.7.0. Version is not
-	// enough: an undo restores its old value, so rows fetched just before the undo would look current. Each run of the node
-	// counts from a random number, so that a restart is unlikely to repeat a Turn.
+	// Turn counts the changes, so that updates can be put in order; it is 0 before release 0.7.0. Version cannot do that:
+	// after rows are added and then undone, it has its old value again, and a member that fetched in between would see no
+	// change. Each run of the node counts from a random number, so that a restart is unlikely to repeat a Turn.
 	Turn uint32 `json:"turn,omitzero"`
 }
 

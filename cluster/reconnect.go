@@ -107,10 +107,13 @@ func (c *Cluster) dialMissing() time.Duration {
 		if len(connected) == 0 || alive && !here { // retry sooner: this node's tunnel may be down, and then nobody can dial in
 			pause = min(max(2*c.config.Pace, away/60), 5*time.Minute)
 		}
-		if c.config.Metered { // a tunnel that stays open after the lesson counts each call
+		// Retry less often: the missing member's tunnel may still be open, and then each dial counts against its quota.
+		if c.config.Metered {
 			pause = max(pause, min(away/5, 5*time.Minute))
 		}
-		exchanges := here && (!alive || c.listsReceived < 2) // swap member lists twice: the first misses nodes joining at that moment
+		// Swap member lists if memberlist has not heard of this connected peer, or if fewer than two lists have arrived.
+		// One list is not enough, since it misses the nodes that were joining at that moment.
+		exchanges := here && (!alive || c.listsReceived < 2)
 		switch {
 		case exchanges:
 			call = c.exchange
@@ -158,8 +161,8 @@ func (c *Cluster) connect(id identity.ID) {
 	if k.tokenChanged && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
 		err = session.ErrOlder
 	}
-	// Don't record the same error again. Never overwrite ErrNewer (the member has a newer token): it holds while offline
-	// too.
+	// Don't record the same error again. Never overwrite ErrNewer: the member still has a newer token when a later dial
+	// fails for another reason, for instance because the member is offline.
 	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() {
 		c.mu.Unlock()
 		return

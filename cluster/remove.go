@@ -122,7 +122,8 @@ func (c *Cluster) onNewToken(from identity.ID, message []byte) error {
 // changeToken sets the new token before it disconnects the removed node, so that the node cannot reconnect.
 func (c *Cluster) changeToken(token identity.Token, number uint64, removed identity.ID) error {
 	c.mu.Lock()
-	c.tags = append(c.teamTags(), tagOf(token)) // first, or the earlier tags would seem to be another team's for a moment
+	// Append the new tag before setting the token. teamTags discards a list that lacks the current token's tag.
+	c.tags = append(c.teamTags(), tagOf(token))
 	c.mu.Unlock()
 	err := c.config.Folder.SetToken(token, number)
 	c.sessions.Drop(removed)

@@ -17,7 +17,8 @@ import (
 	"caucus/cluster/session"
 )
 
-// ServeHTTP accepts sessions from other nodes. They use WebSockets, because tunnels carry only HTTP and limit requests.
+// ServeHTTP accepts sessions from other nodes. A session is one WebSocket, because tunnel services carry only HTTP and limit
+// the number of requests.
 func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
 	case <-c.released:

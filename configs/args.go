@@ -41,7 +41,8 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 		switch {
 		case name == "":
 			rest = append(rest, word)
-		case name == "model-file" && fs.Changed("with") && lend.IsFile(StartOf(word, 1024)): // as from --with *.caucus
+		case name == "model-file" && fs.Changed("with") && lend.IsFile(StartOf(word, 1024)):
+			// The shell expands "--with *.caucus" so that all files but the first are positional arguments.
 			_ = fs.Lookup("with").Value.(pflag.SliceValue).Append(word) // fails only for lists of numbers
 		case strings.Contains(word, "://"):
 			return fmt.Errorf("%s is not on this machine. Download it, and type the name of the file", word)
@@ -116,7 +117,8 @@ func isSite(word string) bool {
 	return ok && !strings.Contains(rest, "/")
 }
 
-// jsonLines matches the start of a second object, which tells a JSON Lines table from a model in JSON.
+// jsonLines matches where one JSON object ends and another starts on a new line. A JSON Lines table has that, and a
+// model in JSON does not.
 var jsonLines = regexp.MustCompile(`\}\s*\n\{`)
 
 func isModelFile(path string) bool {
@@ -165,8 +167,8 @@ func (c columnNames) Set(text string) error {
 // unsplitList is a flag that can be repeated, and whose values are not split at commas.
 type unsplitList []string
 
-// single wraps a flag to detect that it was given twice, where users might expect both values to apply. Other flags
-// silently take the last value, which scripts use to override settings.
+// single wraps a flag to detect that it was given twice. It is for flags where users might expect both values to apply, such
+// as --model-file. Other flags silently take the last value, which scripts use to override settings.
 type single struct {
 	pflag.Value
 	refusal  string // if set, a second value is an error with this advice

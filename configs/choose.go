@@ -49,15 +49,15 @@ type Request struct {
 	Bare   bool                                       // the user typed just "caucus serve" in a terminal
 	TaskOf func(s Settings, teamLabels []string) Task // says what a node with these settings predicts
 
-	Dropped     bool   // the user dropped a table on the program
+	Dropped     bool   // the user dragged a table file onto the program's icon
 	InScript    bool   // the command runs non-interactively
 	Node        string // the value of --node: start this existing node, never a new one
 	OnlyPrivacy bool   // the command line only changes privacy settings
 }
 
 // Choose returns the saved node that "caucus serve" should start, or nil if a new one is needed. nodes must be sorted
-// newest first. A running node is returned only if the request names it, or the user typed just "caucus serve" or
-// dropped its table on the program.
+// newest first. A node that is already running is returned in three cases only: the request names it, the user typed just
+// "caucus serve", or the user dragged that node's table onto the program's icon.
 func Choose(nodes []*Last, r Request) *Last {
 	if r.Node != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == r.Node }, func(l *Last) bool { return l.NameAmong(nodes) == r.Node })
@@ -125,8 +125,8 @@ func (r Request) OtherTask(l *Last) bool {
 // the same as its team, does not count.
 func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTeamTask(l) }
 
-// ChangesTask reports whether the request changes what the saved node l predicts. The answer is only "perhaps" if the old
-// or the new model is a file or server whose target column is unknown.
+// ChangesTask reports whether the request changes what the saved node l predicts. If the old or the new model is a file or
+// server whose target column is unknown, perhaps can be true while certainly is false. certainly implies perhaps.
 func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	after := r.Given.over(l.Effective)
 	if len(after.differences(l.Effective, definesTask)) == 0 {
@@ -150,7 +150,7 @@ func (r Request) adoptsTeamTask(l *Last) bool {
 	return mistaken && !l.Labelled && !after.HasFlowers() && r.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }
 
-// NameAmong returns what --node takes for this node: its name, or its folder if another node has that name, too.
+// NameAmong returns the value of --node that selects l among all: its name, or its folder's name if the name is ambiguous.
 func (l *Last) NameAmong(all []*Last) string {
 	shares := func(other *Last) bool {
 		return other.Folder != l.Folder && (other.Name == l.Name || other.Folder == l.Name)
@@ -191,8 +191,8 @@ func (l *Last) CalledBy(all []*Last) Settings {
 	return s
 }
 
-// tookTable reports whether the node trained on a table received from a teammate (--hand-out). Its settings then still
-// imply the Iris data, but its columns are different.
+// tookTable reports whether the node trained on a table received from a teammate (--hand-out). Such a node has no --data,
+// which normally means the Iris data, so it is recognised by having no Iris columns.
 func (l *Last) tookTable() bool {
 	isOfIris := func(column string) bool {
 		return strings.HasPrefix(column, "sepal_") || strings.HasPrefix(column, "petal_")
@@ -230,7 +230,8 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 		back["label"] = cmp.Or(back["label"], l.Task.Target)
 		delete(changed, "as") // not worth listing: it changes along with --label
 	}
-	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) { // add what back does not yet restore
+	// Add to back the settings that would still differ after applying it.
+	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) {
 		back[name] = cmp.Or(l.Effective[name], back[name])
 	}
 	if value, ok := back["as"]; ok && value == "" { // regression always saves --as, so empty means classification

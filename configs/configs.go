@@ -114,7 +114,8 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	if n.tokenFile == "" {
 		return c, nil
 	}
-	// A link with its own token leads to another team. Use a separate state folder, so that both memberships survive.
+	// A join link with its own token leads to another team than that of --token-file. Use a separate state folder for it, so
+	// that the node keeps both memberships.
 	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) {
 		c.StateRoot, err = m.Folder("joined")
 		return c, err

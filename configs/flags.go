@@ -125,7 +125,8 @@ func ExportFlags(fs *pflag.FlagSet, m *Model, n *Node) {
 	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures"
 	fs.Lookup("name").Usage = "`NAME` that the others see (default: that of the saved file)"
 	fs.Lookup("answers").Usage = "save no model, but its answers to the rows of this `FILE`; any model can do that"
-	fs.Lookup("here").Hidden = true // it is inherited from a node, and then answers need --allow-guessing
+	// An export only inherits --here, from the user's node with the same table. With it, --answers needs --allow-guessing.
+	fs.Lookup("here").Hidden = true
 	fs.Lookup("members-only").Usage = "at teammates' nodes, answer nobody without a password"
 }
 

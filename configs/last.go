@@ -86,7 +86,9 @@ func ReadAll(root string) (nodes []*Last) {
 			nodes = append(nodes, l)
 		}
 	}
-	for _, l := range nodes { // release 0.3.0 did not save Script.Lines; assume that a script started any node with a local teammate
+	// Release 0.3.0 did not save Script.Lines. For such a node, assume that a script started it if an unnamed node of the
+	// same team is saved on this machine too.
+	for _, l := range nodes {
 		isTeammate := func(other *Last) bool { return other != l && other.Token == l.Token && unnamed(other) }
 		if l.Script.Lines == nil && slices.ContainsFunc(nodes, isTeammate) {
 			l.Script.Lines = []string{lineOf(l.typed, false)}
@@ -206,7 +208,8 @@ func (l *Last) readTeam(folder string) {
 	}
 }
 
-// TeacherLinks returns the links that the user of a state folder has typed for members who hand out a table.
+// TeacherLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state folder. It uses
+// only URLs that the user has typed.
 func TeacherLinks(folder string) (links []identity.Link) {
 	var cards map[string]struct {
 		Card struct {

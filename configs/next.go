@@ -28,8 +28,8 @@ type Next struct {
 	ended     Settings // entries of the --config file that are overridden; see found.Ended
 }
 
-// Write saves the settings (in lastFile) and the model's column names (in foundFile). A crash must not leave one old and
-// one new, so both go into foundFile in a single write, and the settings then move to lastFile.
+// Write saves the settings (in lastFile) and the model's column names (in foundFile). A crash must not leave one file old
+// and the other new. So Write first puts both into foundFile in one atomic write, and then moves the settings to lastFile.
 func (n Next) Write(folder *state.Folder, task Task) error {
 	f, text, err := n.encode(task)
 	if err == nil {
@@ -120,7 +120,8 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	}
 	old, dropped := earlier["label"], l.file["drop"]
 	if given["label"] != "" && given["label"] != old && withoutColumn(dropped, old) != dropped {
-		earlier["drop"] = withColumns(earlier["drop"], old) // the --config file drops this column; it was spared only as the target
+		// The --config file drops the old target column, which was kept only because it was the target. So drop it again.
+		earlier["drop"] = withColumns(earlier["drop"], old)
 	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
@@ -149,12 +150,14 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))
 		}
 	}
-	lostAColumn := l.file["drop"] != "" && l.file["drop"] != all["drop"] // --drop differs from the --config file, say to spare the target
+	// lostAColumn is true if --drop differs from the --config file's, for instance because a dropped column became the target.
+	lostAColumn := l.file["drop"] != "" && l.file["drop"] != all["drop"]
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if fs.Changed(name) {
 			continue
 		}
-		sharesTask := name == "tunnel" || name == "lend" || name == "answers" && !fs.Changed("lend") // else the model would be lent
+		// Keep --answers if --lend is given again: without --answers, --lend would give teammates the model itself.
+		sharesTask := name == "tunnel" || name == "lend" || name == "answers" && !fs.Changed("lend")
 		if otherTask && sharesTask && all[name] != fs.Lookup(name).DefValue {
 			next.Settings[name] = fs.Lookup(name).DefValue
 			notes = append(notes, fmt.Sprintf("--%s was for another table or model, so it is off now. Type it again if you want it", name))

@@ -53,9 +53,9 @@ func (r Request) started(l *Last) bool {
 // AsksForNew reports whether the command names a table, a model or a join link, rather than just resuming a saved node.
 func (r Request) AsksForNew() bool { return r.Given.hasAny(namesWith(selectsNode)) || len(r.Links) > 0 }
 
-// withoutReserved returns the saved nodes that r may resume. If a script runs several nodes side by side, one line must not
-// take the node that another is about to start, so those are left out. A script that runs one node at a time is not
-// restricted, and a plain "serve" still resumes the node of "serve x.csv".
+// withoutReserved returns the saved nodes that r may resume. If a script runs several nodes side by side, each of its command
+// lines must get its own node back. So the nodes that another line has started are left out. A script that runs one node at
+// a time is not restricted, and a plain "serve" still resumes the node of "serve x.csv".
 func (r Request) withoutReserved(nodes []*Last) []*Last {
 	several := r.AsksForNew() && slices.ContainsFunc(nodes, func(l *Last) bool { return l.Script.Beside })
 	return slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool {

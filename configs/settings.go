@@ -17,7 +17,7 @@ import (
 // Settings maps the names of flags to their values as text.
 type Settings map[string]string
 
-// sources are the settings that say where the model comes from, in order of precedence. Only one of them applies.
+// sources are the settings that say where the model comes from. Settings.Model returns the first one that is set.
 var sources = []string{"model-file", "upstream", "llm", "model"}
 
 // over applies s on top of the earlier settings. It drops those that s makes obsolete: a new --data drops the old --label.

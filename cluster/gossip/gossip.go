@@ -75,7 +75,8 @@ var errNoName = errors.New("gossip: an address without a node id")
 func (t *Transport) WriteTo([]byte, string) (time.Time, error)           { return time.Time{}, errNoName }
 func (t *Transport) DialTimeout(string, time.Duration) (net.Conn, error) { return nil, errNoName }
 
-// WriteToAddress never returns an error, because memberlist would then not notice dead members.
+// WriteToAddress sends a packet, or drops it if there is no session. It never returns an error: memberlist would take that
+// for a fault of this node, and would not mark the receiver as dead.
 func (t *Transport) WriteToAddress(packet []byte, to memberlist.Address) (time.Time, error) {
 	if usesShortPackets(t.sessions.Program(identity.ID(to.Name))) {
 		packet = shorten(packet)

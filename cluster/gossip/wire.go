@@ -66,8 +66,8 @@ func lengthen(packet []byte, from identity.ID) []byte {
 	return encode(pingType, ping{binary.BigEndian.Uint32(packet[1:]), string(from)})
 }
 
-// Introduce sends a node memberlist's "alive" message about this node. It has no effect if the node already knows this one.
-// Without it, each pair would have to exchange full member lists: 4,950 exchanges in a team of 100.
+// Introduce tells the node to that this node is online, by sending it memberlist's "alive" message. A receiver that knows
+// this node ignores it. Without Introduce, each pair would have to exchange full member lists: 4,950 times in a team of 100.
 func (t *Transport) Introduce(to identity.ID, metadata []byte) {
 	t.sessions.Tell(to, Topic, encode(aliveType, alive{
 		Incarnation: 1, Node: string(t.self), Addr: placeholder(t.self), Port: 1,

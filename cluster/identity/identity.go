@@ -71,10 +71,10 @@ func (k *Key) ForTunnel() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(derive(k.private.Seed(), "caucus tunnel", ed25519.SeedSize))
 }
 
-// Certificate returns a TLS certificate for this key, signed with the team's token. In a handshake it proves that the node
-// owns its id, and that the signer knew the token. Dates are ignored, so wrong clocks do no harm. serial must not be 0, and
-// tells apart two running nodes with the same key. The signature also protects the node's name, its Caucus version and
-// (since 0.6.0) number, which counts how often the team has replaced its token.
+// Certificate returns a TLS certificate for this key, signed with a key derived from the team's token. In a handshake it
+// proves that the node owns its id, and that the signer knew the token. Dates are ignored, so wrong clocks do no harm.
+// serial must not be 0, and tells apart two running nodes with the same key. The certificate also carries the node's name,
+// its Caucus version (program) and, since 0.6.0, how often the team has replaced its token (number).
 func (k *Key) Certificate(token Token, number uint64, name, program string, serial uint32) (tls.Certificate, error) {
 	subject := pkix.Name{CommonName: name, Organization: []string{program}, SerialNumber: strconv.FormatUint(number, 10)}
 	template := &x509.Certificate{SerialNumber: big.NewInt(int64(serial)), Subject: subject}
@@ -103,12 +103,14 @@ func (t Token) signer() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(derive(t[:], "caucus member", ed25519.SeedSize))
 }
 
-// Tag returns the team's mDNS identifier for a day (UTC). Without the token, tags of different days cannot be linked.
+// Tag returns the team's mDNS identifier for a day (UTC). Without the token, nobody can tell that the tags of two days
+// belong to the same team.
 func (t Token) Tag(day time.Time) string {
 	return idEncoding.EncodeToString(derive(t[:], "caucus nearby "+day.UTC().Format(time.DateOnly), 10))
 }
 
-// Digest derives a team-specific id from a table's hash. The same table has a different digest in another team.
+// Digest returns a hash of the given bytes, keyed with the token. The bytes are a table's hash, or a fixed word such as
+// "team". The same bytes have a different digest in another team.
 func (t Token) Digest(hash []byte) string {
 	return idEncoding.EncodeToString(derive(t[:], "caucus table "+string(hash), 10))
 }

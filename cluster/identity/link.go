@@ -78,7 +78,8 @@ func ParseLink(s string) (Link, error) {
 	return link, err
 }
 
-// isShellSpecial reports whether a terminal or shell may interpret r. People paste commands with other members' URLs.
+// isShellSpecial reports whether a terminal or shell may interpret r. URLs must not contain such characters, because other
+// members' URLs appear in commands that users paste into a shell.
 func isShellSpecial(r rune) bool {
 	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-._~:/[]%@+=,", r)
 }

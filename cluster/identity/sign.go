@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// signing keeps these signatures apart from those of TLS, which uses the same key.
+// signing adds a context string to each signature, so that it cannot pass for a TLS signature, which uses the same key.
 var signing = &ed25519.Options{Context: "caucus message"}
 
 // Sign returns the public key, the signature and the message, in that order. Anybody can then verify who wrote it.

@@ -47,8 +47,8 @@ type Machine struct {
 	Home string     // the folder in which Caucus keeps its files; empty if there is none
 	Disk state.Disk // writes the files in which a node saves its state; tests can make it fail
 
-	// Roaming is a folder that Windows may copy to a server, and Local is its counterpart that stays on the machine. Both
-	// are empty on other systems.
+	// Roaming is Windows' %AppData% folder, which may be copied to a server. Local is %LocalAppData%, which stays on the
+	// machine. Both are empty on other systems.
 	Roaming, Local string
 
 	Owner       string // name of the computer's user
@@ -72,7 +72,7 @@ func This() *Machine {
 	return m
 }
 
-// NonRoaming returns the counterpart in Local of a path in Roaming. It returns any other path as it is.
+// NonRoaming maps a path under m.Roaming to the same relative path under m.Local. It returns any other path as it is.
 func (m *Machine) NonRoaming(path string) string {
 	inside, err := filepath.Rel(m.Roaming, path)
 	if m.Roaming == "" || m.Local == "" || err != nil || !filepath.IsLocal(inside) {

@@ -20,9 +20,9 @@ var cloudCredentials = []netip.Addr{
 	netip.MustParseAddr("168.63.129.16"),   // Azure
 }
 
-// checkAddress guards against request forgery (SSRF): it refuses addresses where no node can be. Loopback and private
-// addresses are allowed, since teammates may share a machine or network. That is enough, because a member chooses only the
-// target of a GET request. It cannot choose the method or body, and never sees the response.
+// checkAddress guards against server-side request forgery (SSRF): it refuses addresses where no node can be. Loopback and
+// private addresses are allowed, since teammates may share a machine or network. That risk is small: a member that supplies
+// a URL chooses only where a GET request goes. It cannot choose the method or body, and never sees the response.
 func checkAddress(_, address string, _ syscall.RawConn) error {
 	a, err := netip.ParseAddrPort(address)
 	if err != nil {

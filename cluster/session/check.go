@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// Check pings, in the background, each session that has been silent for idle, and closes it if nothing arrives within
-// timeout. Any byte counts, because on a slow connection a ping can be queued behind other data.
+// Check pings, in the background, each session that has received nothing for the duration idle, and closes it if nothing
+// arrives within timeout. Any byte counts as a reply, because on a slow connection the ping can be queued behind other data.
 func (m *Manager) Check(idle, timeout time.Duration) { m.check(idle, timeout, true) }
 
-// CheckDirect is like Check, but skips relayed sessions, which end with those that carry them.
+// CheckDirect is like Check, but skips relayed sessions. Those end anyway when the direct session with their relay ends.
 func (m *Manager) CheckDirect(idle, timeout time.Duration) { m.check(idle, timeout, false) }
 
 func (m *Manager) check(idle, timeout time.Duration, withRelayed bool) {

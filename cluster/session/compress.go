@@ -7,12 +7,12 @@ import (
 	"sync"
 )
 
-// deflated is a flag in the kind of a message, sent only with protocolDeflate. The length is that of the plain body, so the
-// limits on memory apply before anything is unpacked. Messages are compressed one by one, so the size of one tells nothing
-// about the content of another.
+// deflated is a bit in a message's kind byte that marks its body as compressed. It is sent only with protocolDeflate. The
+// header still has the uncompressed length, so the memory limits apply before anything is decompressed. Each message is
+// compressed on its own, so its size reveals nothing about the content of other messages.
 const deflated = 0x80
 
-// minDeflated is the size from which a body is compressed. It leaves out probes and votes on single rows.
+// minDeflated is the smallest body, in bytes, that is compressed. Liveness probes and votes on single rows are smaller.
 const minDeflated = 512
 
 // compressors are reused, since each takes about 1 MB.
@@ -32,7 +32,7 @@ func deflate(topic string, body []byte) []byte {
 	return packed.Bytes()
 }
 
-// inflate lets read consume a compressed body, and checks that the body ends there.
+// inflate calls read with the decompressed body of one message. It returns an error if read leaves any of the body unread.
 func inflate(in flate.Reader, read func(io.Reader) error) error {
 	z := flate.NewReader(in)
 	if err := read(z); err != nil {

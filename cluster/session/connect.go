@@ -56,11 +56,12 @@ func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 	}
 }
 
-// connect dials a peer directly. It also tries relays if that fails, if there is no TCP connection after 1 s, or no session
-// after 5 s. If the direct attempt succeeds later, it replaces the relayed session.
+// connect dials a peer directly. It also tries relays in three cases: the dial fails, there is no TCP connection after 1 s,
+// or there is no session after 5 s. If the direct dial succeeds later, its session replaces the relayed one.
 func (m *Manager) connect(peer identity.ID) error {
 	free := func() {}
-	if !slices.ContainsFunc(m.config.URLs(peer), reach.IsTunnel) { // a peer with a tunnel may be the only relay, so it skips the queue
+	// Wait for a dial slot, unless the peer has a tunnel: such a peer may be the only relay to all the others.
+	if !slices.ContainsFunc(m.config.URLs(peer), reach.IsTunnel) {
 		m.dialSlots <- struct{}{}
 		free = sync.OnceFunc(func() { <-m.dialSlots })
 	}

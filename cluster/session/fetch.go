@@ -53,7 +53,7 @@ func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, hav
 	return f, nil
 }
 
-// fetchReader reads the reply to a Fetch, and acknowledges each chunk. It is reset when the context of Fetch ends.
+// fetchReader reads the reply to a Fetch, and acknowledges each chunk. Its stream is aborted when the context of Fetch ends.
 type fetchReader struct {
 	net.Conn
 	unconfirmed  int

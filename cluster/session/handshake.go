@@ -30,7 +30,8 @@ var (
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
 )
 
-// ErrOtherTeam is the ErrToken of a node whose team has never replaced its token. So the caller's is no earlier one of it.
+// ErrOtherTeam is an ErrToken for a peer whose team still has its first token. This node's token cannot be an outdated one
+// of that team, so the peer belongs to another team.
 var ErrOtherTeam = fmt.Errorf("%w", ErrToken)
 
 // Protocol names, negotiated in TLS (ALPN). Release 0.1.0 offers none, and speaks caucus-1. A release that changes the wire
@@ -38,7 +39,7 @@ var ErrOtherTeam = fmt.Errorf("%w", ErrToken)
 // which only lets them read each other's name and version in the certificates, and say who must update.
 const (
 	protocol        = "caucus-1"
-	protocolDeflate = "caucus-1-deflate" // since 0.7.0; a caller offers it through a tunnel or a relay, where bytes are dear
+	protocolDeflate = "caucus-1-deflate" // since 0.7.0; offered when dialling through a tunnel or relay, to save traffic
 	hello           = "caucus-hello"
 	firstRelease    = "0.1.0" // assumed for a peer whose certificate has no version
 )
@@ -138,7 +139,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	return number, m.add(s)
 }
 
-// certificate returns this node's certificate for a token. It caches the last one, which saves a fifth of a handshake.
+// certificate returns this node's certificate for a token. It caches the last one, which saves a fifth of a handshake's time.
 func (m *Manager) certificate(token identity.Token) (tls.Certificate, error) {
 	_, number := m.config.Folder.Token()
 	if last := m.lastCert.Load(); last != nil && last.token == token && last.number == number {
@@ -157,8 +158,8 @@ type cachedCert struct {
 	certificate tls.Certificate
 }
 
-// tokenMismatch returns the error for a known member whose certificate was signed with a different token. A team numbers
-// its successive tokens, so that is ErrNewer or ErrOlder. Releases before 0.6.0 send no number, and get ErrToken.
+// tokenMismatch returns the error for a known member whose certificate was signed with a different token: ErrNewer if that
+// token has a higher sequence number than this node's, else ErrOlder. Releases before 0.6.0 send no number, and get ErrToken.
 func (m *Manager) tokenMismatch(c *x509.Certificate) error {
 	_, own := m.config.Folder.Token()
 	theirs, err := strconv.ParseUint(c.Subject.SerialNumber, 10, 64)
@@ -242,8 +243,9 @@ func (m *Manager) runsTwice(s *session) bool {
 func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err error) {
 	config := yamux.DefaultConfig()
 	config.LogOutput = io.Discard
-	config.MeasureRTTInterval = time.Hour             // rarely, to avoid idle traffic
-	config.EnableKeepAlive = s.dialled && s.via == "" // one side pings; a relayed session ends with the two that carry it
+	config.MeasureRTTInterval = time.Hour // rarely, to avoid idle traffic
+	// Only the dialling side pings. A relayed session needs no pings: it ends when either connection to the relay does.
+	config.EnableKeepAlive = s.dialled && s.via == ""
 	config.KeepAliveInterval = 50 * time.Second
 	config.MaxIncomingStreams = MaxSessions + 16 // enough to relay to everybody
 	config.MaxStreamWindowSize = config.InitialStreamWindowSize

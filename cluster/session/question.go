@@ -16,10 +16,9 @@ import (
 	"caucus/cluster/identity"
 )
 
-// A message is its kind (1 byte), the number of its question, the length of the body (both as
-// varints) and the body.
+// Kinds of message. On the wire, a message is: kind (1 byte), question id (varint), body length (varint), body.
 const (
-	question = iota + 1 // the body is the topic, a line feed, and the question; number 0 means no answer is wanted
+	question = iota + 1 // the body is the topic, a line feed, and the question; id 0 means no answer is wanted
 	cancel
 	answer
 	failure // the body says why there is no answer
@@ -28,8 +27,8 @@ const (
 const (
 	maxBody   = 24 << 20
 	largeBody = 32 << 10 // a larger question gets its own stream, so that it does not delay others
-	maxMemory = 32 << 20 // per peer: limits the questions being answered and, separately, the unsent messages
-	overhead  = 64 << 10 // memory charged per question, which limits a peer to 512 at a time
+	maxMemory = 32 << 20 // bytes per peer for the questions being answered, and as many again for unsent messages
+	overhead  = 64 << 10 // bytes of maxMemory that each question uses besides its body: so at most 512 at a time
 )
 
 // A Handler answers a question. It also gets messages sent with Tell, for which its result is discarded.
@@ -152,7 +151,7 @@ func (t *rpcStream) write() {
 
 var errBusy = errors.New("the message is too long, or the line is busy: ask again with fewer rows")
 
-// send queues a message. It never blocks, because two sides that wait for each other to read would deadlock. topic is empty
+// send queues a message. It never blocks: if both sides waited for the other to read, they would deadlock. topic is empty
 // unless kind is question.
 func (t *rpcStream) send(kind byte, id uint64, topic string, body []byte) error {
 	if kind == question {

@@ -35,8 +35,8 @@ import (
 // MaxSessions is how many other nodes a node can have a session with.
 const MaxSessions = 256
 
-// maxDials limits concurrent dials. When many nodes start at once, this leaves them time to answer, and few pairs dial each
-// other at the same moment.
+// maxDials limits concurrent dials. When many nodes start at once, the limit leaves each of them time to accept incoming
+// connections, and makes it rare that two nodes dial each other at the same moment.
 const maxDials = 2
 
 // All streams but the first begin with a byte that says what they are for.
@@ -100,7 +100,7 @@ type session struct {
 	rpc     *rpcStream // the first stream, which carries questions and answers
 	conn    *watchedConn
 
-	compresses bool // long messages are compressed; before the handshake, this side wants that
+	compresses bool // whether long messages are compressed; before the handshake, whether to offer compression
 
 	answering, unsent *semaphore.Weighted // memory limits for the peer's questions in progress, and for unsent messages
 }

@@ -24,7 +24,7 @@ import (
 
 // Folder is the state folder of one node. Only one running node can use it.
 type Folder struct {
-	name atomic.Pointer[string] // not under mu, which is held while the disk is written
+	name atomic.Pointer[string] // atomic, so that Name need not wait for mu, which is held during disk writes
 	path string
 	disk Disk
 	lock *flock.Flock
@@ -181,10 +181,11 @@ func (f *Folder) Protect() error { return f.needFormat(4) }
 // ProtectPictures makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
 func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
 
-// ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows are hidden.
+// ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows belong to the hidden test.
 func (f *Folder) ProtectTest() error { return f.needFormat(7) }
 
-// ProtectAnswers makes releases before 0.7.0 refuse the folder. They would lend the model in place of its answers.
+// ProtectAnswers makes releases before 0.7.0 refuse the folder. They would ignore --answers, and so give teammates the
+// model itself instead of only its predictions.
 func (f *Folder) ProtectAnswers() error { return f.needFormat(7) }
 
 func (f *Folder) needFormat(format int) error {

@@ -32,7 +32,8 @@ func Replace(path string, data []byte) error {
 	return CannotWrite(path, Rename(temp.Name(), path))
 }
 
-// Rename renames a file. It tries for a second on Windows, where it fails while a command or a virus scanner reads one of the files.
+// Rename renames a file. On Windows it retries for a second, because renaming fails there while another program, such as a
+// virus scanner, has one of the two files open.
 func Rename(from, to string) error {
 	err := os.Rename(from, to)
 	for tries := 0; err != nil && runtime.GOOS == "windows" && tries < 20; tries++ {
@@ -68,8 +69,8 @@ func removeHalfWritten(folder string) {
 	}
 }
 
-// Save writes a file that a user has asked for, with the usual permissions. The file gets its name only when write
-// has succeeded, so an old one survives a full disk. No other file in the folder is touched.
+// Save writes a file that a user has asked for, with the usual permissions. It calls write on a temporary file, and renames
+// that to path only on success, so an existing file survives a full disk. No other file in the folder is touched.
 func Save(path string, write func(io.Writer) error) error {
 	temp := filepath.Join(filepath.Dir(path), "caucus-"+rand.Text()+".tmp")
 	file, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// runChild runs a program that ends with this one, even if this one is killed: a tunnel that is left behind would
-// make the next node public. Windows ends all programs of a job when the last handle to it is closed.
+// runChild runs cmd, and makes sure that it dies with this process, even if this process is killed: a leftover tunnel would
+// expose the next node on the same port. cmd runs in a Windows job object, which kills it when the job's last handle closes.
 func runChild(cmd *exec.Cmd) error {
 	job, err := windows.CreateJobObject(nil, nil)
 	if err != nil {

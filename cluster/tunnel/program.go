@@ -34,8 +34,8 @@ var programs = map[string]program{
 		download:  "https://ngrok.com/download",
 	},
 	"cloudflared": {
-		// Rules in the user's config.yml would win over --url, and could make another service public.
-		// Without a protocol it only tries UDP, which many networks close.
+		// --config names an empty file, since rules in the user's config.yml would override --url and could expose another
+		// service. Without --protocol http2, cloudflared tries only UDP, which many networks block.
 		arguments: "tunnel --url http://%s --config " + os.DevNull + " --protocol http2",
 		extraArgs: "--no-autoupdate",
 		address:   regexp.MustCompile(`(https://[a-z0-9-]{1,63}\.trycloudflare\.com)(?:\s|$)`),

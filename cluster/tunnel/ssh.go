@@ -36,7 +36,8 @@ func (s server) run(ctx context.Context, t *Tunnel) error {
 	if err != nil {
 		return err
 	}
-	channels := client.HandleChannelOpen("forwarded-tcpip") // client.Listen refuses srv.us, which sends a host name as the IP
+	// Don't use client.Listen: it rejects the connections that srv.us forwards, whose origin is a host name and not an IP.
+	channels := client.HandleChannelOpen("forwarded-tcpip")
 	running.Go(func() { proxyAll(ctx, channels, c.Node.String()) })
 	running.Go(func() { keepAlive(ctx, client, c.Timeout*2/5) })
 	if c.PublicURL != "" {

@@ -40,7 +40,8 @@ For other data, start one node for each app: caucus serve --upstream URL`,
 	}
 }
 
-// aggregate prompts for the URLs and numbers that args lack, in the exact words of the script that this command replaces.
+// aggregate prompts for the URLs and numbers that args lack, and prints the majority vote. The prompts match, word for word,
+// those of the script that this command replaces.
 func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 	var urls []string
 	var row ml.Row
@@ -105,7 +106,8 @@ func printMajority(ctx context.Context, names, urls []string, row ml.Row) error 
 			ballots = append(ballots, vote.Ballot{Label: p.Label, Probabilities: p.Probabilities})
 		}
 	}
-	if nodes != nil { // "caucus up" takes the ports that Flask apps often have
+	// The user may have reached these nodes by mistake: "caucus up" listens on the ports that Flask apps often use.
+	if nodes != nil {
 		say(`Note: Caucus itself answers at %s. If you meant your own apps, stop it with Ctrl-C, and start them.`, strings.Join(nodes, ", "))
 	}
 	if len(ballots) == 0 {

@@ -129,7 +129,7 @@ func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
 	}
 	const advice = "Update caucus there, and start the node again"
 	switch {
-	case o.Here && caucus.CompareVersions(card.Version, "0.2.0") < 0: // 0.1.0 may call itself (devel)
+	case o.Here && caucus.CompareVersions(card.Version, "0.2.0") < 0: // release 0.1.0 may report its version as "(devel)"
 		return fmt.Errorf("the node %s is too old for --here: it would send your question to all members. %s", card.Name, advice)
 	case o.For == api.ForMe && caucus.CompareVersions(card.Version, "0.3.0") < 0:
 		return fmt.Errorf("the node %s is too old for --for me: it always answers for anyone. %s", card.Name, advice)

@@ -156,7 +156,7 @@ func showConsensus(c api.Consensus) {
 		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure", ""})
 	}
 	printTable(os.Stderr, rows)
-	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // otherwise the output above has its own caveat
+	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // Anyone and Expert have their own caveat above
 		say("Not clear: %s.", c.Doubt)
 	}
 	showWhy(c)
@@ -214,7 +214,8 @@ func withTarget(target, label string) string {
 	return target + ": " + label
 }
 
-// showAnyone prints the answer with no extra weight for this node's vote (--for anyone), if it differs.
+// showAnyone prints what the team would answer with --for anyone, where this node's vote gets no extra weight. It prints
+// nothing unless that differs from the actual answer.
 func showAnyone(c api.Consensus) {
 	if c.Anyone != nil {
 		say("%s", c.Anyone.Text)

@@ -101,8 +101,8 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 }
 
 // showsOnlyBoard reports whether to show only the hidden test's leaderboard, without the scores on this node's own rows.
-// Both are shown if a flag such as --auc concerns those scores, or if there are such scores and the test belongs neither to
-// this node nor to its teacher.
+// That is so if the leaderboard is the main result (see api.Board.IsMain), or if there are no such scores. But a flag that
+// concerns those scores, such as --auc, always shows both.
 func (e *evaluateOptions) showsOnlyBoard(reply api.Evaluation) bool {
 	hasFlag := e.columns != (report.Columns{}) || e.options.Method+e.options.For != ""
 	return reply.Board != nil && !hasFlag && (reply.Board.IsMain || reply.Joint.Counted == 0)

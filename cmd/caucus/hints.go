@@ -24,7 +24,7 @@ func hintsCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			card, err := c.RedactedCard(cmd.Context()) // the example will be sent to members
+			card, err := c.RedactedCard(cmd.Context()) // redacted, since the example row built from it goes to members
 			if err != nil {
 				return err
 			}

@@ -41,9 +41,9 @@ func main() {
 		ends = append(ends, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ends...)
-	// A second Ctrl-C kills the program, but only after a second: some wrappers deliver the first one twice.
+	// A second Ctrl-C kills the program, but not within 1 s of the first: some wrapper programs deliver one Ctrl-C twice.
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
-	cobra.MousetrapHelpText = "" // or cobra refuses each start from Windows Explorer
+	cobra.MousetrapHelpText = "" // otherwise cobra exits when the program is started from Windows Explorer
 	args := os.Args[1:]
 	if terminal.OwnsWindow() && (len(args) == 0 || filepath.IsAbs(args[0])) { // a dropped file comes with its full path
 		os.Exit(doubleClick(ctx, args, openBrowser))
@@ -189,7 +189,8 @@ func withCommand(args []string, err error) error {
 	return err
 }
 
-// exitOnInterrupt lets Ctrl-C end the whole program until stop is called. Reading a line cannot be cancelled.
+// exitOnInterrupt makes Ctrl-C exit the program until stop is called. Use it around reads from standard input, which a
+// context cannot cancel.
 func exitOnInterrupt(ctx context.Context) (stop func() bool) {
 	return context.AfterFunc(ctx, func() { os.Exit(terminal.ExitInterrupted) })
 }

@@ -44,9 +44,10 @@ line in the file that --config names (public-url: https://...).`,
 	return cmd
 }
 
-// serve runs a node that never waits for its terminal.
+// serve runs a node. Its output goes through a queue, so that a paused terminal (after Ctrl-S, say) cannot block the node.
 func serve(cmd *cobra.Command, s *host.Command) error {
-	if cmd.Flags().Changed("child") { // a notebook must have all notes when it reads that the node has started
+	// No queue for a notebook: all notes must be printed before the line that tells the notebook that the node has started.
+	if cmd.Flags().Changed("child") {
 		return thisHost.Serve(cmd.Context(), s, cmd.Flags())
 	}
 	queued, flush := thisHost.Terminal.NonBlocking()

@@ -64,7 +64,8 @@ It needs no node. A node that joins without a table of its own gets it by itself
 	return cmd
 }
 
-// makePlain rewrites the table for other programs. For a parent program, it prints which columns are text.
+// makePlain rewrites t.CSV for --plain: numbers without units, and unknown values as empty cells. With --child, it also
+// prints the indexes of the text columns as JSON.
 func makePlain(t *hiddentest.HandOut, child bool) error {
 	rows, textColumns, err := t.Plain()
 	t.CSV = rows

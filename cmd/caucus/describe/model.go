@@ -29,14 +29,14 @@ func baseline(c ml.Card) string {
 	return text + "."
 }
 
-// LeftOut is a flag that leaves columns out of a model, with the columns that it has so far.
+// LeftOut says which flag (--drop or --ignore) to suggest for leaving out a column, and which columns that flag lists already.
 type LeftOut struct {
 	Ignores bool // the flag is --ignore, and not --drop
 	Columns []string
 }
 
-// About says what a model predicts and how well, what it relies on, what it is made of, and how many rare cases it
-// finds.
+// About returns sentences that describe a model: what it predicts and how well, which features matter most, which
+// algorithms it combines, and how many rows with a rare label it gets right.
 func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	facts := []string{Model(card)}
 	m, ok := model.(*train.Model)
@@ -115,7 +115,8 @@ func Model(c ml.Card) string {
 	}
 	if c.Number != nil && c.Number.Error > 0 {
 		text += ": it is " + OffBy(c.Number.Error)
-		if c.Tested > 0 && c.Tested < 20 { // the sampling noise then exceeds a third of the error
+		// With so few test rows, the standard error of this figure is more than a third of the figure itself.
+		if c.Tested > 0 && c.Tested < 20 {
 			text += fmt.Sprintf(" (a rough figure, from %d cases)", c.Tested)
 		}
 	}

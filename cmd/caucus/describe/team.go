@@ -58,7 +58,8 @@ func whoUpdates(self, m api.Member) string {
 	}
 }
 
-// FindingNotes returns up to five differences between the members' tables. MemberNotes lists who predicts something else.
+// FindingNotes returns notes on up to five differences between the members' tables. It skips members that predict something
+// else, since MemberNotes lists those.
 func FindingNotes(differences []api.Difference) (notes []string) {
 	for _, d := range differences {
 		if d.Kind != api.InTask && len(notes) < 5 {

@@ -18,7 +18,7 @@ import (
 type draft struct {
 	node.Config
 	rows    []ml.Row // the training rows, with all columns, if the model comes from a Python notebook
-	notes   []string // about lent answers and mailed files; a notebook shows them as warnings
+	notes   []string // notes about --answers and the files of --with; a notebook shows them as warnings
 	notLent error    // why the model cannot be lent, although the user asked for it
 }
 

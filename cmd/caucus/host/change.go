@@ -28,7 +28,8 @@ type change struct {
 	done      chan error
 }
 
-// errTableLeft ends a change that was planned before the handed-out table was first downloaded.
+// errTableLeft aborts a settings change if a member first downloaded the table of --hand-out while the change was being
+// prepared. The prepared change would treat rows as secret that the member has by now.
 var errTableLeft = errors.New("a member has just got your table. Try the change again")
 
 // setup returns the callbacks behind GET and PATCH /settings. A PATCH that is still queued when ctx ends gets an error.
@@ -64,7 +65,8 @@ func (h *runner) watch(ctx context.Context) error {
 		h.progress.Store(&api.Progress{What: "reading"})
 		asked := h.asked
 		err = h.change(ctx, *c)
-		if errors.Is(err, errTableLeft) && h.node != nil { // happens only once for a table
+		// Prepare the change again. One retry is enough, since a table has only one first download.
+		if errors.Is(err, errTableLeft) && h.node != nil {
 			h.asked = asked
 			err = h.change(ctx, *c)
 		}
@@ -190,7 +192,8 @@ func (h *runner) setProgress(what string, part float64) {
 	h.progress.Store(&api.Progress{What: what, Part: part})
 }
 
-// leftBehind returns the question to ask if a change would cut the node off from its teammates or labelled rows, or "".
+// leftBehind returns the question that the user must confirm if a change would cost the node its teammates or its labelled
+// rows, by joining another team or by predicting something else. Otherwise it returns "".
 func (h *runner) leftBehind(ctx context.Context, request configs.Request, links []identity.Link, last *configs.Last) string {
 	var left []string
 	if n := len(last.Teammates); n == 1 {

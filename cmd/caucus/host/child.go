@@ -32,7 +32,7 @@ import (
 // parentSends says which lines of JSON the parent process (such as a notebook) writes to standard input, in this order.
 type parentSends struct {
 	rows, answers, file bool
-	lentRows            int  // the number of rows whose answers are lent; they come in parts, and an empty part ends them
+	lentRows            int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
 	heldOut             bool // the held-out votes arrive later, while the node runs
 }
 
@@ -98,7 +98,8 @@ func (h *Host) addFromParent(ctx context.Context, p fromParent, d *draft) {
 	}
 }
 
-// readParts passes on each line of rows, and closes the channel at the first line that has none.
+// readParts reads batches of rows, one JSON list per line, and sends them to parts. It closes parts at the first empty or
+// invalid batch.
 func readParts(stdin *bufio.Reader, parts chan<- []ml.Row) {
 	defer close(parts)
 	for {
@@ -110,7 +111,8 @@ func readParts(stdin *bufio.Reader, parts chan<- []ml.Row) {
 	}
 }
 
-// lendParentAnswers lends the answers to the given number of rows, which arrive in parts. It does nothing if there are none.
+// lendParentAnswers predicts the rows that arrive in batches on parts, and lends these predictions to teammates in place of
+// the model. rows is the total number of rows to expect. If it is 0, nothing happens.
 func (h *Host) lendParentAnswers(ctx context.Context, d *draft, settings configs.Model, rows int, parts <-chan []ml.Row) error {
 	if rows <= 0 {
 		return nil
@@ -128,7 +130,7 @@ func (h *Host) lendParentAnswers(ctx context.Context, d *draft, settings configs
 		return question.Rows{}, io.EOF
 	})
 	if err == nil {
-		for range parts { // without the user's consent, the rows were not read
+		for range parts { // drain parts: lendAnswers reads nothing if it lacks the user's consent (--allow-guessing)
 		}
 	}
 	return err
@@ -249,8 +251,8 @@ func (h *Host) runChild(ctx context.Context, config node.Config, own draft, left
 	} else if config.LentCopy != nil {
 		started.InCopy = config.InCopy()
 	}
-	// Teammates will get a copy of this model, which may have been trained on rows that an earlier contest keeps secret.
-	// Record that in the contest's saved state first.
+	// Teammates will get a copy of this model. It may have been trained on the hidden test rows of an earlier contest, and
+	// so reveal them. Record that in the contest's saved state before the node starts.
 	if config.LentCopy != nil {
 		if err := commitContest(config, func() error { return nil }); err != nil {
 			return err

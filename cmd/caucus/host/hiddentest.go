@@ -47,7 +47,8 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		link, offer, _ = h.AskTeam(ctx, node.NearbyLinks(ctx, config))
 	}
 	if c.Takes && len(config.Join) == 0 { // the table may have changed while this node was off
-		briefly, cancel := context.WithTimeout(ctx, 2*time.Second) // the teacher's laptop is often closed
+		// Don't wait long: the teacher, who hands out the table, is often offline.
+		briefly, cancel := context.WithTimeout(ctx, 2*time.Second)
 		link, offer, _ = h.AskTeam(briefly, configs.TeacherLinks(config.Folder.Path("")))
 		cancel()
 	}
@@ -70,7 +71,8 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
 		c.Taken, old.KeeperName = old, keeperName(old.Offer, offer, config.Folder)
 	}
-	// While her teacher is in the team, a student takes another member's table only with that member's own link.
+	// A student's node keeps its table as long as the member who handed it out (the keeper) is in the team. It switches to
+	// another member's table only if the user has joined with that member's own link.
 	isChosen := len(config.Join) > 0 && !offer.IsRelayed
 	keepsTable := c.Taken != nil && offer.Keeper != c.Taken.Keeper && !isChosen && teammateName(c.Taken.Keeper, config.Folder) != ""
 	if offer.Digest != "" && !keepsTable && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
@@ -91,7 +93,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	return c, learnFrom(c.Taken, dir, model)
 }
 
-// keeperName returns the newest known name of the member who made the old offer.
+// keeperName returns the newest known name of old.Keeper, the member who handed out the table that this node has.
 func keeperName(old, now hiddentest.Offer, folder *state.Folder) string {
 	if now.Keeper == old.Keeper {
 		return now.KeeperName
@@ -119,12 +121,13 @@ func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err err
 	return err
 }
 
-// A history is what a node remembers of its contests and of its last start.
+// A history is what a node remembers of its last start, and of its contests: the hidden tests that it has run, each with a
+// leaderboard.
 type history struct {
 	dir     string // the directory in which package hiddentest stores its files
 	state   hiddentest.State
 	dropped []string // the columns of --drop at the last start
-	lent    []string // the table's column names, if teammates could copy a model trained on all of its rows
+	lent    []string // the column names, if the last run lent a model trained on the whole table; else nil
 }
 
 // readHistory reads the history from a state folder. A damaged contest file is an error only with --hand-out or --test.
@@ -225,7 +228,7 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Data
 	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
 		return nil, terminal.UsageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
 	}
-	model.Ignore = nil // the split must not depend on the teacher's own model
+	model.Ignore = nil // --ignore concerns only this node's model, and must not change which rows are hidden
 	return h.OpenTable(model.Data)
 }
 

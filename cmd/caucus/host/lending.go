@@ -23,7 +23,8 @@ import (
 	"caucus/node/question"
 )
 
-// openLending prepares what a node lends, and reads the files of --with.
+// openLending prepares the copy of the model, or of its predictions, that teammates get with --lend. It also reads the
+// teammates' model files that --with names.
 func (h *Host) openLending(ctx context.Context, d *draft, settings configs.Model) (err error) {
 	switch {
 	case settings.Lend && settings.Answers != "":
@@ -61,7 +62,8 @@ func (h *Host) openLending(ctx context.Context, d *draft, settings configs.Model
 
 const copyStays = "If your old team still has your copy, that keeps voting there until a member removes you"
 
-// mayLeaveCopy reports whether links may lead a node away from a team that has its copy. folder may be nil.
+// mayLeaveCopy reports whether joining links may move the node to another team, while its old team still has a lent copy of
+// its model. folder may be nil.
 func (h *Host) mayLeaveCopy(ctx context.Context, folder *state.Folder, links []identity.Link) bool {
 	isForeign := func(link identity.Link) bool {
 		token := node.LinkVariants(ctx, h.Machine, link)[0].Token
@@ -73,7 +75,8 @@ func (h *Host) mayLeaveCopy(ctx context.Context, folder *state.Folder, links []i
 var errNeedsConsent = errors.New("your answers stay here, because of your privacy settings: whoever guesses a row " +
 	"could confirm it, and read its answer. To lend them anyway, add --allow-guessing")
 
-// lendAnswers asks the model about the rows that next returns until io.EOF, and makes its answers the node's copy.
+// lendAnswers predicts the rows that next returns until io.EOF, and stores the predictions in d.LentCopy. Teammates then get
+// these in place of the model. rows is the total number of rows.
 func (h *Host) lendAnswers(ctx context.Context, d *draft, settings configs.Model, rows int, next func() (question.Rows, error)) error {
 	if (d.Here || d.MembersOnly) && !settings.AllowGuessing {
 		d.notLent = errNeedsConsent
@@ -103,7 +106,8 @@ func (h *Host) lendAnswers(ctx context.Context, d *draft, settings configs.Model
 	return err
 }
 
-// lendAnswersTo reads the file of --answers as "caucus consensus FILE" does, so that teammates find the same rows in it.
+// lendAnswersTo lends the model's predictions for the file of --answers. It parses the file as "caucus consensus FILE" does,
+// so that a teammate who asks about the same file gets identical rows, and finds their predictions.
 func (h *Host) lendAnswersTo(ctx context.Context, d *draft, settings configs.Model) error {
 	card := d.Model.Card().Redacted(settings.Groups)
 	if err := answers.Check(card, 1); err != nil {

@@ -16,7 +16,7 @@ import (
 	"caucus/node/team"
 )
 
-// A Mail is a file that --with takes.
+// A Mail is a model file that a teammate has sent, for instance by email. With --with, its models vote as members.
 type Mail struct {
 	Name    string // the file's name, without its folder
 	Members []*lend.Parcel
@@ -24,7 +24,7 @@ type Mail struct {
 	Trained *train.Model // set for a file of "caucus train"
 }
 
-// ReadMail reads an untrusted file of "caucus export" or node.save, a pack, or a file of "caucus train".
+// ReadMail reads an untrusted model file, as written by "caucus export", "caucus pack", "caucus train" or Python's node.save.
 func ReadMail(path string) (mail Mail, err error) {
 	mail.Name = filepath.Base(path)
 	info, err := os.Stat(path)
@@ -58,7 +58,8 @@ func ReadMail(path string) (mail Mail, err error) {
 	return mail, nil
 }
 
-// Note says what a file holds beyond one lent copy, or returns "".
+// Note returns a warning if the file holds more than "caucus export" would write, such as a whole team or its owner's
+// training rows. Otherwise it returns "".
 func (m Mail) Note() string {
 	const trained = `%s is a file of "caucus train", so it has %s. "caucus export" makes a file with less`
 	switch {
@@ -72,7 +73,7 @@ func (m Mail) Note() string {
 	return fmt.Sprintf(trained, m.Name, "a fingerprint of each row of its owner, and exact extremes")
 }
 
-// checkTarget refuses a file whose models predict something else than the model with the card own.
+// checkTarget returns an error if a model in the file predicts another target than this node's model, whose card is own.
 func (m Mail) checkTarget(own ml.Card) error {
 	for _, member := range m.Members {
 		if why := team.OtherTarget(own, member.Card); why != "" && own.Predicts() {

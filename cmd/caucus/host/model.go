@@ -58,7 +58,8 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 			o.MaxNumbers = lend.MaxParameters
 		}
 		model, err = h.FitModel(ctx, t, m.Fit, o)
-		if errors.Is(err, train.ErrTooLarge) { // too large to copy to teammates, but it can still vote; the failed fit stopped early
+		// The fit stopped early, since the model is too large to lend. It can still vote, so fit it without the size limit.
+		if errors.Is(err, train.ErrTooLarge) {
 			h.Terminal.Say("Note: this model will be too large to lend. To lend one, press Ctrl-C and add --model boost")
 			model, err = h.FitModel(ctx, t, m.Fit, train.Options{})
 		}

@@ -114,7 +114,7 @@ func (h *runner) addInvitedPrivacy(typed configs.Settings, line string) {
 	}
 }
 
-// checkJoin validates Join and Name.
+// checkJoin rejects an empty join link or an invalid new node name in a PATCH /settings body. name is the current name.
 func checkJoin(to api.Settings, name string) error {
 	switch {
 	case to.Join != nil && strings.Trim(*to.Join, " ,\r\n\t") == "":
@@ -181,7 +181,8 @@ func (h *runner) setPlan(p *plan) {
 	h.shown.Store(shown)
 }
 
-// leftOut says how the user leaves out columns. After --drop, a student would no longer have the table of her class.
+// leftOut returns which flag to suggest for leaving out columns. That is --ignore for a table that a teacher handed out,
+// since with --drop the student's table would differ from that of the class.
 func (p *plan) leftOut() describe.LeftOut {
 	if p.config.HiddenTest.Taken != nil {
 		return describe.LeftOut{Ignores: true, Columns: p.ignored()}

@@ -22,7 +22,7 @@ func (p *plan) mailed() (paths, names []string) {
 	return paths, names
 }
 
-// withFlag returns the value of --with for names from the page. Each is an upload, or a file that votes already.
+// withFlag converts file names from the page into the value of --with. Each name is an upload, or a file already in --with.
 func (h *runner) withFlag(names []string) (_ string, err error) {
 	usedPaths, usedNames := h.plan.mailed()
 	paths := make([]string, len(names))
@@ -36,7 +36,8 @@ func (h *runner) withFlag(names []string) (_ string, err error) {
 	return withCommas(paths), nil
 }
 
-// switchTexts returns the page's explanation of each switch. With --answers, the switch for lending lends no model.
+// switchTexts returns the page's explanation of each switch. With --answers, "lend" gets another text, since teammates then
+// get the model's predictions and not the model.
 func (p *plan) switchTexts() map[string]string {
 	if p.model.Answers == "" {
 		return switches

@@ -20,7 +20,8 @@ import (
 )
 
 // Preview returns the report of what a node with these settings would share. It starts no node and sends nothing.
-// For a .caucus file, the report begins with what is in it. A copy cannot be served, so its report ends there.
+// For a .caucus file, the report begins with what the file contains. A file of "caucus export" cannot be a node's own
+// model, so its report has only that part.
 func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (sheet api.Sheet, err error) {
 	if err := configs.Load(flags); err != nil {
 		return sheet, terminal.WithCode(terminal.ExitUsage, err)
@@ -93,7 +94,8 @@ func inspect(path, version string) (privacy.File, error) {
 	return file, err
 }
 
-// refuseSettings keeps users from believing that a privacy setting changes a saved copy.
+// refuseSettings returns an error if a privacy flag such as --drop is set. The flag cannot change a file that is already
+// saved, and the user should not believe that it does.
 func refuseSettings(flags *pflag.FlagSet, file string) error {
 	for _, name := range []string{"drop", "groups", "members-only"} {
 		if flags.Changed(name) {

@@ -58,7 +58,8 @@ func (s *screen) begin() *screen {
 	return s
 }
 
-// watch prints status updates until ctx ends, the node fails or a change arrives. It skips problems shorter than 0.5 s.
+// watch prints status updates until ctx ends, the node fails or a change arrives. It prints a changed status line only after
+// 0.5 s without a further change, so brief problems are not shown.
 func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
 	refresh := time.After(0)
 	changed, before := s.Changed(), ""
@@ -216,7 +217,7 @@ func (s *screen) tableOffer() string {
 		link = s.links[0].String()
 	}
 	return "Your team hands out a table for its test. To take that table in place of yours, press Ctrl-C and run:\n  " +
-		s.restartCommand("data", "") + " --model auto" + shell.Flag("join", link) // the old kind may not suit that table
+		s.restartCommand("data", "") + " --model auto" + shell.Flag("join", link) // the old --model may not suit that table
 }
 
 // teamLeft returns a note if a join link has moved this node out of its previous team.

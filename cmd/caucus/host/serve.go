@@ -96,7 +96,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	}
 	defer p.Folder.Close()
 	next, notes := p.Repeat(flags, typed, request)
-	if err := h.checkLinks(ctx, s, p.Folder); err != nil { // after Repeat, which may bring back --nearby=false
+	if err := h.checkLinks(ctx, s, p.Folder); err != nil { // must follow Repeat, which may restore a saved --nearby=false
 		return err
 	}
 	r := &runner{Host: h, selected: p, files: uploads.Open(h.Machine, p.Folder), changes: make(chan change)}
@@ -112,7 +112,8 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	return r.serve(ctx, first)
 }
 
-// checkLinks rejects a link with a wrong token before the node's current teammates see its new settings.
+// checkLinks rejects a join link with a wrong token before the node starts. Otherwise the node would reconnect to its
+// current teammates, and show them settings that are meant for the new team.
 func (h *Host) checkLinks(ctx context.Context, s *Command, folder *state.Folder) error {
 	config, err := h.configure(&s.node)
 	if err != nil || !cluster.HasMembers(folder) {
@@ -125,8 +126,8 @@ func (h *Host) checkLinks(ctx context.Context, s *Command, folder *state.Folder)
 	return nil
 }
 
-// isBare reports whether the user typed a plain "caucus serve" in a terminal. Flags that don't imply a new node are
-// allowed.
+// isBare reports whether the user typed a plain "caucus serve" in a terminal. It still counts as plain with --name, --nearby,
+// or a flag that applies to one start only, such as --yes.
 func (h *Host) isBare(flags *pflag.FlagSet) bool {
 	bare := h.Terminal.Interactive
 	flags.Visit(func(f *pflag.Flag) {

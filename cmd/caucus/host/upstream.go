@@ -26,7 +26,9 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 		}
 	case t != nil:
 		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
-		if m.LLM == "" { // a model server expects a spreadsheet's 12% as 0.12; a language model gets it as in its example rows
+		// A cell that a spreadsheet shows as 12% goes to a model server as 0.12. A language model gets the cell in the
+		// same form as in its example rows.
+		if m.LLM == "" {
 			o.Columns = ml.AsStored(t.Columns)
 		}
 	case slices.Equal(m.FeatureNames, ml.Names(iris)):
@@ -50,8 +52,8 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 	return o
 }
 
-// renameLabels gives t's labels the spelling in names. They may also be indexes into that list: with no,yes, the label 1
-// becomes yes. If some label has no match, it changes nothing and returns false.
+// renameLabels replaces t's labels with their spelling in names. t's labels may also be indexes into names: with the names
+// no,yes, the label 1 becomes yes. If some label has no match, it changes nothing and returns false.
 func renameLabels(t *dataset.Dataset, names []string) bool {
 	if len(names) == 0 {
 		return true

@@ -32,8 +32,8 @@ func (s *Selection) showRunning(l *configs.Last) (page string) {
 	return page
 }
 
-// checkNoneRuns fails if a node is already running that the user may want to restrict with privacy flags, such as --here.
-// The command would start a second node with those flags, and leave the running one unprotected.
+// checkNoneRuns returns an error if a running node may be the one that the user wants to restrict with a privacy flag, such
+// as --here. Otherwise the command would start a second node with that flag, and leave the running one unprotected.
 func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Settings) error {
 	running, err := api.FindRunning(s.machine)
 	if err != nil {

@@ -81,8 +81,8 @@ func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	}
 }
 
-// KeepOldDefault keeps a node from an earlier release answering as before: --for defaults to "anyone", which gives the
-// node's own vote no extra weight.
+// KeepOldDefault sets --for to "anyone" if a release before 0.3.0 created the node and --for is not given. The node's own
+// vote then gets no extra weight, as in those releases.
 func KeepOldDefault(config *node.Config, flags *pflag.FlagSet) {
 	if config.Folder.IsOld() && !flags.Changed("for") {
 		config.For = api.ForAnyone

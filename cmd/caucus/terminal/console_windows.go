@@ -17,8 +17,9 @@ func enableColors(f *os.File) bool {
 
 var getConsoleProcessList = windows.NewLazySystemDLL("kernel32.dll").NewProc("GetConsoleProcessList")
 
-// OwnsWindow reports whether Windows has opened a console for this program alone, as for a start from Explorer or from
-// a browser's downloads. A shell stays attached to its console, and a program that hides ours redirects our output.
+// OwnsWindow reports whether Windows has opened a console for this program alone, as for a start from Explorer or from a
+// browser's downloads. After a start from a shell, the shell is attached to the console too. After a start by a program
+// that hides the console, standard output is redirected. Both cases give false.
 func OwnsWindow() bool {
 	var ids [2]uint32
 	attached, _, _ := getConsoleProcessList.Call(uintptr(unsafe.Pointer(&ids[0])), uintptr(len(ids)))

@@ -8,8 +8,8 @@ import (
 	"unicode"
 )
 
-// Data returns the writer for CSV or JSON that may reach a terminal, also through a pipe. It spells out control
-// characters as JSON does, such as \u001b. Unlike Clean, it loses nothing. A file gets all bytes as they are.
+// Data returns a writer for printing CSV or JSON to f. Unless f is a regular file, the output may reach a terminal, so the
+// writer escapes control characters as JSON does, such as \u001b. Unlike Clean, it drops no characters.
 func Data(f *os.File) io.Writer {
 	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
 		return f

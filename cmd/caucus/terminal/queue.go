@@ -20,7 +20,8 @@ func (t Terminal) NonBlocking() (_ *Terminal, flush func()) {
 	return &t, q.flush
 }
 
-// A queuedWriter remembers what its destination can show, because asking a blocked console may block, too.
+// A queuedWriter writes through a queue. It caches whether its destination is a terminal and shows colours, because
+// querying a blocked console may block too.
 type queuedWriter struct {
 	queue              *queue
 	to                 io.Writer
@@ -39,7 +40,7 @@ type write struct {
 
 // A queue holds the pending writes of both streams of a terminal.
 type queue struct {
-	notices io.Writer // is told if writes were dropped
+	notices io.Writer // gets a note for the user if writes were dropped
 
 	mu       sync.Mutex
 	idle     sync.Cond // signals that draining has become false

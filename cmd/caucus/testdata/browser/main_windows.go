@@ -23,7 +23,8 @@ func main() {
 		check(os.WriteFile("terminal", fmt.Appendln(nil, os.Args[2], "QuickEdit:", mode&windows.ENABLE_QUICK_EDIT_MODE != 0), 0o600))
 		return
 	}
-	// os/exec would pass on our standard streams. The console has no window, because the test has no display.
+	// Call CreateProcess directly, since os/exec would set the child's standard streams, which must be those of its new
+	// console. That console has no window, because the test has no display.
 	line := windows.StringToUTF16Ptr(windows.ComposeCommandLine(os.Args[1:]))
 	startup := windows.StartupInfo{Cb: uint32(unsafe.Sizeof(windows.StartupInfo{}))}
 	check(windows.CreateProcess(nil, line, nil, nil, false, windows.CREATE_NO_WINDOW, nil, nil, &startup, new(windows.ProcessInformation)))
