@@ -29,9 +29,9 @@ type contestModel struct {
 	board []string        // the members that had a mark for hiddenNow; nil after she has changed her team
 	marks map[string]bool // all that she was ever shown: the number of a test and a member
 
-	table   string             // what she handed out last
-	test    string             // the hidden rows with their answers, and the columns
-	figures map[string]float64 // on that test, of the members who have not started again since a calm
+	table   string               // what she handed out last
+	test    string               // the hidden rows with their answers, and the columns
+	figures map[string]api.Entry // by name: the marks on that test of the members who have not started again since a calm
 }
 
 // agree notes that she has read what would leave, and said yes.
@@ -101,13 +101,13 @@ func (s *story) checkFigures(p *person, board *api.Board) {
 		return
 	}
 	before := c.figures
-	c.figures = map[string]float64{}
+	c.figures = map[string]api.Entry{}
 	for _, e := range board.Entries {
-		if figure, ok := before[e.Name]; ok && figure != e.Figure {
-			s.broken("an edit has changed the mark of an unchanged model", "%s shows %+v, and showed %v", p.Name, e, figure)
+		if old := before[e.Name]; old.Node == e.Node && old.Figure != e.Figure { // a file can have the name of an earlier member
+			s.broken("an edit has changed the mark of an unchanged model", "%s shows %+v, and showed %v", p.Name, e, old.Figure)
 		}
 		if e.Rank > 0 && !e.Away && e.Note == "" {
-			c.figures[e.Name] = e.Figure
+			c.figures[e.Name] = e
 		}
 	}
 }

@@ -307,3 +307,14 @@ func TestLeavingJustAfterAStartTakesTheCopyBack(t *testing.T) {
 		bo has
 	`)
 }
+
+func TestAFileWithTheNameOfAnEarlierMemberGetsItsOwnMark(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types join=ana
+		all calm
+		ana leaves
+		bo exports table
+		ana clicks with=bo
+	`)
+}
