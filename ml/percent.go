@@ -92,8 +92,7 @@ func (c Column) AsSeen() Column {
 // answer converts a true target value, such as 12% or 1,5, to the scale and format of the training targets.
 func (card *NumberCard) answer(text string) string {
 	c := Column{Min: card.Min, Max: card.Max, Form: card.Form}
-	hasDecimalComma := card.Form.Comma && strings.Contains(text, ",")
-	if _, plain := ReadNumber(text); plain && !card.Form.Fractions && !hasDecimalComma && !isPercent(text) {
+	if _, plain := ReadNumber(text); plain && !card.Form.Fractions && !isPercent(text) {
 		return text
 	}
 	if x, ok := c.Read(Parse(text)); ok {

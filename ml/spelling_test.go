@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/table"
+	"caucus/ml/dataset"
 )
 
 func TestMatchLabel(t *testing.T) {
@@ -42,7 +42,8 @@ func TestMatchLabel(t *testing.T) {
 }
 
 func TestAnAnswerIsReadWithTheDecimalCommasOfTheTable(t *testing.T) {
-	card := ml.Card{Number: &ml.NumberCard{Min: 1.5, Max: 2.1, Form: table.Form{Comma: true}}}
+	people := read(t, "age;height\n20;1,5\n30;1,75\n40;2,1\n", dataset.Options{Label: "height", As: dataset.AsNumber})
+	card := ml.Card{Number: people.NumberCard()}
 	for _, answer := range []string{"1,882", "1.882"} { // the second is how a node has stored the first
 		if got := card.Label(answer); got != "1.882" {
 			t.Errorf("%s is %s", answer, got)

@@ -173,7 +173,7 @@ func (f *file) readNumbers(t *Dataset, c *table.Column) error {
 		return fmt.Errorf("%s cannot be predicted as a number: it holds %s", c.Name, map[bool]string{true: "texts", false: "dates"}[c.Form.Text])
 	}
 	c.Read(c.Form)
-	t.form = table.Form{Percent: c.Form.Percent, Fractions: c.Form.Fractions, Notation: c.Form.Notation}
+	t.form = table.Form{Comma: c.Form.Comma, Percent: c.Form.Percent, Fractions: c.Form.Fractions, Notation: c.Form.Notation}
 	keep := make([]bool, f.Rows)
 	for i, x := range c.Numbers {
 		if keep[i] = !math.IsNaN(x); keep[i] {
