@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"reflect"
 	"strings"
@@ -79,6 +80,24 @@ func TestEveryKindLearnsTexts(t *testing.T) {
 		}
 		if right < 36 {
 			t.Errorf("%s: only %d of 40 messages are right", kind, right)
+		}
+	}
+}
+
+func TestTextsPredictANumberThatIsMostlyTheSame(t *testing.T) {
+	for _, usual := range []float64{1, 5} {
+		file := "stars,review\n"
+		for i := range 200 {
+			stars, word := usual, "plain"
+			if i%5 == 0 {
+				stars, word = 3, "curious"
+			}
+			file += fmt.Sprintf("%v,this %s thing came after %d days in a box\n", stars, word, i)
+		}
+		m := fitted(t, read(t, file, dataset.Options{Label: "stars", As: dataset.AsNumber}), "linear")
+		answers := ask(t, m, ml.Row{ml.Text("a plain thing")}, ml.Row{ml.Text("a curious thing")})
+		if math.Abs(answers[0].Number-usual) > 0.5 || math.Abs(answers[1].Number-3) > 0.5 {
+			t.Errorf("got %v and %v, want %v and 3", answers[0].Number, answers[1].Number, usual)
 		}
 	}
 }

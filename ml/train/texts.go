@@ -134,8 +134,9 @@ func splitAtMedian(d algorithms.Data) algorithms.Data {
 	}
 	sorted := slices.Sorted(slices.Values(d.Numbers))
 	d.Y, d.Labels = make([]int, len(d.Numbers)), 2
+	median, highest := sorted[len(sorted)/2], sorted[len(sorted)-1]
 	for i, x := range d.Numbers {
-		if x > sorted[len(sorted)/2] {
+		if x > median || x == highest { // if most reviews have five stars, none is above the median
 			d.Y[i] = 1
 		}
 	}
