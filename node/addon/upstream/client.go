@@ -21,10 +21,14 @@ import (
 const maxAnswer = 1 << 20 // bytes
 
 // A Client sends HTTP requests to one model server.
-type Client struct{ http *http.Client }
+type Client struct {
+	http    *http.Client
+	secrets []string // hidden in every reply; see secretsIn
+}
 
 // NewClient returns a client that does not follow redirects, which could send rows to a host that the user did not choose.
-func NewClient(m *machine.Machine) Client {
+// server is the URL as the user gave it.
+func NewClient(m *machine.Machine, server *url.URL) Client {
 	m = m.OrThis()
 	dialer := &net.Dialer{Timeout: 10 * time.Second}
 	transport := m.Transport(dialer)
@@ -39,7 +43,7 @@ func NewClient(m *machine.Machine) Client {
 		return m.Dial(ctx, dialer, address)
 	}
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return Client{&http.Client{Transport: transport, CheckRedirect: stay}}
+	return Client{&http.Client{Transport: transport, CheckRedirect: stay}, secretsIn(server)}
 }
 
 // An endpoint is a model server's URL together with the client that calls it.
@@ -116,7 +120,9 @@ func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
 	}
-	reply = redactSecrets(reply, req)
+	for _, secret := range c.secrets {
+		reply = redactKey(reply, secret)
+	}
 	switch to, _ := resp.Location(); {
 	case resp.StatusCode >= 400:
 		if problem := reach.TunnelProblem(resp.Header, reply); problem != "" {

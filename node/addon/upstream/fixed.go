@@ -3,7 +3,6 @@ package upstream
 import (
 	"encoding/json"
 	"maps"
-	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -67,17 +66,14 @@ func (s schema) withoutFixed(fixed url.Values) schema {
 
 var secretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^code$`)
 
-// redactSecrets hides, in reply, any keys and passwords from the request's query string. An app may quote a request that it
+// secretsIn returns the keys and passwords in the query of server, both plain and escaped. An app may quote a request that it
 // refuses, and the node forwards that message to its caller.
-func redactSecrets(reply []byte, req *http.Request) []byte {
-	const minLength = 6         // a shorter value might appear in the reply by chance
-	if req.ContentLength == 0 { // a request without a body has the row's values in its query, and nothing is hidden
-		return reply
-	}
-	for name, values := range req.URL.Query() {
+func secretsIn(server *url.URL) (secrets []string) {
+	const minLength = 6 // a shorter value might appear in a reply by chance
+	for name, values := range server.Query() {
 		if value := values[0]; secretName.MatchString(name) && len(value) >= minLength {
-			reply = redactKey(redactKey(reply, value), url.QueryEscape(value))
+			secrets = append(secrets, value, url.QueryEscape(value))
 		}
 	}
-	return reply
+	return secrets
 }

@@ -120,3 +120,23 @@ func TestAnAppThatQuotesItsQuestionGivesNoKeyAway(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAppThatQuotesItsURLGivesNoKeyAway(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch length := r.URL.Query().Get("length"); {
+		case r.Method != http.MethodGet || length == "":
+			http.NotFound(w, r)
+		case length != "999":
+			fmt.Fprint(w, `{"prediction":1}`)
+		default:
+			w.WriteHeader(http.StatusUnprocessableEntity)
+			fmt.Fprintf(w, `{"error":"too long: %s"}`, r.URL.RawQuery)
+		}
+	}))
+	defer server.Close()
+	o := Options{Labels: []string{"a", "b"}, Columns: []ml.Column{{Name: "length"}, {Name: "signal"}}}
+	got := answerOf(t, server.URL+"/predict?api_key=opensesame", o, ml.Row{ml.Number(999), ml.Number(1234567)})
+	if strings.Contains(got, "opensesame") || !strings.Contains(got, "signal=1234567") { // a column is no key, whatever its name
+		t.Error(got)
+	}
+}

@@ -56,7 +56,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{base: endpoint{base, NewClient(o.Machine)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
+	s := &Server{base: endpoint{base, NewClient(o.Machine, base)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: RemoteHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // assume the four Iris features, the most common case

@@ -77,7 +77,7 @@ func Open(address, model, key string, o upstream.Options, examples []Example) (*
 		base.Path = "/v1"
 	}
 	m := &Model{
-		client:  upstream.NewClient(o.Machine),
+		client:  upstream.NewClient(o.Machine, base),
 		chatURL: upstream.WithPathSuffix(*base, "/chat/completions"),
 		loadURL: (&url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: "/api/generate"}).String(),
 		model:   model,
