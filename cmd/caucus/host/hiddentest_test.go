@@ -293,6 +293,16 @@ func testAContestOf060GoesOn(t *sim.T) {
 	teacher.has(teacher.serve().send("GET /report.csv", ""), `ben,bayes,0\.791667,1,it was measured before`)
 }
 
+func TestSavedMarksHaveTheLastTry(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		t.Delay(teacher.Host, ana.Host, 200*time.Millisecond)
+		ana.serve("--model", "tree")
+		teacher.eventually("GET /members", `"model":"tree"`) // her answers to the test are still on their way
+		teacher.has(teacher.send("GET /marks/1.csv", ""), "ana,tree,")
+	})
+}
+
 func TestABoardFileWithNullIsAnEmptyBoard(t *testing.T) {
 	sim.Run(t, testABoardFileWithNullIsAnEmptyBoard)
 }

@@ -84,6 +84,7 @@ func (s routes) marks(c *gin.Context) (any, error) {
 
 // marksFile serves one leaderboard as a download, such as /marks/1.csv. "caucus marks 1 --save" writes the same file.
 func (s routes) marksFile(c *gin.Context) (any, error) {
+	s.Await(c, BoardTimeout, s.test.IsBoardReady)
 	name, all := c.Param("name"), s.test.Marks()
 	ending := path.Ext(name)
 	kind := map[string]string{".csv": "text/csv", ".html": "text/html"}[ending]
