@@ -157,7 +157,7 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 func (h *runner) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
 	h.Terminal.Printf("%s runs until you press Ctrl-C. %s\n", terminal.Clean(n.Name()), strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))
-	if app := h.plan.model.Upstream; app != "" {
+	if app := h.plan.model.Upstream; app != "" && h.plan.model.File+h.plan.model.LLM == "" {
 		h.Terminal.Printf("Its votes come from the program at %s.\n", terminal.Clean(app))
 	}
 	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {
