@@ -90,6 +90,33 @@ func TestSmallCorrectionsAreMarkedAgain(t *testing.T) {
 	})
 }
 
+func TestWhoMissesACorrectionOfHiddenCellsHasANote(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		ana.Stop()
+		lines, table := plants(1), teacher.handsOut()
+		isHidden := func(line string) bool { return !strings.Contains(table, "\n"+strings.Split(line, ",")[0]+",") }
+		noteAfter := func(lines []string) string {
+			teacher.write("plants.csv", lines)
+			teacher.serve("--hand-out")
+			time.Sleep(time.Minute)
+			return teacher.markOf(1, "ana").Note
+		}
+		hidden := 1 + slices.IndexFunc(lines[1:], isHidden)
+		lines = slices.Delete(lines, hidden, hidden+1)
+		if note := noteAfter(lines); note != "" {
+			t.Errorf("after a hidden row was deleted: %s", note)
+		}
+		hidden = 1 + slices.IndexFunc(lines[1:], isHidden)
+		lines[hidden] = replaced(lines[hidden:hidden+1], `(grower \d+,\d+)`, "${1}.5")[0]
+		teacher.has(noteAfter(lines), "measured before the test was corrected")
+		ana.serve()
+		if note := noteAfter(lines); note != "" {
+			t.Errorf("after ana came back: %s", note)
+		}
+	})
+}
+
 func TestSortingMakesNoNewTable(t *testing.T) {
 	sim.Run(t, func(t *sim.T) {
 		teacher, _ := lesson(t)

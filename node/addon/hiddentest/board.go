@@ -127,7 +127,7 @@ func (r result) note() string {
 	if r.ByCopy {
 		notes = append(notes, "its copy has answered, which cannot tell whether it has learnt from the test")
 	}
-	if r.IsOutdated {
+	if r.IsOutdated || r.HadOtherCells {
 		notes = append(notes, "it was measured before the test was corrected")
 	}
 	if r.HadOtherAnswers {

@@ -23,6 +23,7 @@ type paper struct {
 	Said    map[uint64]string // predicted number or label, keyed by row id; empty for no answer
 	Labels  []string          // this node's class labels at scoring time, to detect later renaming
 	Right   map[uint64]string // the right answers when the model answered, keyed by row id
+	Asked   map[uint64]uint64 // hash of the cells that the model was asked about, keyed by row id
 
 	Submission submission
 }
@@ -30,9 +31,9 @@ type paper struct {
 // paperOf turns a model's votes into its answer sheet. Every row is scored, so that skipping hard rows gains nothing: an
 // abstention counts as a wrong label or, in a regression, as predicting the median of this node's training targets.
 func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
-	p := paper{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}}
+	p := paper{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
 	for i, id := range distinct(t.ids) {
-		p.Right[id] = t.answers[i]
+		p.Right[id], p.Asked[id] = t.answers[i], t.hashes[i]
 		switch b := ballots[i]; {
 		case t.isNumber && b.Abstain != "":
 			p.Said[id] = strconv.FormatFloat(v.Self.Number.Typical, 'g', -1, 64)
@@ -114,7 +115,7 @@ func (t *Test) paperFile(id identity.ID) string {
 // and is flagged as outdated.
 func (k *keeper) rescore(id identity.ID, r result) result {
 	r.Version = cmp.Or(r.Version, k.test.lastVersion, k.test.version)
-	r.HadOtherNumbers = false
+	r.HadOtherNumbers, r.HadOtherCells = false, k.hadOtherCells(id, r)
 	if r.IsOutdated = r.Version != k.test.version && r.Reason == ""; !r.IsOutdated {
 		return r
 	}
@@ -133,6 +134,21 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 		r.HadOtherAnswers = hadOtherAnswers
 	}
 	return r
+}
+
+// hadOtherCells reports whether r is from before a correction of the test's features. Members who are online are asked again
+// after such a correction, so r cannot be compared with theirs. If the handed-out table has changed too, nobody is asked again.
+func (k *keeper) hadOtherCells(id identity.ID, r result) bool {
+	var p paper
+	if r.Order == k.test.order || r.Table != k.test.table || !collect.Load(k.team.Folder, k.test.paperFile(id), &p) {
+		return false
+	}
+	for i, row := range distinct(k.test.ids) {
+		if asked, ok := p.Asked[row]; ok && asked != k.test.hashes[i] {
+			return true
+		}
+	}
+	return false
 }
 
 // countCorrected returns how many of the test's right answers have changed since p was saved. A number counts only if it
