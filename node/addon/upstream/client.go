@@ -23,7 +23,7 @@ const maxAnswer = 1 << 20 // bytes
 // A Client sends HTTP requests to one model server.
 type Client struct {
 	http    *http.Client
-	secrets []string // hidden in every reply; see secretsIn
+	secrets []*regexp.Regexp // hidden in every reply; see secretsIn
 }
 
 // NewClient returns a client that does not follow redirects, which could send rows to a host that the user did not choose.
@@ -121,7 +121,7 @@ func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 		return nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
 	}
 	for _, secret := range c.secrets {
-		reply = redactKey(reply, secret)
+		reply = secret.ReplaceAll(reply, []byte("[key]"))
 	}
 	switch to, _ := resp.Location(); {
 	case resp.StatusCode >= 400:

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // This file copies fixed fields, the query parameters of a URL such as /predict?model_name=small, into the request body.
@@ -66,14 +67,28 @@ func (s schema) withoutFixed(fixed url.Values) schema {
 
 var secretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^code$`)
 
-// secretsIn returns the keys and passwords in the query of server, both plain and escaped. An app may quote a request that it
-// refuses, and the node forwards that message to its caller.
-func secretsIn(server *url.URL) (secrets []string) {
+// secretsIn returns a pattern for each key or password in the query of server. An app may quote a request that it refuses,
+// and the node forwards that message to its caller.
+func secretsIn(server *url.URL) (secrets []*regexp.Regexp) {
 	const minLength = 6 // a shorter value might appear in a reply by chance
 	for name, values := range server.Query() {
 		if value := values[0]; secretName.MatchString(name) && len(value) >= minLength {
-			secrets = append(secrets, value, url.QueryEscape(value))
+			secrets = append(secrets, anySpelling(value))
 		}
 	}
 	return secrets
+}
+
+// anySpelling matches a value of a URL's query however an app quotes it. Apps escape some of its signs, all, or all twice:
+// "a/b" may come back as a/b, a%2Fb or a%252Fb. They also mix up "+" and a space.
+func anySpelling(value string) *regexp.Regexp {
+	var pattern strings.Builder
+	for _, r := range value {
+		if sign := string(r); url.QueryEscape(sign) == sign {
+			pattern.WriteString(regexp.QuoteMeta(sign))
+		} else {
+			pattern.WriteString(`(?:\\?` + regexp.QuoteMeta(sign) + `|[+ ]|(?:%(?:25)*[[:xdigit:]]{2})+)`)
+		}
+	}
+	return regexp.MustCompile(pattern.String())
 }
