@@ -95,8 +95,15 @@ func (card *NumberCard) answer(text string) string {
 	if _, plain := ReadNumber(text); plain && !card.Form.Fractions && !isPercent(text) {
 		return text
 	}
-	if x, ok := c.Read(Parse(text)); ok {
-		return c.Value(x).String()
+	x, ok := c.Read(Parse(text))
+	if !ok {
+		return text
 	}
-	return text
+	// The comma in 1,752 has two readings. A handed-out table has decimal points, even if its owner's file has commas.
+	if c.Form.Comma = true; c.isOutOfBounds(x) {
+		if other, ok := c.Read(Parse(text)); ok && !c.isOutOfBounds(other) {
+			x = other
+		}
+	}
+	return c.Value(x).String()
 }

@@ -50,3 +50,11 @@ func TestAnAnswerIsReadWithTheDecimalCommasOfTheTable(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTableSaysWhatTheCommaInAnAnswerMeans(t *testing.T) {
+	for want, table := range map[string]ml.NumberCard{"1.752": {Min: 1.5, Max: 2.1}, "1752": {Min: 0, Max: 3000}} {
+		if got := (ml.Card{Number: &table}).Label("1,752"); got != want {
+			t.Errorf("among %v to %v, it is %s", table.Min, table.Max, got)
+		}
+	}
+}
