@@ -156,16 +156,22 @@ func (l *Last) NoLongerDropped(now *Last, card ml.Card) (columns []string) {
 	return columns
 }
 
-// DroppedByAny returns the columns of a model that one of the nodes drops, from whatever table. Two tables can have equal
-// names by chance, so callers only warn.
-func DroppedByAny(nodes []*Last, card ml.Card) (columns []string) {
-	for _, c := range card.Columns {
-		dropsIt := func(l *Last) bool { return ml.FindName(strings.Split(l.Effective["drop"], ","), c.Name) >= 0 }
-		if slices.ContainsFunc(nodes, dropsIt) {
-			columns = append(columns, c.Name)
+// Drops reports whether the node has a column in its --drop. That flag splits a name that has commas into pieces.
+func (l *Last) Drops(column string) bool {
+	dropped := strings.Split(l.Effective["drop"], ",")
+	isKept := func(piece string) bool { return ml.FindName(dropped, piece) < 0 }
+	return l.Effective["drop"] != "" && !slices.ContainsFunc(strings.Split(column, ","), isKept)
+}
+
+// DroppedByAny returns those of the columns that one of the nodes drops, from whatever table. Two tables can have equal names
+// by chance, so callers only warn.
+func DroppedByAny(nodes []*Last, columns []string) (dropped []string) {
+	for _, name := range columns {
+		if slices.ContainsFunc(nodes, func(l *Last) bool { return l.Drops(name) }) {
+			dropped = append(dropped, name)
 		}
 	}
-	return columns
+	return dropped
 }
 
 // hasTableOf reports whether both settings name the same file to learn from.

@@ -14,6 +14,7 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/privacy"
 )
@@ -49,7 +50,7 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
-	if names := configs.DroppedByAny(h.savedNodes(), d.Model.Card()); names != nil {
+	if names := configs.DroppedByAny(h.savedNodes(), ml.Names(d.Model.Card().Columns)); names != nil {
 		h.Terminal.Say("Note: the file has columns that a node of yours drops. To keep them here, don't send it, and export again with%s",
 			resume.AsTyped(configs.Settings{"drop": strings.Join(append(names, config.Drop...), ",")}))
 	}

@@ -20,10 +20,8 @@ func (s *Selection) keepDropped(flags *pflag.FlagSet, typed, given configs.Setti
 	if last["drop"] == "" || given["data"] == last["data"] || flags.Changed("drop") && !adds {
 		return
 	}
-	dropped := strings.Split(last["drop"], ",")
 	isFree := func(name string) bool {
-		isNotDropped := func(piece string) bool { return ml.FindName(dropped, piece) < 0 }
-		return ml.ColumnKey(name) == ml.ColumnKey(given["label"]) || slices.ContainsFunc(strings.Split(name, ","), isNotDropped)
+		return ml.ColumnKey(name) == ml.ColumnKey(given["label"]) || !s.Last.Drops(name)
 	}
 	kept := strings.Join(slices.DeleteFunc(columnsOf(given["data"], given["sheet"]), isFree), ",")
 	if kept != "" {
@@ -32,19 +30,22 @@ func (s *Selection) keepDropped(flags *pflag.FlagSet, typed, given configs.Setti
 	}
 }
 
-// warnOfUndropped names the columns that the node uses now, although it dropped them last time. A new node has no last time,
+// warnOfUndropped names the columns that the node keeps now, although it dropped them last time. A new node has no last time,
 // so it goes by the user's other nodes. card describes the model that has started with the settings now.
 func (s *Selection) warnOfUndropped(now *configs.Last, card ml.Card) {
 	columns, what := s.Last.NoLongerDropped(now, card), "--drop no longer has %s"
-	if s.isNew && now.Effective["data"] != "" {
-		columns, what = configs.DroppedByAny(s.others, card), "another node of yours drops %s. This one does not"
+	if s.isNew && len(s.others) > 0 {
+		// Columns that the model does not use can leave too: in a handed-out table, or in labelled rows.
+		isNoNews := func(name string) bool { return name == card.Target || now.Drops(name) }
+		kept := slices.DeleteFunc(columnsOf(now.Effective["data"], now.Effective["sheet"]), isNoNews)
+		columns, what = configs.DroppedByAny(s.others, kept), "another node of yours drops %s. This one does not"
 	}
 	if len(columns) == 0 {
 		return
 	}
 	names := strings.Join(columns, ",")
 	again := Restart(s.Name, configs.Settings{"drop": strings.Trim(now.Effective["drop"]+","+names, ",")})
-	s.terminal.Say("Note: "+what+", so others learn of it. To leave it out, press Ctrl-C and run:\n  %s", names, again)
+	s.terminal.Say("Note: "+what+", so others can learn of it. To leave it out, press Ctrl-C and run:\n  %s", names, again)
 }
 
 // columnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an
