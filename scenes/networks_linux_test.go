@@ -249,7 +249,7 @@ func TestGoodbye(t *testing.T) {
 	answer(t, "ok 3/3", knn, svm, forest)
 	svm.stop(syscall.SIGINT)
 	answer(t, "ok 2/2", knn, forest)
-	if err := forest.Leave(t.Context()); err != nil {
+	if _, err := forest.Leave(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	answer(t, "single 1/1", knn, forest)

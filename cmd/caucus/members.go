@@ -137,13 +137,18 @@ func leaveCommand() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.client()
-			if err == nil {
-				err = c.Leave(cmd.Context())
+			if err != nil {
+				return err
 			}
-			if err == nil {
-				say("Your node has left its team, and goes on alone.")
+			alone, err := c.Leave(cmd.Context())
+			if err != nil {
+				return err
 			}
-			return err
+			say("Your node has left its team, and goes on alone.")
+			if alone.LeaveNote != "" {
+				say("Note: %s", clean(alone.LeaveNote))
+			}
+			return nil
 		},
 	}
 	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the one started last on this machine)")

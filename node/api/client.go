@@ -150,9 +150,8 @@ func (c *Client) Compare(ctx context.Context) (Comparison, error) {
 }
 
 // Leave takes the node out of its team for good.
-func (c *Client) Leave(ctx context.Context) error {
-	_, err := c.do(ctx, http.MethodPost, "/leave", nil)
-	return err
+func (c *Client) Leave(ctx context.Context) (Members, error) {
+	return call[Members](ctx, c, http.MethodPost, "/leave", nil)
 }
 
 // Pack returns the team's models in one model file, which predicts without a network.

@@ -26,6 +26,7 @@ type Members struct {
 	NewTable      string `json:"new_table,omitempty"`      // since 0.6.0: a notice to restart, to use a new training table from a teammate
 	TunnelProblem string `json:"tunnel_problem,omitempty"` // since 0.6.0: why the tunnel of this node is not open
 	JoinProblem   string `json:"join_problem,omitempty"`   // since 0.6.0: why this node is not in its team
+	LeaveNote     string `json:"leave_note,omitempty"`     // since 0.7.0, in the reply of POST /leave: what stays with the old team
 
 	Differences []Difference `json:"differences,omitempty"` // likely mismatches between the members' tables
 }

@@ -51,12 +51,12 @@ type Server struct {
 
 // Hooks let add-ons take part in the core routes. An add-on appends its functions when it starts.
 type Hooks struct {
-	OnRound      []func()                             // called after each joint answer that somebody has asked for
-	Feeds        []Feed                               // add events to /events
-	OnAwait      []func() (done func())               // called when Server.Await begins to wait; done is called when the wait ends
-	OnRemove     []func(nameOrID string) (found bool) // called to forget a removed member
-	OnLeave      []func(context.Context)              // called before this node leaves its team, while the members can still be reached
-	WeightsReady []func(*team.View) bool              // GET /weights waits a moment for all of these to return true
+	OnRound      []func()                              // called after each joint answer that somebody has asked for
+	Feeds        []Feed                                // add events to /events
+	OnAwait      []func() (done func())                // called when Server.Await begins to wait; done is called when the wait ends
+	OnRemove     []func(nameOrID string) (found bool)  // called to forget a removed member
+	OnLeave      []func(context.Context) (note string) // called before this node leaves its team, while the members can still be reached
+	WeightsReady []func(*team.View) bool               // GET /weights waits a moment for all of these to return true
 }
 
 // Handler returns the handler for all of the node's routes and its web page. Call it once, after the add-ons have started.

@@ -58,14 +58,17 @@ func (s *Server) forget(nameOrID string) (found bool) {
 }
 
 func (s *Server) leave(c *gin.Context) (any, error) {
+	note := ""
 	for _, sayGoodbye := range s.OnLeave {
-		sayGoodbye(c.Request.Context())
+		note += sayGoodbye(c.Request.Context())
 	}
 	if err := s.Team.Cluster.Leave(); err != nil {
 		return nil, diskProblem(err)
 	}
 	s.Team.Refresh()
-	return s.Members(c.Request.Context()), nil
+	alone := s.Members(c.Request.Context())
+	alone.LeaveNote = note
+	return alone, nil
 }
 
 func (s *Server) rounds(*gin.Context) (any, error) { return s.Recent.List(s.Team.Now()), nil }

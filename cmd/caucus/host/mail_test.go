@@ -159,3 +159,21 @@ func TestASubmissionNamesWhoHasOtherRows(t *testing.T) {
 		ana.want(200, "table differs from that of cy, so", "POST /consensus", `{"instances":[{"height":8000,"water":5}],"for":"anyone"}`)
 	})
 }
+
+func TestALenderWhoLeavesUnheardIsTold(t *testing.T) {
+	for name, isHeard := range map[string]bool{"heard": true, "unheard": false} {
+		t.Run(name, func(t *testing.T) {
+			sim.Run(t, func(t *sim.T) {
+				ana := newPerson(t, "ana").serve("--model", "tree")
+				bo := newPerson(t, "bo").serve("--join", ana.link().String(), "--model", "linear", "--lend")
+				bo.eventually("GET /lending", `"holders":\["ana"`)
+				if !isHeard {
+					ana.Stop()
+				}
+				if reply := bo.want(200, "", "POST /leave", ""); strings.Contains(reply, "caucus remove") == isHeard {
+					t.Error(reply)
+				}
+			})
+		})
+	}
+}

@@ -12,6 +12,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/node/api"
+	"caucus/node/api/shell"
 	"caucus/node/server"
 	"caucus/node/team"
 )
@@ -28,13 +29,23 @@ func (e *exchange) addRoutes(s *server.Server) {
 		e.show() // a mailed copy may take the removed member's place, and the reply must mention that
 		return false
 	})
-	s.OnLeave = append(s.OnLeave, func(ctx context.Context) {
-		if e.own.run != 0 {
-			e.awaitMembers(ctx)
-			e.own.leave()
-			e.settle(ctx)
-		}
-	})
+	s.OnLeave = append(s.OnLeave, e.takeBack)
+}
+
+// takeBack withdraws this node's copy before the node leaves its team. It returns a warning if no teammate can hear that.
+func (e *exchange) takeBack(ctx context.Context) (note string) {
+	if e.own.run == 0 { // this node has never lent anything
+		return ""
+	}
+	e.awaitMembers(ctx)
+	e.own.leave()
+	e.settle(ctx)
+	isOnline := func(m *team.Member) bool { return m.Online }
+	if len(e.team.Cluster.Away()) == 0 || slices.ContainsFunc(e.team.Now().Members[1:], isOnline) {
+		return ""
+	}
+	return "no teammate was online. If they have your copy, it keeps voting there. Ask one of them to run: caucus remove " +
+		shell.Quote(e.team.Folder.Name())
 }
 
 // awaitMembers waits until all members are online, or until settleTimeout. A node that was started only to leave the team has
