@@ -21,8 +21,8 @@ import (
 // joinTimeout is how long a starting node waits to join its team. After that it reports ready, even if it is still alone.
 const joinTimeout = 10 * time.Second
 
-// searchEvery says that only every fifth attempt to join also searches for nearby teammates, because a search calls all nodes
-// on this machine.
+// searchEvery says that only every fifth attempt to join also searches this machine and the local network for a teammate. A
+// search opens a connection to each node on this machine, and there may be a hundred.
 const searchEvery = 5
 
 // join joins a team through one of the links, in the background. It retries until one works, and sends the result of the

@@ -52,7 +52,7 @@ type Model struct {
 	params    map[string]float64            // the hyperparameters, for refitting
 	table     weak.Pointer[dataset.Dataset] // the training data
 	outOfFold outOfFold                     // the predictions behind the card's scores
-	facts     *ml.Facts                     // like card.Facts, but lists all columns suspected of target leakage
+	facts     *ml.Facts                     // diagnostics with all columns suspected of target leakage; card.Facts has room for only a few
 }
 
 // Card returns what the model predicts, and how well.

@@ -35,7 +35,7 @@ type Options struct {
 	WaitAll  bool          // wait for every vote, even if the label is already decided
 	Show     bool          // the votes are displayed, so wait a little longer for late ones
 	Explain  bool          // also explain which values decide the answer; only for a single row
-	Internal bool          // the rows are generated, as by explain: skip members with a row limit; Round.Consensus stays nil
+	Internal bool          // Caucus made up the rows, as for --why: skip members with MaxRows set, and leave Round.Consensus nil
 	Here     bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
 	Exam     bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
 	Unlisted bool          // don't list the round among the recent ones, and don't announce it

@@ -65,12 +65,12 @@ func answer(t *testing.T, v *team.View, x float64, o consensus.Options) *api.Con
 
 func TestSentences(t *testing.T) {
 	for want, v := range map[string]*team.View{
-		"2 of 3 say yes, c says no":                                                                        teamOf(0, 0.9, 0.9, 0.1),
-		"2 of 3 say yes; c was not needed":                                                                 teamOf(0, 1, 1, -1),
-		"2 of 3 say yes; c was too slow":                                                                   teamOf(0, 0.6, 0.6, -1),
-		"2 of 3 say yes; a was too slow":                                                                   teamOf(0.9, -1, 1, 1),
-		"1 of 3 says yes; b was not needed, c was not needed":                                              teamOf(0.9, 1, -1, -1),
-		"1 of 3 says yes; b and c say no, but your own vote has more weight on rows like yours":                teamOf(0.9, 0.9, 0.1, 0.1),
+		"2 of 3 say yes, c says no":                           teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 say yes; c was not needed":                    teamOf(0, 1, 1, -1),
+		"2 of 3 say yes; c was too slow":                      teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 say yes; a was too slow":                      teamOf(0.9, -1, 1, 1),
+		"1 of 3 says yes; b was not needed, c was not needed": teamOf(0.9, 1, -1, -1),
+		"1 of 3 says yes; b and c say no, but your own vote has more weight on rows like yours":            teamOf(0.9, 0.9, 0.1, 0.1),
 		"1 of 3 says yes; b and c say no, but yes has the highest probability when all votes are added up": teamOf(0, 0.7, 0.42, 0.42),
 	} {
 		synctest.Test(t, func(t *testing.T) {

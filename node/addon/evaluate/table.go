@@ -59,8 +59,8 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	return e.ownRows(v, q.Rows, inTable, votes), nil
 }
 
-// needsTable reports whether to cross-validate a stand-in model when this node's model has no out-of-fold predictions. Such
-// predictions are needed for a regression's prediction interval, and to compute the weights of teammates.
+// needsTable reports whether the exam needs out-of-fold predictions for this node's table now: for a regression's prediction
+// interval, or to compute the weight of a teammate. If this node's model has none, a built-in model is cross-validated instead.
 func needsTable(v *team.View) bool {
 	isExamined := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
 	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isExamined)

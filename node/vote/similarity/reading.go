@@ -7,8 +7,8 @@ import (
 	"caucus/node/question"
 )
 
-// columnsByKey maps a normalised column name to each member's description of that column, so that a cell can be parsed with
-// a unit or range that only a teammate knows.
+// columnsByKey maps a normalised column name to each member's description of that column, so that a cell such as "5 kg"
+// can be parsed even if only a teammate's table has that unit.
 type columnsByKey map[string][]*ml.Column
 
 func groupByKey(members []*Summary) columnsByKey {

@@ -94,7 +94,7 @@ func Judge(e Evidence) *Result {
 	return r
 }
 
-// notLabelled returns the rows of the table that are not among the labelled ones, so that each counts once.
+// notLabelled returns the training rows that the user has not also given with "caucus label". The exam would else have them twice.
 func (e *Evidence) notLabelled(table []Row) []Row {
 	isLabelled := map[int]bool{}
 	for _, row := range e.Labelled {

@@ -64,7 +64,8 @@ func (p *scorer) compareLast(other *scorer) {
 // gain returns how much lower p's loss is than other's, on average.
 func (p *scorer) gain(other *scorer) float64 { return p.pairs[other].gains / p.pairs[other].rows }
 
-// lead returns p's advantage over the other scorer, in cluster-robust standard errors. For labels, this is McNemar's test.
+// lead returns by how many standard errors p is better than the other scorer, on the rows that both have answered. Related rows,
+// such as one person's, count as one observation (cluster-robust errors). For labels, this is McNemar's test.
 func (p *scorer) lead(other *scorer) float64 {
 	d := p.pairs[other]
 	if d == nil || d.cases.squares <= 0 {

@@ -133,7 +133,8 @@ func (w *Writer) File() ([]byte, error) {
 	return slices.Concat([]byte(magic), salt[:], counts, isKeyed, bytes.Join(w.means, nil), bytes.Join(sorted, nil)), nil
 }
 
-// onePerKey removes the records of repeated rows. It fails if rows that differ only in dropped columns have different answers.
+// onePerKey keeps one record for each key. A key is a hash of a row without the columns of --drop, so rows that differ only in
+// these columns share one. onePerKey fails if such rows have different answers.
 func (w *Writer) onePerKey(sorted [][]byte) ([][]byte, error) {
 	sorted = slices.CompactFunc(sorted, bytes.Equal)
 	distinct := len(sorted)
