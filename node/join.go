@@ -237,6 +237,12 @@ func (n *Node) setJoinErr(err error) {
 	n.team.Changed()
 }
 
+func (n *Node) lastJoinErr() error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.joinErr
+}
+
 // JoinProblem returns why this node is not in its team, or nil if it is. Besides a failed join, the reason can be that the
 // team changed its token while this node was offline.
 func (n *Node) JoinProblem() error {
@@ -245,10 +251,7 @@ func (n *Node) JoinProblem() error {
 }
 
 func (n *Node) joinProblem(here []string) error {
-	n.mu.Lock()
-	problem := n.joinErr
-	n.mu.Unlock()
-	if problem != nil {
+	if problem := n.lastJoinErr(); problem != nil {
 		return problem
 	}
 	for _, m := range n.cluster.Away() { // check even if teammates are online: they may have missed a token change, too
@@ -266,6 +269,9 @@ func (n *Node) joinProblem(here []string) error {
 // HasNotJoined reports whether this node is outside the team that it should be in. It is false for a member that restarts
 // with its own team's link while all teammates are offline: its replies already list them as missing.
 func (n *Node) HasNotJoined() bool {
+	if n.lastJoinErr() == nil && len(n.team.Now().Away) == 0 { // each question comes here, and JoinProblem lists the whole team
+		return false
+	}
 	problem := n.JoinProblem()
 	switch {
 	case problem == nil:

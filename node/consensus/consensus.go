@@ -93,14 +93,18 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	r.combiner = weight.Combiner{Formula: view.Formula(), Method: o.Method, For: o.For}
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Timeout(len(asked.Values))))
 	defer cancel()
-	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)
+	arrivals, usual := make(chan *arrival, len(r.voters)), view.IsUsual(asked)
 	for i, m := range view.Voters {
 		r.voters[i].Member = m
 		given := asked.Values
 		if !usual && m.CanVote() {
 			given = view.Similarity().RowsFor(i, asked)
 		}
-		go func() { arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)} }()
+		go func() {
+			got := &arrival{i, voter{Member: m}}
+			r.askVoter(ctx, limited, &got.voter, given)
+			arrivals <- got
+		}()
 	}
 	if !usual { // check the input while the voters are predicting
 		r.notes = inputWarnings(view, asked)
@@ -124,7 +128,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 }
 
 // awaitVotes waits for the votes. Whenever none arrives for a while, it stops early if the label is already decided.
-func (r *Round) awaitVotes(arrivals <-chan arrival, start time.Time) {
+func (r *Round) awaitVotes(arrivals <-chan *arrival, start time.Time) {
 	quiet := time.NewTimer(gracePeriod)
 	defer quiet.Stop()
 	for missing := len(r.voters); missing > 0; {
@@ -174,21 +178,15 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	return m, whyNot
 }
 
-// askVoter gets m's votes on rows that are already in m's column order. The second context adds the round's timeout to ctx.
-func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
-	m, whyNot := r.answerer(m)
-	m, notLent := r.beyondAnswers(m, given)
-	if whyNot != "" {
-		return voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}
+// askVoter fills v with its member's votes on rows that are already in that member's column order. The second context adds the
+// round's timeout to ctx.
+//
+// v is a pointer so that a vote fits into the 4 KB stack of a new goroutine. Growing that stack slows /consensus by 5%.
+func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row) {
+	if !r.prepare(v, given) {
+		return
 	}
-	if notLent > 0 && notLent == len(given) {
-		return r.withoutAnswers(m)
-	}
-	v := voter{Member: m, outcome: api.OK, notLent: notLent}
-	if !m.CanVote() {
-		v.outcome, v.reason = m.Absence()
-		return v
-	}
+	m := v.Member
 	if m.InProcess {
 		limited = ctx
 	}
@@ -209,7 +207,25 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 			ballots[k].MissingLoss = loss
 		}
 	}
-	return v
+}
+
+// prepare chooses who answers for v's member, and reports whether to ask. If not, v says why.
+func (r *Round) prepare(v *voter, given []ml.Row) bool {
+	m, whyNot := r.answerer(v.Member)
+	m, notLent := r.beyondAnswers(m, given)
+	switch {
+	case whyNot != "":
+		*v = voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}
+	case notLent > 0 && notLent == len(given):
+		*v = r.withoutAnswers(m)
+	case !m.CanVote():
+		*v = voter{Member: m, notLent: notLent}
+		v.outcome, v.reason = m.Absence()
+	default:
+		*v = voter{Member: m, outcome: api.OK, notLent: notLent}
+		return true
+	}
+	return false
 }
 
 // Notes returns the warnings about the question and the team.

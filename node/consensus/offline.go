@@ -15,7 +15,7 @@ import (
 // online today or yesterday. It skips a teammate whose name a current member has, and one that shut down on purpose before
 // yesterday and lends no copy of its model.
 func (r *Round) away() (names []string, justGone int) {
-	if r.options.Here { // a local-only round would not ask them anyway
+	if len(r.Away) == 0 || r.options.Here { // a local-only round would not ask them anyway
 		return nil, 0
 	}
 	yesterday := time.Now().AddDate(0, 0, -1).Format(time.DateOnly) // compare days: after a restart, only the date is known
