@@ -12,7 +12,7 @@ from ._proof import is_same_vote
 
 COLUMN, FROZEN = "column", "frozen"  # as in node/team/heldout.go
 TRIED_ROWS = 300  # to see whether a model uses a column
-EFFECT = "So the model has no rank, and its vote has hardly any weight until new rows measure it: node.evaluate(X_new, y_new)."
+EFFECT = "So the model has no rank, and hardly any weight, until new rows measure it: node.evaluate(X_new, y_new)."
 USE_PIPELINE = (
     "If it is a mean of y for each group, let a Pipeline learn it in fit, and share that: "
     'make_pipeline(make_column_transformer((TargetEncoder({}), ["the key"]), remainder="passthrough"), model). '
