@@ -128,7 +128,7 @@ func testTheSheetBeginsWithFiveLines(t *sim.T) {
 		return fmt.Sprint(first)
 	}
 	whole := func() string { return fmt.Sprint(config.PrivacyFacts().Sheet()) }
-	has(t, short(), "No row of your table does", "members get what you ask about", "Does your model leave? No", "Everybody who reaches the address")
+	has(t, short(), "No row of your table does, unless you send it", "members get what you ask about", "Does your model leave? No", "Everybody who reaches the address")
 	lacks(t, short(), "--")
 	has(t, whole(), "TLS 1.3", "--drop name, --groups 5. Off: --members-only and --here.")
 	config = keeping(t, lending(t, config), header+patients(5, 30))
