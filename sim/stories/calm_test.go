@@ -42,9 +42,21 @@ func (s *story) noteJoin(p *person, link string) {
 // longCut is the time after which nodes call a missing member less often than each half minute, unless somebody asks.
 const longCut = 4 * time.Minute
 
+// noteAbsence notes when a person's node stops, and whether it comes back after more than longCut.
+func (s *story) noteAbsence(p *person) {
+	switch {
+	case p.Runs():
+		s.isBackLate = s.isBackLate || !p.offSince.IsZero() && time.Since(p.offSince) > longCut
+		p.offSince = time.Time{}
+	case p.offSince.IsZero() && p.settings != nil:
+		p.offSince = time.Now()
+	}
+}
+
 // calm mends all single cuts and disks, waits a minute, and checks all rules.
 func (s *story) calm(*person, []string) {
-	wasLong := !s.cutSince.IsZero() && time.Since(s.cutSince) > longCut
+	wasLong := s.isBackLate || !s.cutSince.IsZero() && time.Since(s.cutSince) > longCut
+	s.isBackLate = false
 	if !slices.ContainsFunc(s.people, func(p *person) bool { return p.island != s.people[0].island }) {
 		s.cutSince = time.Time{}
 	}

@@ -318,3 +318,18 @@ func TestAFileWithTheNameOfAnEarlierMemberGetsItsOwnMark(t *testing.T) {
 		ana clicks with=bo
 	`)
 }
+
+// A student behind a tunnel calls seldom after so long, but her question brings the teacher back.
+func TestAStudentAtHomeFindsHerTeacherAfterABreak(t *testing.T) {
+	play(t, `
+		ana is-at-home
+		ana tunnels
+		bo is-at-home
+		ana types data=own hand-out=true
+		bo types join=ana
+		all calm
+		ana stops
+		all wait 11m
+		ana types
+	`)
+}

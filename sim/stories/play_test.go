@@ -40,11 +40,12 @@ type story struct {
 	layout layout
 	log    []string // the steps so far, and what came of them
 
-	meetings map[[2]*person]meeting // keyed by the two people who met
-	weights  map[*person]weights    // weights at the last "calm" step; nil after a step that may change them
-	cutSince time.Time              // zero while all lines work
-	hasMoved bool                   // somebody has gone to another team, where the copies of the old one are not passed on
-	planted  int                    // counts the values that were planted in questions and labelled rows
+	meetings   map[[2]*person]meeting // keyed by the two people who met
+	weights    map[*person]weights    // weights at the last "calm" step; nil after a step that may change them
+	cutSince   time.Time              // zero while all lines work
+	isBackLate bool                   // since the last calm, a node has started that was off for longer than longCut
+	hasMoved   bool                   // somebody has gone to another team, where the copies of the old one are not passed on
+	planted    int                    // counts the values that were planted in questions and labelled rows
 
 	firstTags map[string]string // for the tag of each token that a removal has made, see teamOf
 }
@@ -74,6 +75,8 @@ type person struct {
 	contest     contestModel
 	mayHaveLent bool
 	deadUntil   map[*person]time.Time // the node has heard that an owner's copies from before this time are void
+
+	offSince time.Time // when her node stopped; zero while it runs
 }
 
 // play plays a story, and fails the test at the first rule that is broken. It ends each story with a calm minute.
@@ -98,6 +101,7 @@ func play(t *testing.T, text string) {
 				if step.verb == "types" || step.verb == "clicks" || step.verb == "renames" {
 					delete(p.contest.figures, step.who)
 				}
+				s.noteAbsence(p)
 				s.checkSent(p, p.settings)
 				s.checkNoCopyIsBack(p)
 			}
