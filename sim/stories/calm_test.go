@@ -65,8 +65,9 @@ func (s *story) calm(*person, []string) {
 		p.fillDisk(false)
 		p.crashAt(0)
 	}
-	for _, p := range s.running() {
-		if wasLong {
+	if wasLong {
+		time.Sleep(31 * time.Second) // a question makes a node call the missing members at most once in 30 s
+		for _, p := range s.running() {
 			s.ask(p, nil)
 		}
 	}

@@ -330,6 +330,7 @@ func TestAStudentAtHomeFindsHerTeacherAfterABreak(t *testing.T) {
 		all calm
 		ana stops
 		all wait 11m
+		all calm
 		ana types
 	`)
 }
