@@ -1,7 +1,7 @@
 # Everything here also works without make: each target is a line or two.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 
-.PHONY: help up build wheel release test test-all simulate faults many lint lint-page joint owners bench compose-scene
+.PHONY: help up build wheel release test test-all interop interop-lock simulate faults many lint lint-page joint owners bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -25,6 +25,15 @@ test: ## run the tests that need only Go
 
 test-all: build ## run all tests; needs Linux, root, Chromium, Python and more: see CONTRIBUTING.md
 	CAUCUS_TEST_BIN="$(CURDIR)/bin" go test -tags full -count=1 -timeout 30m ./...
+
+interop: ## test against real model servers, exporters and clients; needs uv: make interop [ONLY=mlflow] [CAUCUS_UNPINNED=1]
+	uv run --no-project --isolated --python 3.11 --with-requirements tests/interop/requirements/pytest.txt \
+		pytest -p no:cacheprovider tests/interop -k "$(ONLY)"
+
+interop-lock: ## pin the newest versions for make interop: make interop-lock [ONLY=mlflow]
+	for f in tests/interop/requirements/$(or $(ONLY),*).in; do \
+		uv pip compile --quiet --upgrade --universal --python-version 3.11 --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
+	done
 
 simulate: ## search for faults with simulated teams: make simulate [FOR=1h] [SEED=1]
 	go test -c -tags simulate -o bin/stories.test ./sim/stories
