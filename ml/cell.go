@@ -22,6 +22,9 @@ func Text(s string) Value { return table.Text(s) }
 // Parse converts user input to a number if that is unambiguous, and otherwise to a text.
 func Parse(s string) Value { return table.Parse(s) }
 
+// ParseCell is like Parse, but keeps s as the value's original. Use it for values that are on their way to a model.
+func ParseCell(s string) Value { return table.Parse(s).WithOriginal(s) }
+
 // Read parses v as a number in this column's format. It returns false if v is missing or not numeric.
 func (c *Column) Read(v Value) (float64, bool) {
 	x, ok := c.number(v)
@@ -129,14 +132,14 @@ func (c Card) ReadTexts(rows []Row) []Row {
 			if column == nil {
 				column = c.Columns[j].forPercentages(rows, j)
 			}
-			if column.Date != "" && !column.meansUnknown(s) || Parse(s) != row[j] || strings.EqualFold(s, "true") || strings.EqualFold(s, "false") {
+			if column.Date != "" && !column.meansUnknown(s) || Parse(s) != row[j].Parsed() || strings.EqualFold(s, "true") || strings.EqualFold(s, "false") {
 				continue // leave dates, plain numeric strings and booleans: an external model may expect text
 			}
 			if x, ok := column.readText(s); ok {
 				if !copied {
 					out, copied = CloneRows(rows), true
 				}
-				out[i][j] = column.Value(x)
+				out[i][j] = column.Value(x).WithOriginal(row[j].Original())
 			}
 		}
 	}

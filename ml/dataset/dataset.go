@@ -48,6 +48,17 @@ func (t *Dataset) Row(i int) ml.Row {
 	return ml.WithPercentSigns(row, t.Columns)
 }
 
+// Cells is like Row, but the values keep their original text. Use it for rows that an external model may get.
+func (t *Dataset) Cells(i int) ml.Row {
+	row := t.Row(i)
+	for j, c := range t.cells {
+		if cell := c.Cell(i); cell.HasOriginal() {
+			row[j] = row[j].WithOriginal(cell.Original())
+		}
+	}
+	return row
+}
+
 // CopyRow writes row i into the given slice, as a model fitted on this dataset expects it: without the % signs that Row
 // adds.
 func (t *Dataset) CopyRow(to ml.Row, i int) {

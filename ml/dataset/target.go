@@ -157,7 +157,7 @@ func (f *file) keepRows(t *Dataset, c *table.Column, keep []bool) {
 	parallel.For(len(others), func(j int) {
 		other := others[j]
 		other.Read(other.Form)
-		other.Numbers, other.Texts = table.Filter(other.Numbers, keep), table.Filter(other.Texts, keep)
+		other.KeepRows(keep)
 	})
 }
 

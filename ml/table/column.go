@@ -24,6 +24,12 @@ type Column struct {
 	unsure   bool            // Form is a guess: the decimal mark or the order of day and month is ambiguous
 	pages    []string        // the raw cells, each terminated by a zero byte
 	raw      strings.Builder // the raw cells not yet moved to pages
+	padded bool // some raw cell has spaces around it
+
+	// The original cells, where the parsed values do not tell them; see Cell.
+	originals []int32 // for each row, an index into spellings
+	spellings []string
+	fewSpellings map[float64]string // replaces both if there are few numbers, each with one spelling
 }
 
 // Known returns how many cells have a value.
@@ -69,9 +75,12 @@ func (c *Column) Count(limit int) map[string]int {
 	return texts
 }
 
-// add appends a raw cell.
+// add appends a raw cell, and counts it as evidence.
 func (c *Column) add(cell string) {
 	const page = 64 << 10
+	trimmed := strings.TrimSpace(cell)
+	c.evidence.see(trimmed)
+	c.padded = c.padded || len(trimmed) < len(cell)
 	if c.raw.Len() > page {
 		c.pages = append(c.pages, c.raw.String())
 		c.raw = strings.Builder{}
@@ -85,13 +94,21 @@ func (c *Column) add(cell string) {
 	c.rows++
 }
 
-// RawCells returns the cells as the file has them. Call it before Read.
-func (c *Column) RawCells() iter.Seq[string] {
+// RawCells returns the cells as the file has them, without spaces around them. Call it before Read.
+func (c *Column) RawCells() iter.Seq[string] { return c.cells(c.padded) }
+
+func (c *Column) untrimmedCells() iter.Seq[string] { return c.cells(false) }
+
+func (c *Column) cells(trim bool) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, page := range append(c.pages, c.raw.String()) {
 			for len(page) > 0 {
 				end := strings.IndexByte(page, 0)
-				if !yield(page[:end]) {
+				cell := page[:end]
+if trim {
+cell = strings.TrimSpace(cell)
+}
+if !yield(cell) {
 					return
 				}
 				page = page[end+1:]
@@ -113,18 +130,21 @@ func (c *Column) Read(f Form) {
 			}
 			c.Numbers = append(c.Numbers, x)
 		}
+		c.keepNumberOriginals()
 	}
 	c.pages, c.raw = nil, strings.Builder{}
 }
 
 func (c *Column) readTexts() {
 	indexes := map[string]int32{"": 0}
+	changed := c.padded
 	c.Texts = make([]int32, 0, c.rows)
 	for cell := range c.RawCells() {
 		index, known := indexes[cell]
 		if !known {
 			cell = strings.Clone(cell) // a substring would keep a whole 64 KB block of raw cells in memory
 			text, _ := c.Form.Read(cell).Text()
+			changed = changed || text != cell
 			if index, known = indexes[text]; !known {
 				c.Words = append(c.Words, text)
 				index = int32(len(c.Words))
@@ -135,6 +155,9 @@ func (c *Column) readTexts() {
 		c.Texts = append(c.Texts, index)
 	}
 	c.joinSpellings()
+	if changed || c.Joined != nil {
+		c.keepOriginals()
+	}
 }
 
 // joinSpellings replaces variants of a text, such as "Yes" and "YES ", with the most common one.

@@ -32,6 +32,8 @@ type evidence struct {
 	notations  [len(notations)]int // number of cells in each multi-part format, such as 1h 30m or 5'11"
 	fewNotated []string            // the first few distinct cells in such a multi-part format
 
+	hasCodes bool // see Column.HasCodes
+
 	anAmbiguous, aDate, aBound, anInfinite, aUnit string // example cells, for messages
 }
 
@@ -43,6 +45,9 @@ const fewNumbers, fewWords = 20, 5
 func (e *evidence) see(cell string) {
 	if whole, behind, ok := isPlain(cell, '.'); ok {
 		e.seeNumber(cell)
+		if behind < 0 && (whole > exactDigits || IsCode(cell)) {
+			e.hasCodes = true
+		}
 		switch {
 		case isAmbiguous(cell, whole, behind):
 			e.seeAmbiguous(cell)

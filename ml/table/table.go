@@ -111,11 +111,11 @@ func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 		}
 		t.Rows++
 		for i, c := range t.Columns {
-			cell := strings.TrimSpace(cells[i])
-			c.evidence.see(cell)
 			if keep {
-				c.add(cell)
-				bytes += len(cell)
+				c.add(cells[i])
+				bytes += len(cells[i])
+			} else {
+				c.evidence.see(strings.TrimSpace(cells[i]))
 			}
 		}
 	}

@@ -20,12 +20,11 @@ func (t *Table) dropTotals() (first []string, n int) {
 	}
 	for j, old := range t.Columns {
 		c, row := &Column{Name: old.Name, Unnamed: old.Unnamed}, 0
-		for cell := range old.RawCells() {
+		for cell := range old.untrimmedCells() {
 			if !isTotal[row] {
-				c.evidence.see(cell)
 				c.add(cell)
 			} else if len(first) == j {
-				first = append(first, strings.Clone(cell))
+				first = append(first, strings.Clone(strings.TrimSpace(cell)))
 			}
 			row++
 		}

@@ -9,10 +9,14 @@ import (
 )
 
 // A Value is one cell of a table: a number, a text, or unknown. The zero Value is unknown.
+//
+// It may also keep the cell as the user gave it, for external models: see Original and Bool. All other methods ignore that,
+// but == does not, so compare the results of Parsed.
 type Value struct {
-	text   string
-	number float64
-	kind   valueKind
+	text        string // the parsed text, followed by the original; sharing one string keeps a Value at 32 bytes
+	number      float64
+	originalLen uint32
+	kind        valueKind
 }
 
 type valueKind byte
@@ -21,6 +25,7 @@ const (
 	unknown valueKind = iota
 	number
 	text
+	boolean // a text, such as True, that was given as a Boolean
 )
 
 // Number wraps x in a Value. NaN and infinities become the missing value.
@@ -43,41 +48,47 @@ func Text(s string) Value {
 func (v Value) Number() (float64, bool) { return v.number, v.kind == number }
 
 // Text returns v's text, or false if v is not a text.
-func (v Value) Text() (string, bool) { return v.text, v.kind == text }
+func (v Value) Text() (string, bool) {
+	return v.text[:len(v.text)-int(v.originalLen)], v.kind >= text
+}
 
 // IsUnknown reports whether v is neither a number nor a text.
 func (v Value) IsUnknown() bool { return v.kind == unknown }
 
 // String returns v as one would type it; unknown is empty.
 func (v Value) String() string {
-	if v.kind == number && math.Abs(v.number) < 1e15 {
-		return strconv.FormatFloat(v.number, 'f', -1, 64) // never 3.1e+06
-	}
 	if v.kind == number {
-		return strconv.FormatFloat(v.number, 'g', -1, 64)
+		return string(appendNumber(make([]byte, 0, 32), v.number))
 	}
-	return v.text
+	s, _ := v.Text()
+	return s
 }
 
-// MarshalJSON writes a number, a string, or null.
+func appendNumber(b []byte, x float64) []byte {
+	if math.Abs(x) < 1e15 {
+		return strconv.AppendFloat(b, x, 'f', -1, 64) // other programs would not read 1e+06 as an integer
+	}
+	return strconv.AppendFloat(b, x, 'g', -1, 64)
+}
+
+// MarshalJSON writes the parsed value: a number, a string, or null.
 func (v Value) MarshalJSON() ([]byte, error) {
 	switch v.kind {
 	case number:
-		if math.Abs(v.number) < 1e15 {
-			return strconv.AppendFloat(nil, v.number, 'f', -1, 64), nil // other programs would not read 1e+06 as an integer
-		}
-		return strconv.AppendFloat(nil, v.number, 'g', -1, 64), nil
-	case text:
-		return json.Marshal(v.text)
+		return appendNumber(nil, v.number), nil
+	case text, boolean:
+		return json.Marshal(v.String())
 	}
 	return []byte("null"), nil
 }
 
-// UnmarshalJSON reads a number, a string, true, false or null. The booleans become the texts
-// True and False, as Python writes them into a CSV file.
+// UnmarshalJSON reads a number, a string, true, false or null.
 func (v *Value) UnmarshalJSON(b []byte) error {
 	if x, err := strconv.ParseFloat(string(b), 64); err == nil && b[0] <= '9' { // fast path for numbers
 		*v = Number(x)
+		if math.Abs(x) >= 1e15 { // a long id would lose digits
+			*v = v.WithOriginal(string(b))
+		}
 		return nil
 	}
 	var x any
@@ -92,7 +103,7 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 	case string:
 		*v = Text(x)
 	case bool:
-		*v = Text(map[bool]string{true: "True", false: "False"}[x])
+		*v = Bool(x)
 	default:
 		return fmt.Errorf("a value is a number, a text or null, not %.40s", b)
 	}

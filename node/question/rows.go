@@ -182,9 +182,9 @@ func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	case len(r.cells) != len(r.Values) || index == r.target:
 	case c.Text && r.forms[index].Text:
 	case c.Text:
-		return table.Form{Text: true}.Read(r.cells[row][index])
+		return table.Form{Text: true}.Read(r.cells[row][index]).WithOriginal(r.cells[row][index])
 	case isText:
-		return ml.Parse(text)
+		return ml.Parse(text).WithOriginal(v.Original())
 	}
 	return v
 }
@@ -261,7 +261,7 @@ func (r *Rows) markPercentages(own []ml.Column, names Names) {
 			}
 			for _, row := range r.Values {
 				if x, ok := c.Read(row[index]); ok {
-					row[index] = ml.Percent(x)
+					row[index] = ml.Percent(x).WithOriginal(row[index].Original())
 				}
 			}
 		}

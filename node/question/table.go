@@ -232,7 +232,7 @@ func (t *TableReader) Take(limit int) (*Chunk, error) {
 			if i == t.target { // keep the true answer out of the row that members get
 				right = t.trueAnswer(i, cell)
 			} else {
-				row[i] = t.value(i, cell)
+				row[i] = t.value(i, cell).WithOriginal(cell)
 			}
 		}
 		p.Cells, p.Values, p.Truth = append(p.Cells, slices.Clone(cells)), append(p.Values, row), append(p.Truth, right)

@@ -155,7 +155,7 @@ func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 	if list := query["features"]; list != nil && card.Find("features") < 0 {
 		row := &api.Features{}
 		for value := range strings.SplitSeq(strings.Trim(strings.Join(list, ","), "[] "), ",") {
-			row.List = append(row.List, ml.Parse(value))
+			row.List = append(row.List, ml.ParseCell(value))
 		}
 		return row, nil
 	}
@@ -163,7 +163,7 @@ func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 	for name, values := range query {
 		switch {
 		case !slices.Contains(optionNames, name):
-			row.ByName[name] = ml.Parse(values[len(values)-1])
+			row.ByName[name] = ml.ParseCell(values[len(values)-1])
 			delete(query, name)
 		case card.Find(name) >= 0:
 			return nil, fmt.Errorf(`%s is a column here, and also a setting. Send the values as JSON: {"features": {%q: ...}}`, name, name)

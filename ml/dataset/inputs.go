@@ -1,0 +1,72 @@
+package dataset
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+// Inputs returns, for each entry of Columns, the input of an external model that was trained on this table. The types are
+// those of pandas.read_csv, with two exceptions. Zero-padded codes are strings. Measurements such as 85 kg or $1,200 are
+// numbers if they have too many distinct values to be categories, since a model needs them parsed.
+//
+// A numeric input has categories too if it may be categorical, for a caller who learns that the model takes strings.
+func (t *Dataset) Inputs() []ml.Input {
+	inputs := make([]ml.Input, len(t.cells))
+	for j, c := range t.cells {
+		switch {
+		case t.Columns[j].Picture:
+			inputs[j].Type = ml.TypeFloat
+		case t.Columns[j].IsFreeText(), c.Form.Date != "":
+			inputs[j].Type = ml.TypeString
+		default:
+			categories := originalCategories(c)
+			inputs[j] = ml.NewInput(impliedType(c, categories), categories)
+		}
+	}
+	return inputs
+}
+
+// originalCategories returns a column's distinct cells as the file has them, most common first, or nil for measurements.
+func originalCategories(c *table.Column) []string {
+	if !c.Form.Text && !c.HasFewNumbers() && !c.HasCodes() {
+		return nil
+	}
+	counts := map[string]int{}
+	for i := range c.Len() {
+		if cell := c.Cell(i).Original(); !table.IsNA(cell) {
+			counts[cell]++
+		}
+	}
+	return slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
+}
+
+func impliedType(c *table.Column, categories []string) ml.Type {
+	isNotBool := func(cell string) bool {
+		_, ok := ml.Text(cell).WithOriginal(cell).Bool()
+		return !ok
+	}
+	isString := func(cell string) bool {
+		cell = strings.TrimSpace(cell)
+		isNumber := strings.TrimLeft(cell, "0123456789.,eE+-%") == "" && !strings.HasSuffix(cell, "+")
+		return table.IsCode(cell) || !isNumber && !table.IsUnknown(cell)
+	}
+	isFloat := func(x float64) bool { return x != math.Trunc(x) } // true for NaN: pandas has no missing integers
+	hasPoint := func(cell string) bool { return strings.Contains(cell, ".") }
+	switch {
+	case c.Form.Text && !slices.ContainsFunc(categories, isNotBool):
+		return ml.TypeBool
+	case c.Form.Text, slices.ContainsFunc(categories, isString):
+		return ml.TypeString
+	case c.Form.Percent, slices.ContainsFunc(c.Numbers, isFloat), slices.ContainsFunc(categories, hasPoint):
+		return ml.TypeFloat
+	}
+	return ml.TypeInteger
+}
