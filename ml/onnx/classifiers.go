@@ -106,7 +106,7 @@ func supportVectors(n *node) operator {
 	pairs := k * (k - 1) / 2
 	scores := k
 	if a == nil {
-		scores = pairs
+		scores = max(pairs, 2)
 	}
 	if k < 2 || len(intercepts) != pairs || total > len(weights) || len(weights) != total*(k-1) || a != nil && len(a) != pairs || len(a) != len(b) {
 		panic(errUnsupported)
@@ -138,6 +138,8 @@ func supportVectors(n *node) operator {
 		}
 		if a != nil {
 			couple(pairwise, scores)
+		} else if k == 2 { // onnxruntime gives the single decision value with both signs
+			scores[0], scores[1] = -scores[0], scores[0]
 		}
 		return floats.MaxIdx(votes)
 	}

@@ -40,6 +40,7 @@ type node struct {
 // The ONNX element types (TensorProto.DataType) that need special handling.
 const (
 	typeFloat  = 1
+	typeInt64  = 7
 	typeString = 8
 	typeBool   = 9
 	typeDouble = 11
@@ -51,8 +52,7 @@ const maxParts = 100_000
 // parse reads an ONNX file, using the field numbers of onnx.proto. It panics on errors, so call it within try.
 func parse(b []byte) *file {
 	graph := value(b, 7)
-	f := &file{constants: map[string]*tensor{}, strings: &stringTable{ids: map[string]float64{}}}
-	f.strings.add("")
+	f := &file{constants: map[string]*tensor{}, strings: newStringTable()}
 	parts := 0
 	count := func() {
 		if parts++; parts > maxParts {
@@ -160,7 +160,7 @@ func (f *file) tensor(b []byte) *tensor {
 		t.nums = fixed[float32](raw)
 	case typeDouble:
 		t.nums = fixed[float64](raw)
-	case 7:
+	case typeInt64:
 		t.nums = append(fixed[int64](raw), varints(ints)...)
 	case 6:
 		t.nums = append(fixed[int32](raw), varints(ints)...)
@@ -204,6 +204,13 @@ type stringTable struct {
 	texts []string
 }
 
+func newStringTable() *stringTable {
+	w := &stringTable{ids: map[string]float64{}}
+	w.add("")
+	return w
+}
+
+// firstStringID is the ID of "", which stands for a missing string.
 const firstStringID = 1 << 52
 
 // unknownString is the ID of every string that is not in the model's stringTable.

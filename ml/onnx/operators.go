@@ -164,21 +164,23 @@ func clip(c *call) *tensor {
 	return t
 }
 
+// cast rounds only to the target type: large integers and string IDs do not fit a float32.
 func cast(c *call) *tensor {
-	to := c.number("to", 0)
-	return unaryOp(func(x float64) float64 {
+	to, t := c.number("to", 0), c.zeros(c.in[0].shape...)
+	for i, x := range c.in[0].nums {
 		switch {
 		case isStringID(x) != (to == typeString) && !math.IsInf(x, 0):
 			unsupported("Cast between texts and numbers")
 		case to == typeBool:
-			return boolean(x != 0)
+			x = boolean(x != 0)
 		case to == typeFloat:
-			return float64(float32(x))
+			x = float64(float32(x))
 		case to != typeString && to != typeDouble:
-			return math.Trunc(x)
+			x = math.Trunc(x)
 		}
-		return x
-	})(c)
+		t.nums[i] = x
+	}
+	return t
 }
 
 // axis returns the ONNX node's "axis" attribute, or the given default, as a non-negative index.

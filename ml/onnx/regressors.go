@@ -119,8 +119,8 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error
 	number := t.NumberCard()
 	for i, p := range answers {
 		if p.Abstain == "" {
-			x := number.Clamp(p.Number)
-			numbers, errors = append(numbers, x), append(errors, math.Abs(x-t.Numbers[i]))
+			numbers = append(numbers, p.Number)
+			errors = append(errors, math.Abs(p.Number-t.Numbers[i]))
 		}
 	}
 	if len(errors) > 0 {
@@ -128,33 +128,6 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error
 	}
 	named.card.Number = number
 	return named, nil
-}
-
-// inverseLinks maps XGBoost's regression objectives to the function that turns the trees' sum into a prediction.
-var inverseLinks = map[string]func(float64) float64{
-	"reg:squarederror":     identity,
-	"reg:squaredlogerror":  identity,
-	"reg:absoluteerror":    identity,
-	"reg:pseudohubererror": identity,
-	"reg:gamma":            math.Exp,
-	"reg:tweedie":          math.Exp,
-	"count:poisson":        math.Exp,
-}
-
-func identity(x float64) float64 { return x }
-
-// regressor converts an XGBoost regression model to a graph.
-func (l *learner) regressor() *file {
-	f, final := l.forest(), inverseLinks[l.Objective.Name]
-	intercept := l.base()[0]
-	if final(0) == 1 { // final is Exp: convert base_score to the log scale of the trees
-		intercept = math.Log(intercept)
-	}
-	n := &node{op: "trees", in: []string{"X"}, out: []string{"number"}}
-	n.operate = f.regressor(func(sum float64) float64 { return final(intercept + sum) })
-	file := l.file(n)
-	file.number = true
-	return file
 }
 
 // regressor returns an operator that sums the scores of all trees and applies final to the sum.

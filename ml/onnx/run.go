@@ -62,9 +62,12 @@ func (b *batch) spend(work int) {
 
 // zeros allocates a tensor of zeros and charges it to the budget.
 func (b *batch) zeros(shape ...int) *tensor {
-	n := size(shape)
-	b.spend(min(n, maxWork/numberWork+1) * numberWork)
-	return &tensor{shape, make([]float64, n)}
+	cost := 1
+	for _, length := range shape {
+		cost = size([]int{cost, max(length, 1)}) // operators still loop over the other axes of an empty tensor
+	}
+	b.spend(min(cost, maxWork/numberWork+1) * numberWork)
+	return &tensor{shape, make([]float64, size(shape))}
 }
 
 // round rounds x to the model's precision. Without it, a value on a tree's threshold could take the wrong branch.

@@ -46,6 +46,9 @@ func (c *call) take(axis int, shape []int) *tensor {
 			if index < 0 {
 				index += length
 			}
+			if index < 0 || index >= length { // or it would read another row
+				panic(errUnsupported)
+			}
 			start := (block*length + index) * inner
 			at += copy(result.nums[at:], from.nums[start:start+inner])
 		}

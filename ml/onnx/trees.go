@@ -29,13 +29,72 @@ type leafScore struct {
 	score float32
 }
 
-// split sets an inner node's condition. A missing value (NaN) fails the test value <= threshold, so it takes the "no" branch.
-// If missingIsYes is set, the node reads a second copy of the value, in which forest.add has replaced NaN by -Inf.
-func (n *treeNode) split(feature int, threshold float32, missingIsYes bool) {
-	n.feature, n.threshold = int32(2*feature), threshold
-	if missingIsYes {
+// A branch is a split without its condition: the feature that it tests, and the indexes of its children.
+type branch struct {
+	feature      int
+	yes, no      int32
+	missingIsYes bool
+}
+
+// negated returns the branch for the opposite condition. Missing values reach the same child as before.
+func (b branch) negated() branch { return branch{b.feature, b.no, b.yes, !b.missingIsYes} }
+
+// atMost returns a node with the condition value <= threshold. A missing value (NaN) fails that test. If missingIsYes is
+// set, the node reads a second copy of the value, in which forest.add has replaced NaN by -Inf.
+func (b branch) atMost(threshold float32) treeNode {
+	if b.feature < 0 || b.feature >= maxWork {
+		panic(errDamaged)
+	}
+	n := treeNode{threshold, int32(2 * b.feature), b.yes, b.no}
+	if b.missingIsYes {
 		n.feature++
 	}
+	return n
+}
+
+// within returns a node for a categorical split. Its condition is that the value lies in one of the ascending intervals
+// (bounds[0], bounds[1]], (bounds[2], bounds[3]], and so on. It appends a binary search over the bounds to f.nodes, so that
+// prediction needs only one kind of split.
+func (f *forest) within(b branch, bounds []float32) treeNode {
+	var search func(low, high int) int32
+	search = func(low, high int) int32 {
+		switch {
+		case low == high && low%2 == 1:
+			return b.yes
+		case low == high:
+			return b.no
+		}
+		middle := (low + high) / 2
+		halves := branch{feature: b.feature, yes: search(low, middle), no: search(middle+1, high)}
+		f.nodes = append(f.nodes, halves.atMost(bounds[middle]))
+		return int32(len(f.nodes) - 1)
+	}
+	isPresent := branch{feature: b.feature, yes: search(0, len(bounds)), no: b.no}
+	if b.missingIsYes {
+		isPresent.no = b.yes
+	}
+	return isPresent.atMost(float32(math.Inf(1))) // only NaN fails this test
+}
+
+// compare returns a node that compares the value with x, in one of the modes of ONNX's TreeEnsemble operators.
+func (f *forest) compare(b branch, mode string, x float64) treeNode {
+	switch mode {
+	case "BRANCH_LEQ":
+		return b.atMost(below(x, true))
+	case "BRANCH_LT":
+		return b.atMost(below(x, false))
+	case "BRANCH_GT":
+		return b.negated().atMost(below(x, true))
+	case "BRANCH_GTE":
+		return b.negated().atMost(below(x, false))
+	case "BRANCH_EQ":
+		return f.within(b, []float32{below(x, false), below(x, true)})
+	case "BRANCH_NEQ":
+		b.missingIsYes = true // NaN differs from every number
+		return f.compare(b.negated(), "BRANCH_EQ", x)
+	}
+	unsupported("trees with " + mode)
+	return treeNode{}
 }
 
 // add adds the trees' leaf scores to each row's scores. It works tree by tree, so that a tree stays in the CPU cache.
@@ -69,24 +128,40 @@ func (f *forest) add(cells []float64, columns int, scores []float64, labels int)
 	}
 }
 
-// check rules out cycles by panicking if any node has two parents. It also sets f.width.
+// children returns the indexes of a split's children, or nil for a leaf.
+func (n treeNode) children() []int32 {
+	if n.feature < 0 {
+		return nil
+	}
+	return []int32{n.yes, n.no}
+}
+
+// check panics if the nodes form a cycle, and sets f.width. Categorical splits give a node several parents, so it sorts the
+// nodes topologically (Kahn's algorithm).
 func (f *forest) check() {
-	reached := make([]bool, len(f.nodes))
-	reach := func(i int32) {
-		if reached[i] {
-			panic(errUnsupported)
-		}
-		reached[i] = true
-	}
-	for _, root := range f.roots {
-		reach(root)
-	}
+	parents := make([]int32, len(f.nodes))
 	for _, n := range f.nodes {
-		if n.feature >= 0 {
-			reach(n.yes)
-			reach(n.no)
-			f.width = max(f.width, int(n.feature)/2+1)
+		for _, child := range n.children() {
+			parents[child]++
 		}
+		f.width = max(f.width, int(n.feature)/2+1)
+	}
+	sorted := make([]int32, 0, len(f.nodes))
+	for i, count := range parents {
+		if count == 0 {
+			sorted = append(sorted, int32(i))
+		}
+	}
+	for i := 0; i < len(sorted); i++ {
+		for _, child := range f.nodes[sorted[i]].children() {
+			parents[child]--
+			if parents[child] == 0 {
+				sorted = append(sorted, child)
+			}
+		}
+	}
+	if len(sorted) < len(f.nodes) {
+		panic(errDamaged)
 	}
 }
 
@@ -135,11 +210,16 @@ func (f *forest) classifier(labels, base []float64, transform string) operator {
 // tree node, and those whose names start with prefix ("class" or "target") have an entry per leaf score.
 func (n *node) forest(prefix string) *forest {
 	trees, ids := n.list("nodes_treeids"), n.list("nodes_nodeids")
+	if len(ids) > len(n.list("nodes_values")) { // before allocating: an ID takes only one byte in the file
+		panic(errUnsupported)
+	}
 	indexes := make(map[[2]float64]int32, len(ids)) // maps (tree ID, node ID) to an index in f.nodes
 	f := &forest{nodes: make([]treeNode, len(ids))}
+	hasRoot := map[float64]bool{}
 	for i, id := range ids {
 		indexes[[2]float64{trees[i], id}] = int32(i)
-		if i == 0 || trees[i] != trees[i-1] {
+		if !hasRoot[trees[i]] {
+			hasRoot[trees[i]] = true
 			f.roots = append(f.roots, int32(i))
 		}
 	}
@@ -153,17 +233,13 @@ func (n *node) forest(prefix string) *forest {
 
 	features, thresholds, modes := n.list("nodes_featureids"), n.list("nodes_values"), n.list("nodes_modes")
 	yes, no, missing := n.list("nodes_truenodeids"), n.list("nodes_falsenodeids"), n.list("nodes_missing_value_tracks_true")
-	for i := range f.nodes {
-		t, mode := &f.nodes[i], n.strings.text(modes[i])
-		if mode == "LEAF" {
-			t.feature = -1
-			continue
+	for i := range ids {
+		t := treeNode{feature: -1}
+		if mode := n.strings.text(modes[i]); mode != "LEAF" {
+			b := branch{int(features[i]), index(trees[i], yes[i]), index(trees[i], no[i]), missing != nil && missing[i] != 0}
+			t = f.compare(b, mode, thresholds[i])
 		}
-		t.yes, t.no = index(trees[i], yes[i]), index(trees[i], no[i])
-		if mode != "BRANCH_LEQ" && mode != "BRANCH_LT" {
-			unsupported("trees with " + mode)
-		}
-		t.split(int(features[i]), below(thresholds[i], mode == "BRANCH_LEQ"), missing != nil && missing[i] != 0)
+		f.nodes[i] = t
 	}
 	f.check()
 	f.addLeafScores(n, prefix, index)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"iter"
 	"math"
 	"regexp"
 	"slices"
@@ -24,6 +25,7 @@ type xgboost struct {
 type learner struct {
 	Attributes struct {
 		BestIteration string `json:"best_iteration"`
+		Estimator     string `json:"scikit_learn"` // JSON; set by the scikit-learn interface
 	} `json:"attributes"`
 	FeatureNames json.RawMessage `json:"feature_names"`
 	Booster      struct {
@@ -32,9 +34,12 @@ type learner struct {
 			Param struct {
 				ParallelTrees string `json:"num_parallel_tree"`
 			} `json:"gbtree_model_param"`
-			Labels  []int32         `json:"tree_info"`   // each tree's class index
-			Weights []float64       `json:"weight_drop"` // each tree's weight; DART only
-			Trees   json.RawMessage `json:"trees"`       // a list of xgboostTree
+			Labels     []int32         `json:"tree_info"`   // each tree's class index
+			Weights    []float64       `json:"weight_drop"` // each tree's weight; DART only
+			Trees      json.RawMessage `json:"trees"`       // a list of xgboostTree
+			Categories struct {
+				Features json.RawMessage `json:"enc"` // a list of xgboostCategories
+			} `json:"cats"` // since XGBoost 3.1
 		} `json:"model"`
 	} `json:"gradient_booster"`
 	Param struct {
@@ -55,7 +60,9 @@ type xgboostTree struct {
 	Features    []int       `json:"split_indices"`
 	Limits      []float64   `json:"split_conditions"` // split thresholds; for a leaf, its score
 	DefaultLeft []oneOrTrue `json:"default_left"`     // whether missing values go to the left child
-	Types       []int       `json:"split_type"`
+	Categorical []oneOrTrue `json:"split_type"`
+	Codes       []int32     `json:"categories"`       // the categories that go to the right child, for one split after the other
+	CodeCounts  []int32     `json:"categories_sizes"` // how many of them each categorical split has
 	Param       struct {
 		Scores string `json:"size_leaf_vector"` // number of scores per leaf
 	} `json:"tree_param"`
@@ -91,7 +98,7 @@ func withoutNaN(b []byte) []byte {
 	return noNumber.ReplaceAllFunc(b, func(found []byte) []byte { return []byte(numbers.Replace(string(found))) })
 }
 
-// parseXGBoost converts an XGBoost JSON model to a graph with a single tree ensemble node.
+// parseXGBoost converts an XGBoost JSON model to a graph: an encoder for each categorical feature, and a tree ensemble.
 func parseXGBoost(b []byte) *file {
 	var x xgboost
 	check(json.Unmarshal(withoutNaN(b), &x))
@@ -103,65 +110,128 @@ func parseXGBoost(b []byte) *file {
 		refuse("This is a model of LightGBM")
 	case l == nil:
 		refuse("This JSON file is not a model of XGBoost")
-	}
-	labels, base, transform := atoi(l.Param.Labels, 0), l.base(), "SOFTMAX"
-	switch name := l.Objective.Name; {
 	case l.Booster.Name != "gbtree":
 		unsupported("the booster " + l.Booster.Name)
 	case slices.ContainsFunc(l.Booster.Model.Weights, func(w float64) bool { return w != 1 }):
 		unsupported("the booster dart") // since XGBoost 3.3, DART models are saved as gbtree
 	case atoi(l.Param.Targets, 1) > 1:
-		fail("This model predicts %s columns at once. Caucus needs one that predicts a single label", l.Param.Targets)
-	case inverseLinks[name] != nil:
-		return l.regressor()
-	case name == "binary:logistic":
-		labels, base, transform = 2, []float64{math.Log(base[0] / (1 - base[0]))}, "LOGISTIC"
-	case !strings.HasPrefix(name, "multi:soft"):
-		fail("This model has the objective %s. Caucus needs one that predicts a label or a number, such as XGBClassifier and XGBRegressor", name)
+		fail("This model predicts %s columns at once. Caucus needs one with a single target or quantile", l.Param.Targets)
 	}
-
-	f := l.forest()
-	indexes := make([]float64, min(labels, maxParts))
-	for i := range indexes {
-		indexes[i] = float64(i)
-	}
-	n := &node{op: "trees", in: []string{"X"}, out: []string{"label", "probabilities"}}
-	n.attributes = map[string]*tensor{"classlabels_int64s": {nums: indexes}}
-	n.operate = f.classifier(indexes, base, transform)
-	return l.file(n)
-}
-
-// file returns a graph with n as its only node, and the learner's features as its input.
-func (l *learner) file(n *node) *file {
-	return &file{
+	f := &file{
 		inputs:  []input{{"X", typeFloat, atoi(l.Param.Features, 0)}},
-		outputs: n.out,
-		nodes:   []*node{n},
+		strings: newStringTable(),
 		columns: parseColumnList[string](l.FeatureNames),
 		missing: parseColumnList[ml.Value](l.Missing),
 	}
+	f.addCategoryEncoders(l.Booster.Model.Categories.Features)
+	// A DataFrame's categories are not their codes. Only a model that was trained on an array takes the codes as its input.
+	knowsCodes := len(f.nodes) > 0 || len(f.columns) == 0
+	n := l.predictor(l.forest(knowsCodes))
+	f.nodes = append(f.nodes, n)
+	f.outputs = n.out
+	f.number = n.labels() == nil
+	return f
 }
 
-// forest reads the trees, up to the best iteration if the model used early stopping.
-func (l *learner) forest() *forest {
+// A link function maps a prediction, such as base_score, to the scale of the trees' sum. Its inverse maps it back.
+type link struct{ apply, inverse func(float64) float64 }
+
+func identity(x float64) float64 { return x }
+
+func logit(p float64) float64 { return math.Log(p / (1 - p)) }
+
+// links has the link function of each regression objective.
+var links = map[string]link{
+	"reg:squarederror":     {identity, identity},
+	"reg:squaredlogerror":  {identity, identity},
+	"reg:absoluteerror":    {identity, identity},
+	"reg:pseudohubererror": {identity, identity},
+	"reg:quantileerror":    {identity, identity},
+	"reg:expectileerror":   {identity, identity},
+	"reg:logistic":         {logit, logistic},
+	"reg:gamma":            {math.Log, math.Exp},
+	"reg:tweedie":          {math.Log, math.Exp},
+	"count:poisson":        {math.Log, math.Exp},
+	"survival:aft":         {math.Log, math.Exp},
+	"survival:cox":         {math.Log, math.Exp},
+}
+
+// predictor returns the node that sums the trees and applies the objective.
+func (l *learner) predictor(f *forest) *node {
+	n := &node{op: "trees", in: []string{"X"}, out: []string{"prediction"}}
+	objective, base := l.Objective.Name, l.base()
+	if objective == "reg:logistic" && strings.Contains(l.Attributes.Estimator, `"classifier"`) {
+		objective = "binary:logistic"
+	}
+	if link, ok := links[objective]; ok {
+		intercept := link.apply(base[0])
+		n.operate = f.regressor(func(sum float64) float64 { return link.inverse(intercept + sum) })
+		return n
+	}
+	count, transform := 2, "LOGISTIC"
+	switch objective {
+	case "binary:hinge":
+	case "binary:logitraw":
+		base[0] -= 0.5 // XGBClassifier.predict compares the raw score with 0.5
+	case "binary:logistic":
+		base[0] = logit(base[0])
+		n.out = append(n.out, "probabilities")
+	case "multi:softmax", "multi:softprob":
+		count, transform = atoi(l.Param.Labels, 0), "SOFTMAX"
+		if count > min(len(f.roots), maxParts) { // each class has its own trees
+			panic(errUnsupported)
+		}
+		n.out = append(n.out, "probabilities")
+	default:
+		fail("This model has the objective %.100s. Caucus needs one that predicts a label or a number, such as XGBClassifier and XGBRegressor", objective)
+	}
+	classes := make([]float64, count)
+	for i := range classes {
+		classes[i] = float64(i)
+	}
+	n.attributes = map[string]*tensor{"classlabels_int64s": {nums: classes}}
+	n.operate = f.classifier(classes, base, transform)
+	return n
+}
+
+// forest reads the trees, up to the best iteration if the model used early stopping. Categorical splits need knowsCodes.
+func (l *learner) forest(knowsCodes bool) *forest {
 	maxTrees := math.MaxInt
 	if best := atoi(l.Attributes.BestIteration, -1); best >= 0 {
 		maxTrees = (best + 1) * max(1, atoi(l.Param.Labels, 0)) * max(1, atoi(l.Booster.Model.Param.ParallelTrees, 1))
 	}
-	f, trees := &forest{}, json.NewDecoder(bytes.NewReader(l.Booster.Model.Trees))
-	if _, err := trees.Token(); err != nil { // consume the opening bracket
-		panic(errUnsupported)
-	}
-	for i := 0; i < maxTrees && trees.More(); i++ {
-		var t xgboostTree
-		check(trees.Decode(&t))
+	f := &forest{}
+	for i, t := range elements[xgboostTree](l.Booster.Model.Trees) {
+		if i >= maxTrees {
+			break
+		}
 		if atoi(t.Param.Scores, 1) > 1 {
 			unsupported("XGBoost's trees with several values in a leaf")
+		}
+		if len(t.Codes) > 0 && !knowsCodes {
+			refuse("The file lacks the names of its categories, which only XGBoost 3.1 or later saves")
 		}
 		f.addXGBoost(t, l.Booster.Model.Labels[i])
 	}
 	f.check()
 	return f
+}
+
+// elements decodes a JSON array one element at a time, which takes less memory than decoding it whole.
+func elements[T any](array []byte) iter.Seq2[int, T] {
+	return func(yield func(int, T) bool) {
+		decoder := json.NewDecoder(bytes.NewReader(array))
+		if _, err := decoder.Token(); err != nil { // consume the opening bracket
+			panic(errUnsupported)
+		}
+		for i := 0; decoder.More(); i++ {
+			var element T
+			check(decoder.Decode(&element))
+			if !yield(i, element) {
+				return
+			}
+		}
+	}
 }
 
 func check(err error) {
@@ -172,22 +242,35 @@ func check(err error) {
 	}
 }
 
+// addXGBoost appends a tree that adds to the score of one label.
 func (f *forest) addXGBoost(t xgboostTree, label int32) {
-	start := int32(len(f.nodes))
-	f.roots = append(f.roots, start)
-	for i, left := range t.Left {
-		var n treeNode
-		switch {
-		case left < 0:
-			n = treeNode{feature: -1, yes: int32(len(f.leaves)), no: int32(len(f.leaves)) + 1}
-			f.leaves = append(f.leaves, leafScore{label, float32(t.Limits[i])})
-		case len(t.Types) > 0 && t.Types[i] != 0:
-			unsupported("XGBoost's columns of categories")
-		default:
-			n = treeNode{yes: start + left, no: start + t.Right[i]}
-			n.split(t.Features[i], below(float64(float32(t.Limits[i])), false), bool(t.DefaultLeft[i]))
+	start, count := int32(len(f.nodes)), int32(len(t.Left))
+	index := func(id int32) int32 {
+		if id < 0 || id >= count {
+			panic(errDamaged)
 		}
-		f.nodes = append(f.nodes, n)
+		return start + id
+	}
+	f.roots = append(f.roots, index(0))
+	f.nodes = append(f.nodes, make([]treeNode, count)...)
+	for i := range count {
+		var codes []int32
+		isCategorical := len(t.Categorical) > 0 && bool(t.Categorical[i])
+		if isCategorical { // also for a split that was pruned to a leaf
+			codes, t.Codes = t.Codes[:t.CodeCounts[0]], t.Codes[t.CodeCounts[0]:]
+			t.CodeCounts = t.CodeCounts[1:]
+		}
+		if t.Left[i] < 0 {
+			f.nodes[start+i] = treeNode{feature: -1, yes: int32(len(f.leaves)), no: int32(len(f.leaves)) + 1}
+			f.leaves = append(f.leaves, leafScore{label, float32(t.Limits[i])})
+			continue
+		}
+		left := branch{t.Features[i], index(t.Left[i]), index(t.Right[i]), bool(t.DefaultLeft[i])}
+		n := left.atMost(below(float64(float32(t.Limits[i])), false))
+		if isCategorical {
+			n = f.within(left.negated(), codeBounds(codes))
+		}
+		f.nodes[start+i] = n
 	}
 }
 
