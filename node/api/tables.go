@@ -13,7 +13,7 @@ type Table struct {
 	Probabilities bool     `json:"probabilities,omitempty"`
 	Labels        []string `json:"labels,omitempty"`
 	Sure          bool     `json:"sure,omitempty"`  // add a confidence column before the prediction
-	Exact         bool     `json:"exact,omitempty"` // don't round predictions and probabilities
+	Exact         bool     `json:"exact,omitempty"` // don't round probabilities; before 0.8.0, also predictions
 	// Pictures has each row's picture in base64, if the team predicts from pictures. The CSV cells are then only echoed.
 	Pictures []string `json:"pictures,omitempty"`
 	Options

@@ -64,7 +64,7 @@ func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) s
 	for i := range r.voters {
 		if v := &r.voters[i]; t.weights[i] >= 0.5/float64(t.counted) && disagrees(v.ballots[row]) {
 			b := v.ballots[row]
-			_, text := formatAnswer(r.Labels, b.Label, b.Number, b.Margin)
+			_, text := formatAnswer(r.Labels, b.Label, b.Predicted(), b.Margin)
 			others = append(others, v.Name+" says "+text)
 		}
 	}

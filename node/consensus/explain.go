@@ -93,20 +93,16 @@ func (r *Round) alternatives(column string, v ml.Value) []ml.Value {
 	return []ml.Value{{}}
 }
 
-// mean averages several answers, and picks the label with the highest mean share.
-func mean(answers []vote.Result) vote.Result {
-	all := vote.Result{Shares: make([]float64, len(answers[0].Shares))}
+// mean averages several answers. It picks the label by soft voting among them, so decision thresholds count.
+func mean(answers []vote.Result) (all vote.Result) {
+	var ballots []vote.Ballot
 	for _, a := range answers {
 		all.Number += a.Number / float64(len(answers))
 		all.Margin += a.Margin / float64(len(answers))
-		for l, share := range a.Shares {
-			all.Shares[l] += share / float64(len(answers))
-		}
+		ballots = append(ballots, vote.Ballot{Label: a.Label, Probabilities: a.Shares, ByThreshold: a.ByThreshold})
 	}
-	for l, share := range all.Shares {
-		if share > all.Shares[all.Label] {
-			all.Label = l
-		}
+	if labels := len(answers[0].Shares); labels > 0 {
+		return vote.Soft(ballots, labels)
 	}
 	return all
 }
@@ -117,7 +113,8 @@ func because(c *api.Consensus) string {
 		return ""
 	}
 	first := c.Why[0]
-	if effect(c, first) < 0.05 && (first.Label == c.Label || first.Prediction != nil) {
+	changesClass := func(r api.Reason) bool { return r.Prediction == nil && r.Label != c.Label }
+	if effect(c, first) < 0.05 && !slices.ContainsFunc(c.Why, changesClass) {
 		return "No single value decides: with another one in place of any of them, the answer stays " + c.Label + "."
 	}
 	text := fmt.Sprintf("Mostly because %s is %s", first.Column, first.Value)

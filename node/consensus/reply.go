@@ -81,7 +81,7 @@ func (r *Round) consensus() *api.Consensus {
 	c := &api.Consensus{
 		Status: r.status(result.Tie, result.counted), Method: r.options.Method, Reason: r.reason(),
 		Invited: len(r.voters), Counted: result.counted, Unanimous: result.Unanimous && result.counted > 0,
-		Shares: sharesByLabel(r.Labels, result.Shares), Agreement: roundToPercent(result.Agreement), Expert: r.expert, Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
+		Shares: sharesByLabel(r.Labels, result.Shares, result.exact), Agreement: roundToPercent(result.Agreement), Expert: r.expert, Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
 		Missing: r.offline(),
 	}
 	if result.Label >= 0 {
@@ -95,7 +95,7 @@ func (r *Round) consensus() *api.Consensus {
 		c.Reason = "your own vote has more weight on rows like yours"
 	}
 	c.Target, c.Close, c.SelfWeight, c.Votes = r.Self.Target, result.Close, roundToPercent(result.SelfWeight), r.votes(result)
-	c.Summary, c.Doubt = r.summary(c), r.doubt(0, result)
+	c.Summary, c.Doubt = r.summary(c, result), r.doubt(0, result)
 	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.extrapolationNote(result), r.rareNote(c.Label))
 	return c
 }
@@ -128,21 +128,25 @@ func (r *Round) votes(t tally) []api.Vote {
 			if b.MissingShare > 0.1 || v.lacksKeyColumn {
 				out.Lacks = v.lacks
 			}
-			prediction, text := formatAnswer(r.Labels, b.Label, b.Number, b.Margin)
+			prediction, text := formatAnswer(r.Labels, b.Label, b.Predicted(), b.Margin)
 			if out.Label = text; len(r.Labels) == 0 {
 				out.Prediction = prediction
 			} else if !b.LabelOnly {
-				out.Probabilities = sharesByLabel(r.Labels, b.Probabilities)
+				out.Probabilities = sharesByLabel(r.Labels, b.Probabilities, b.Custom)
 			}
 		}
 	}
 	return votes
 }
 
-func sharesByLabel(labels []string, shares []float64) map[string]float64 {
+// sharesByLabel names the shares. Unless exact is set, it rounds them to six decimals.
+func sharesByLabel(labels []string, shares []float64, exact bool) map[string]float64 {
 	named := make(map[string]float64, len(shares))
 	for i, x := range shares {
-		named[labels[i]] = math.Round(x*1e6) / 1e6
+		if !exact {
+			x = math.Round(x*1e6) / 1e6
+		}
+		named[labels[i]] = x
 	}
 	return named
 }
@@ -183,7 +187,7 @@ func (r *Round) Batch() api.Batch {
 			}
 			label, number := -1, (*float64)(nil)
 			if v.voted(row) {
-				label, number = v.ballots[row].Label, &v.ballots[row].Number
+				label, number = v.ballots[row].Label, new(v.ballots[row].Predicted())
 			}
 			switch {
 			case v.outcome != api.OK:
@@ -280,12 +284,16 @@ func (r *Round) intervalOf(t tally) []float64 {
 }
 
 // interval returns the 90% prediction interval around number, or nil if the margin is unknown (0). The lower end stops at 0
-// if no training target is negative.
+// if neither number nor a training target is negative.
 func interval(number, margin, extraMargin float64, targetRange *ml.NumberCard) []float64 {
 	if margin == 0 {
 		return nil
 	}
-	return []float64{min(number, targetRange.Clamp(number-margin-extraMargin)), number + margin + extraMargin}
+	low := number - margin - extraMargin
+	if number >= 0 {
+		low = targetRange.Clamp(low)
+	}
+	return []float64{low, number + margin + extraMargin}
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Round(10*time.Microsecond)) / 1e6 }

@@ -42,7 +42,9 @@ func (s says) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 }
 
 // teamOf has the members a, b, c and so on. All know rows near 10, and all but the first those near 90.
-func teamOf(part float64, models ...says) *team.View {
+func teamOf(part float64, models ...says) *team.View { return viewOf(part, models...) }
+
+func viewOf[M ml.Model](part float64, models ...M) *team.View {
 	f := team.Facts{Cards: map[identity.ID]*team.Profile{}}
 	f.OwnExam.SelfWeight = part
 	for i, model := range models {

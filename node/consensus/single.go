@@ -57,7 +57,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	}
 	answer := ""
 	if len(ballots) == 1 && ballots[0].Abstain == "" {
-		_, answer = formatAnswer(m.Classes, ballots[0].Label, ballots[0].Number, ballots[0].Margin)
+		_, answer = formatAnswer(m.Classes, ballots[0].Label, ballots[0].Predicted(), ballots[0].Margin)
 	}
 	notes = append(notes, missedRareCases([]*team.Member{m}, answer)...)
 	return &SingleAnswer{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, targetRange: m.Number}, nil
@@ -88,9 +88,9 @@ func (o *SingleAnswer) Prediction() api.Prediction {
 	b := o.Ballots[0]
 	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
 	if b.Abstain == "" {
-		p.Prediction, p.Label = formatAnswer(o.Labels, b.Label, b.Number, b.Margin)
-		if p.Interval = interval(b.Number, b.Margin, b.ExtraMargin, o.targetRange); !b.LabelOnly {
-			p.Probabilities = sharesByLabel(o.Labels, b.Probabilities)
+		p.Prediction, p.Label = formatAnswer(o.Labels, b.Label, b.Predicted(), b.Margin)
+		if p.Interval = interval(b.Predicted(), b.Margin, b.ExtraMargin, o.targetRange); !b.LabelOnly {
+			p.Probabilities = sharesByLabel(o.Labels, b.Probabilities, b.Custom)
 		}
 	}
 	return p
@@ -104,7 +104,7 @@ func (o *SingleAnswer) Predictions() api.Predictions {
 		var prediction *float64
 		label := ""
 		if b.Abstain == "" {
-			prediction, label = formatAnswer(o.Labels, b.Label, b.Number, b.Margin)
+			prediction, label = formatAnswer(o.Labels, b.Label, b.Predicted(), b.Margin)
 		}
 		p.Predictions = append(p.Predictions, prediction)
 		p.Labels = append(p.Labels, label)

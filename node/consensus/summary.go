@@ -15,8 +15,11 @@ import (
 )
 
 // summary says in one sentence who voted for what, why the label won, and who is missing.
-func (r *Round) summary(c *api.Consensus) string {
+func (r *Round) summary(c *api.Consensus, t tally) string {
 	text := r.votesInWords(c) + r.copiesInWords()
+	if t.ByThreshold {
+		text += "; a decision threshold overrules the most probable class"
+	}
 	if r.expert != "" {
 		text += "; " + r.expert + " is offline, and knows most rows like this one"
 	}
@@ -115,7 +118,7 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 		return fmt.Sprintf(", and %s knows most rows like this one", v.Name)
 	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
 		return others + ", but " + r.reason()
-	case c.Agreement > 0.5:
+	case c.Agreement > 0.5 || c.Shares[c.Label] < slices.Max(slices.Collect(maps.Values(c.Shares))):
 		return others + ", but the votes for " + c.Label + " have more weight"
 	}
 	return others + ", but " + c.Label + " has the highest probability when all votes are added up"

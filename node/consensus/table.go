@@ -92,7 +92,7 @@ type answerWriter struct {
 	*csv.Writer
 	*api.ScoredTable          // lists the members and labels that get a column
 	decimalComma     bool     // write 3,14 as the input file does, so that spreadsheets can read it
-	exact            bool     // don't round numbers
+	exact            bool     // don't round probabilities and agreement
 	voters, labels   []int    // for each of Members and Labels, its index in View.Voters or View.Labels; -1 if absent
 	written          int      // number of rows written
 	line             []string // buffer, reused for each row
@@ -122,10 +122,14 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 // write writes a row followed by the probabilities, the prediction, the weighted agreement and each member's answer.
 func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	cells = append(w.line[:0], cells...)
+	digits := 6
+	if t.exact {
+		digits = -1
+	}
 	for _, label := range w.labels {
 		cell := ""
 		if t.counted > 0 && label >= 0 {
-			cell = w.number(t.Shares[label], 6)
+			cell = w.number(t.Shares[label], digits)
 		}
 		cells = append(cells, cell)
 	}
@@ -133,7 +137,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 		cells = append(cells, w.confidenceCell(t))
 	}
 	if t.counted > 0 {
-		cells = append(cells, w.answer(r, t.Label, t.Number, t.Margin), w.number(t.Agreement, 3))
+		cells = append(cells, w.answer(r, t.Label, t.Number), w.number(t.Agreement, 3))
 	} else {
 		cells = append(cells, "", "")
 	}
@@ -141,7 +145,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 		cell := ""
 		if i >= 0 && r.voters[i].voted(row) {
 			b := r.voters[i].ballots[row]
-			cell = w.answer(r, b.Label, b.Number, b.Margin)
+			cell = w.answer(r, b.Label, b.Predicted())
 		}
 		cells = append(cells, cell)
 	}
@@ -166,16 +170,12 @@ func (w *answerWriter) confidenceCell(t tally) string {
 	return w.number(t.confidence(), 3)
 }
 
-// answer formats a label, or a number with the file's decimal separator.
-func (w *answerWriter) answer(r *Round, label int, number, margin float64) string {
-	_, text := formatAnswer(r.Labels, label, number, margin)
-	switch {
-	case len(r.Labels) > 0:
-		return table.EscapeFormula(text)
-	case w.exact:
-		return w.localize(strconv.FormatFloat(number, 'f', -1, 64))
+// answer formats a label, or a number with all its digits and the file's decimal separator.
+func (w *answerWriter) answer(r *Round, label int, number float64) string {
+	if len(r.Labels) > 0 {
+		return table.EscapeFormula(r.Labels[label])
 	}
-	return w.localize(text)
+	return w.localize(strconv.FormatFloat(number, 'f', -1, 64))
 }
 
 func (w *answerWriter) number(x float64, digits int) string {

@@ -14,6 +14,7 @@ type tally struct {
 	anyone  vote.Result // the team's answer without the extra weight of this node's own vote
 	counted int         // number of votes cast
 	weights []float64   // each voter's share of the answer; they add up to 1
+	exact   bool        // a custom model voted alone, so the probabilities are its own, with all digits
 }
 
 // count weighs the votes for one row and combines them.
@@ -21,6 +22,10 @@ func (r *Round) count(row int) tally {
 	ballots := r.ballots(row)
 	t := tally{anyone: r.combiner.Anyone(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
 	t.Result = r.combiner.Personal(ballots, t.anyone)
+	t.exact = vote.IsSoleCustom(ballots) && !ballots[0].LabelOnly && r.options.Method != api.Majority
+	if t.exact {
+		copy(t.Shares, ballots[0].Probabilities) // normalising has changed the last digits
+	}
 	next := 0
 	for i := range r.voters {
 		if r.voters[i].voted(row) {
@@ -86,7 +91,7 @@ func (r *Round) decided() bool {
 	if r.Rows.Len() != 1 || len(r.Labels) == 0 {
 		return false
 	}
-	pending := 0.0
+	pending, mayHaveThreshold := 0.0, false
 	for i, v := range r.voters {
 		if v.outcome != "" {
 			continue
@@ -95,14 +100,15 @@ func (r *Round) decided() bool {
 			return false
 		}
 		pending += r.weighed(0, i, vote.Ballot{}).Weight
+		mayHaveThreshold = mayHaveThreshold || v.CanVote() && !v.IsBuiltIn()
 	}
 	ballots := r.ballots(0)
 	result := r.countVotes(ballots)
-	if r.options.Method != api.Auto || result.Label < 0 {
+	if r.options.Method == api.Majority || result.Label < 0 {
 		return result.Decided(pending)
 	}
 	for l := range r.Labels { // try the worst case: all pending voters choose the same label
-		all := vote.Ballot{Label: l, Probabilities: make([]float64, len(r.Labels)), Weight: pending}
+		all := vote.Ballot{Label: l, Probabilities: make([]float64, len(r.Labels)), Weight: pending, ByThreshold: mayHaveThreshold}
 		all.Probabilities[l] = 1
 		if then := r.countVotes(append(slices.Clip(ballots), all)); then.Label != result.Label || then.Tie {
 			return false

@@ -100,14 +100,9 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		switch b := &ballots[i]; {
 		case p.Abstain != "":
 		case m.Number != nil:
-			number := m.Number.Clamp(p.Number * m.factor) // older releases and other programs don't clamp their numbers
-			*b, err = vote.NewNumber(number, m.Number.ErrorBoundAt(number))
-			b.OverallMargin = m.Number.Most
+			*b, err = m.numberBallot(&p)
 		default:
-			*b, err = vote.New(p.Label, p.Probabilities, m.Accuracy, m.LabelIndexes, len(m.Classes))
-			if b.Unseen = m.Unseen; err == nil && m.hasFewRows() {
-				b.CapConfidence(m.Rows)
-			}
+			*b, err = m.classBallot(&p)
 		}
 		if err != nil {
 			return nil, err

@@ -56,6 +56,7 @@ type Profile struct {
 	Importance weight.Importance
 	model      ml.Model // this node's model, or a remote one; nil if the card was invalid
 	version    uint32
+	builtIn    bool     // caches IsBuiltIn, which is too slow to call for each vote
 	keys       []string // ml.LabelKey of each label
 
 	original *Profile // the profile before inUnitOf converted its target to this node's unit; nil if unconverted
@@ -109,6 +110,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	card.Card, card.Digest = card.Canonical(), card.Digest[:min(len(card.Digest), 32)]
 	card.Order = card.Order[:min(len(card.Order), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
+	p.builtIn = p.IsBuiltIn()
 	p.Importance = weight.ImportanceOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))

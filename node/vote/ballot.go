@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"gonum.org/v1/gonum/floats"
 )
 
 // New validates a member's untrusted prediction, and converts it to a ballot. indexes[i] is the team's index for the
@@ -33,6 +35,23 @@ func New(label int, probabilities []float64, accuracy float64, indexes []int, la
 		b.Probabilities[indexes[l]] += p / sum
 	}
 	return b, nil
+}
+
+// KeepAsGiven marks a ballot as Custom, and detects a decision threshold. It also restores the exact probabilities, if New
+// rescaled them only for a rounding error. The arguments are those of New.
+func (b *Ballot) KeepAsGiven(label int, probabilities []float64, indexes []int) {
+	const roundingError = 1e-6 // of a sum of float32 values
+	b.Custom = true
+	if b.LabelOnly {
+		return
+	}
+	b.ByThreshold = probabilities[label] < slices.Max(probabilities)-epsilon
+	if math.Abs(floats.Sum(probabilities)-1) < roundingError {
+		clear(b.Probabilities)
+		for l, p := range probabilities {
+			b.Probabilities[indexes[l]] += p
+		}
+	}
 }
 
 // FromLabel makes up probabilities for a model that gives only a label. That label gets the model's accuracy, and the

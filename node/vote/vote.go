@@ -10,7 +10,8 @@ type Ballot struct {
 	Probabilities []float64 // one for each label; they add up to 1
 	Unseen        []int     // indexes of the labels that the member was not trained on
 
-	Number        float64 // the prediction in regression
+	Number        float64 // the prediction in regression, as it counts among several votes: see Predicted
+	Clipped       float64 // what clamping at 0 took from the prediction of a Custom model; 0 or negative
 	Margin        float64 // half the width of the 90% prediction interval; 0 if unknown
 	OverallMargin float64 // the model's margin over all rows, whereas Margin may grow with the predicted number
 	ExtraMargin   float64 // added to the margin if the row is outside the member's training range
@@ -27,7 +28,16 @@ type Ballot struct {
 	Origin    Origin // whether the member was trained on the row, which matters when its accuracy is measured
 	Twins     bool   // the member has several training rows with these features: see ml.Prediction
 	LabelOnly bool   // the member gave no probabilities
+
+	Custom      bool // the model is the user's, not a built-in one, so its output is reported unchanged
+	ByThreshold bool // Label is not the model's most probable class, as with a tuned decision threshold
 }
+
+// Predicted returns the model's own prediction in regression.
+func (b *Ballot) Predicted() float64 { return b.Number + b.Clipped }
+
+// IsSoleCustom reports whether the only ballot is that of a Custom model. The result is then exactly that model's output.
+func IsSoleCustom(ballots []Ballot) bool { return len(ballots) == 1 && ballots[0].Custom }
 
 // WithoutAbstentions returns a copy of votes with only the ballots that were cast.
 func WithoutAbstentions(votes []Ballot) []Ballot {
@@ -42,6 +52,8 @@ type Result struct {
 	Unanimous bool      // every member voted for Label
 	Agreement float64   // share of the weight (for Majority, of the members) that voted for Label
 	Lead      float64   // Label's lead over the runner-up, in votes or in weight
+
+	ByThreshold bool // decision thresholds chose Label, although another class has a higher share
 
 	Number, Margin float64 // in regression: the prediction, and half the width of its 90% interval
 	Close          bool    // in regression: no two votes differ by more than the typical prediction error
@@ -98,9 +110,12 @@ func Weights(ballots []Ballot) (shares []float64, total float64) {
 	return shares, total
 }
 
-// Winner returns the Result for the label with the highest score. It normalises scores in place. weights must add up to 1.
+// Winner returns the Result for the label with the highest score, unless decision thresholds overrule it. It normalises
+// scores in place. weights must add up to 1.
 func Winner(ballots []Ballot, weights, scores []float64) Result {
-	return result(ballots, weights, scores, -1)
+	r := result(ballots, weights, scores, tieBreaker(ballots))
+	r.applyThresholds(ballots)
+	return r
 }
 
 // result implements Winner. The parameter best is the index of the label that wins a tie, or -1 for the first tied label.
@@ -135,7 +150,7 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 }
 
 // Decided reports whether the label is final, however the missing members vote. pending is their number for Majority, and
-// their total weight for Soft.
+// their total weight for Soft without decision thresholds.
 func (r Result) Decided(pending float64) bool {
 	return r.Label >= 0 && r.Lead > pending+epsilon
 }

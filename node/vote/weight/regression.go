@@ -79,6 +79,9 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowS
 	if r.Margin > 0 {
 		r.Margin = widen(r, ballots)
 	}
+	if vote.IsSoleCustom(ballots) {
+		r.Number = ballots[0].Predicted()
+	}
 	return r
 }
 

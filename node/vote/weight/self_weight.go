@@ -129,7 +129,7 @@ func ZScore(values []float64) float64 {
 func (e Exam) OwnAnswers() []vote.Result {
 	own := make([]vote.Result, len(e))
 	for k, row := range e {
-		own[k] = vote.Result{Label: row.Votes[0].Label, Number: row.Votes[0].Number}
+		own[k] = vote.Result{Label: row.Votes[0].Label, Number: row.Votes[0].Predicted()}
 	}
 	return own
 }

@@ -188,7 +188,7 @@ func score(exam weight.Exam, voter int) (w api.MemberWeight) {
 			continue
 		}
 		w.Counted++
-		w.Error += (math.Abs(b.Number-row.Number) - w.Error) / float64(w.Counted)
+		w.Error += (math.Abs(b.Predicted()-row.Number) - w.Error) / float64(w.Counted)
 		if b.Label == row.Label {
 			w.Correct++
 		}

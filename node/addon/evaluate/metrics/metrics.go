@@ -99,7 +99,7 @@ func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 	for j, v := range votes {
 		if v.Abstain == "" {
 			m := b.members[j]
-			m.add(right, v.Label, v.Number, probabilities(v))
+			m.add(right, v.Label, v.Predicted(), probabilities(v))
 			voters = append(voters, m)
 		}
 	}
