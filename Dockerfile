@@ -1,9 +1,10 @@
 # One static program on an empty image.
 FROM golang:1.26-bookworm AS build
 WORKDIR /src
+COPY go.mod go.sum ./
+RUN go mod download
 COPY . .
-RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-    CGO_ENABLED=0 go build -tags nomsgpack -buildvcs=false -trimpath -ldflags="-s -w" -o /out/caucus ./cmd/caucus \
+RUN CGO_ENABLED=0 go build -tags nomsgpack -buildvcs=false -trimpath -ldflags="-s -w" -o /out/caucus ./cmd/caucus \
     && mkdir -p /out/state
 
 FROM scratch
