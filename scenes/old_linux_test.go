@@ -19,7 +19,7 @@ import (
 )
 
 // releases have these commits. Their nodes must work in a team with new ones.
-var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b", "0.6.0": "09c9ffa"}
+var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b", "0.6.0": "09c9ffa", "0.7.0": "b250d98f"}
 
 // oldProgram is the path of a released program without its version. It is set inside the private network only.
 var oldProgram = os.Getenv("CAUCUS_SCENES_OLD_PROGRAM")
@@ -56,13 +56,14 @@ func (m *machine) serveOld(args ...string) *node {
 func TestOldNodes(t *testing.T) {
 	t.Parallel()
 	for _, versions := range [][]string{
-		{"new", "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"},
-		{"0.1.0", "new", "0.3.0", "0.6.0", "0.5.0", "0.4.0", "0.2.0"},
-		{"0.2.0", "0.3.0", "new", "0.1.0", "0.6.0", "0.4.0", "0.5.0"},
-		{"0.3.0", "new", "0.4.0", "0.5.0", "0.2.0", "0.6.0", "0.1.0"},
-		{"0.4.0", "new", "0.5.0", "0.1.0", "0.2.0", "0.3.0", "0.6.0"},
-		{"0.5.0", "new", "0.1.0", "0.6.0", "0.2.0", "0.3.0", "0.4.0"},
-		{"0.6.0", "new", "0.2.0", "0.1.0", "0.3.0", "0.4.0", "0.5.0"},
+		{"new", "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"},
+		{"0.1.0", "new", "0.3.0", "0.6.0", "0.5.0", "0.4.0", "0.2.0", "0.7.0"},
+		{"0.2.0", "0.3.0", "new", "0.1.0", "0.6.0", "0.4.0", "0.5.0", "0.7.0"},
+		{"0.3.0", "new", "0.4.0", "0.5.0", "0.2.0", "0.6.0", "0.1.0", "0.7.0"},
+		{"0.4.0", "new", "0.5.0", "0.1.0", "0.2.0", "0.3.0", "0.6.0", "0.7.0"},
+		{"0.5.0", "new", "0.1.0", "0.6.0", "0.2.0", "0.3.0", "0.4.0", "0.7.0"},
+		{"0.6.0", "new", "0.2.0", "0.1.0", "0.3.0", "0.4.0", "0.5.0", "0.7.0"},
+		{"0.7.0", "new", "0.6.0", "0.1.0", "0.3.0", "0.4.0", "0.5.0", "0.2.0"},
 	} {
 		t.Run(versions[0]+" invites", func(t *testing.T) {
 			t.Parallel()
@@ -76,9 +77,9 @@ func TestOldNodes(t *testing.T) {
 				}
 				join = []string{"--join", nodes[0].invite}
 			}
-			answer(t, "ok 7/7", nodes...)
+			answer(t, "ok 8/8", nodes...)
 			nodes[2].restart()
-			answer(t, "ok 7/7", nodes...)
+			answer(t, "ok 8/8", nodes...)
 		})
 	}
 }
