@@ -10,14 +10,14 @@ up: ## start three nodes in this terminal
 	go run ./cmd/caucus up
 
 build: ## build bin/caucus for this machine
-	CGO_ENABLED=0 go build -tags nomsgpack -trimpath -ldflags "-s -w -X caucus.Repository=$$(python3 python/wheel.py --repository 2>/dev/null)" -o bin/caucus ./cmd/caucus
+	CGO_ENABLED=0 go build -tags nomsgpack -trimpath -ldflags "-s -w -X caucus.Repository=$$(python3 python/tools/binary.py 2>/dev/null)" -o bin/caucus ./cmd/caucus
 
 wheel: PLATFORMS = $(shell go env GOOS)/$(shell go env GOARCH)
 wheel: release ## build the Python package for this machine into dist
 
 release: ## build the programs and Python packages for Linux, macOS and Windows into dist, with checksums and licences
 	rm -rf dist
-	python3 python/wheel.py $(PLATFORMS)
+	python3 python/tools/release.py $(PLATFORMS)
 
 test: ## run the tests that need only Go
 	go test ./...

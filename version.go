@@ -12,7 +12,7 @@ import (
 const Version = "0.8.0"
 
 // Repository is the public address of the repository that the program was built from, if the build knew one.
-// See python/wheel.py.
+// See python/tools/binary.py.
 var Repository string
 
 // Wheels is the URL of a pip requirements file that lists this release's wheels. It is set only in GitHub releases.

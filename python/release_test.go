@@ -1,5 +1,6 @@
 //go:build full && unix
 
+// Package python_test checks "make release". The tests of the Python package are in python/tests.
 package python_test
 
 import (
@@ -63,7 +64,7 @@ func TestOnlyAPublicAddressIsKept(t *testing.T) {
 		"/home/ana/caucus":                                   "",
 		`C:\Users\ana\caucus`:                                "",
 	}
-	const script = "import json, sys, wheel; print(json.dumps({origin: wheel.public(origin) for origin in sys.argv[1:]}))"
+	const script = "import json, sys; from tools import binary; print(json.dumps({origin: binary.public(origin) for origin in sys.argv[1:]}))"
 	printed := output(t, "python3", slices.AppendSeq([]string{"-Bc", script}, maps.Keys(wants))...)
 	var got map[string]string
 	if err := json.Unmarshal([]byte(printed), &got); err != nil || !maps.Equal(got, wants) {
@@ -76,7 +77,7 @@ func TestReleaseOfATaggedClone(t *testing.T) {
 	const password, address = "made-up-password", "https://github.com/ana/caucus.git" // nothing calls it
 	const downloads = "https://github.com/ana/caucus/releases/download/v" + caucus.Version + "/"
 	const makeClone = `set -e
-tar -C .. -c Makefile LICENSE go.mod go.sum $(cd ..; ls *.go; ls -d */ | grep -v -e ^dist -e ^bin) | tar -x -C "$1"
+tar -C .. -c Makefile LICENSE README.md pyproject.toml go.mod go.sum $(cd ..; ls *.go; ls -d */ | grep -v -e ^dist -e ^bin) | tar -x -C "$1"
 cd "$1"
 git init -q
 git -c user.name=ana -c user.email=ana@forge.example -c commit.gpgsign=false commit -q --allow-empty -m release
@@ -153,9 +154,10 @@ func installFrom(t *testing.T, dist, downloads string) {
 
 func TestOnlyAReleaseOnGitHubHasWheels(t *testing.T) {
 	needs(t, "python3")
-	const script = `import sys, wheel
-wheel.repository, wheel.commit = lambda: sys.argv[1], lambda: sys.argv[2]
-print(wheel.downloads())`
+	const script = `import sys
+from tools import binary
+binary.repository, binary.commit = lambda: sys.argv[1], lambda: sys.argv[2]
+print(binary.downloads())`
 	for _, c := range [][2]string{{"https://github.com/ana/caucus", "g1a2b3c4"}, {"https://forge.example/ana/caucus", ""}, {"", ""}} {
 		if got := output(t, "python3", "-Bc", script, c[0], c[1]); got != "" {
 			t.Errorf("%q: %s", c, got)

@@ -9,7 +9,7 @@ import (
 	"caucus"
 )
 
-// commit is set by the linker in builds between two releases. See python/wheel.py.
+// commit is set by the linker in builds between two releases. See python/tools/binary.py.
 var commit string
 
 // version returns the number of the release, such as 0.2.0, or 0.2.0+g1a2b3c4 between two of them.

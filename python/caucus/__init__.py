@@ -1,7 +1,16 @@
 """Caucus combines the models of several people into one prediction."""
 
+from importlib import metadata as _metadata
+
 from ._classifier import Classifier as Classifier
 from ._handout import table as table
 from ._load import load as load
 from ._node import Node as Node, share as share
 from ._regressor import Regressor as Regressor
+
+__all__ = ["Classifier", "Node", "Regressor", "load", "share", "table"]
+
+try:
+    __version__ = _metadata.version("caucus")
+except _metadata.PackageNotFoundError:  # imported from a checkout
+    __version__ = "0+unknown"

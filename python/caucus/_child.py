@@ -63,7 +63,8 @@ class Child:
 def program() -> str:
     """Return the path of the program that runs the nodes. pip installs it as the command caucus."""
     own = [sysconfig.get_path("scripts"), sysconfig.get_path("scripts", sysconfig.get_preferred_scheme("user"))]
-    path = os.pathsep.join([*own, os.environ.get("PATH", "")])
+    in_target = os.path.join(os.path.dirname(os.path.dirname(__file__)), "bin")  # after pip install --target
+    path = os.pathsep.join([in_target, *own, os.environ.get("PATH", "")])
     found = os.environ.get("CAUCUS_BIN") or shutil.which("caucus", path=path)
     if not found:
         raise RuntimeError("the program caucus is missing: install the wheel of your system, or set CAUCUS_BIN to it")

@@ -13,8 +13,8 @@ from ._node import Node
 from ._regressor import Regressor
 
 
-def load(path: str | os.PathLike[str]) -> Classifier | Regressor:
-    """Return a fitted model for a file of "caucus pack" or "caucus train", an ONNX file, or XGBoost's JSON.
+def load(path: str | os.PathLike[str]) -> Any:
+    """Return a Classifier or Regressor for a file of "caucus pack" or "caucus train", an ONNX file, or XGBoost's JSON.
 
     The program caucus computes its answers. It listens only on this machine, and ends with the model or with Python.
     """
