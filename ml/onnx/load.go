@@ -125,6 +125,7 @@ func (m *Model) dryRun() {
 	choices := map[float64][]float64{}
 	m.answer(m.file.compute(cells, 1, choices), 0, 1)
 	for i, kind := range m.kinds {
+		m.inputs = append(m.inputs, m.declaredInput(kind, choices[cells[i]]))
 		if categories := choices[cells[i]]; kind == typeString && len(categories) <= maxCategories {
 			m.card.Columns[i].Uses = map[string]int{} // all counts are 0, so Card.Redacted hides the categories as rare
 			for _, w := range categories {

@@ -3,12 +3,9 @@ package onnx
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"math"
 	"runtime"
 	"slices"
-	"strconv"
 
 	"golang.org/x/sync/errgroup"
 	"gonum.org/v1/gonum/floats"
@@ -20,8 +17,9 @@ import (
 type Model struct {
 	file   *file
 	card   ml.Card
-	kinds  []int     // ONNX element type of each column, such as typeFloat
-	labels []float64 // the value that the graph outputs for each of card.Labels
+	kinds  []int      // ONNX element type of each column, such as typeFloat
+	inputs []ml.Input // the declared type and the categories of each column
+	labels []float64  // the value that the graph outputs for each of card.Labels
 
 	namedColumns, namedLabels bool // the names come from the file or the user, and are not defaults such as feature0
 }
@@ -90,66 +88,6 @@ func (m *Model) predict(ctx context.Context, rows []ml.Row, answers []ml.Predict
 		return err
 	}
 	return m.predict(ctx, rows[half:], answers[half:])
-}
-
-// encode converts a row to the graph's input values. It panics if a value has the wrong type.
-func (m *Model) encode(row ml.Row) []float64 {
-	if len(row) != len(m.kinds) {
-		fail("the row has %d values, but the model needs %d", len(row), len(m.kinds))
-	}
-	cells := make([]float64, len(row))
-	for i, v := range row {
-		if v.IsUnknown() && i < len(m.file.missing) {
-			v = m.file.missing[i]
-		}
-		x, ok := math.NaN(), true
-		switch kind := m.kinds[i]; {
-		case kind == typeString:
-			if x, ok = m.file.strings.find(v.String()); !ok {
-				x = unknownString
-			}
-		case v.IsUnknown():
-		default:
-			if x, ok = number(v); !ok && kind == typeBool {
-				fail("%s must be True or False, not %q", m.card.Columns[i].Name, v)
-			} else if !ok {
-				fail("%s must be a number, not %q", m.card.Columns[i].Name, v)
-			}
-			if kind == typeFloat || kind == typeDouble {
-				x = float64(float32(x)) // round to float32, as scikit-learn's trees do
-			}
-		}
-		cells[i] = x
-	}
-	return cells
-}
-
-// number reads a number as Python does, where True is 1.
-func number(v ml.Value) (float64, bool) {
-	if x, ok := v.Number(); ok {
-		return x, true
-	}
-	switch s, _ := v.Text(); s {
-	case "True":
-		return 1, true
-	case "False":
-		return 0, true
-	default:
-		x, err := strconv.ParseFloat(s, 64)
-		return x, err == nil
-	}
-}
-
-// explain returns the message for a row's error. For an unknown category, it names the column and the value.
-func (m *Model) explain(row ml.Row, err error) string {
-	if errors.Is(err, errUnknownCategory) {
-		for i, v := range row {
-			if _, known := m.file.strings.find(v.String()); m.kinds[i] == typeString && !known {
-				return fmt.Sprintf("the model does not know the %s %q", m.card.Columns[i].Name, v)
-			}
-		}
-	}
-	return err.Error()
 }
 
 // answer extracts one row's prediction from a batch's outputs: the labels or numbers, optionally followed by the scores.

@@ -24,11 +24,11 @@ type Column struct {
 	unsure   bool            // Form is a guess: the decimal mark or the order of day and month is ambiguous
 	pages    []string        // the raw cells, each terminated by a zero byte
 	raw      strings.Builder // the raw cells not yet moved to pages
-	padded bool // some raw cell has spaces around it
+	padded   bool            // some raw cell has spaces around it
 
 	// The original cells, where the parsed values do not tell them; see Cell.
-	originals []int32 // for each row, an index into spellings
-	spellings []string
+	originals    []int32 // for each row, an index into spellings
+	spellings    []string
 	fewSpellings map[float64]string // replaces both if there are few numbers, each with one spelling
 }
 
@@ -105,10 +105,10 @@ func (c *Column) cells(trim bool) iter.Seq[string] {
 			for len(page) > 0 {
 				end := strings.IndexByte(page, 0)
 				cell := page[:end]
-if trim {
-cell = strings.TrimSpace(cell)
-}
-if !yield(cell) {
+				if trim {
+					cell = strings.TrimSpace(cell)
+				}
+				if !yield(cell) {
 					return
 				}
 				page = page[end+1:]

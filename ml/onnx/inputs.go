@@ -1,0 +1,85 @@
+package onnx
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	"caucus/ml"
+)
+
+// declaredInput describes a column by its element type and, for strings, the IDs of its encoder's categories.
+func (m *Model) declaredInput(kind int, categoryIDs []float64) ml.Input {
+	switch kind {
+	case typeBool:
+		return ml.Input{Type: ml.TypeBool}
+	case typeString:
+		var categories []string
+		for _, id := range categoryIDs {
+			if s := m.file.strings.text(id); s != "" {
+				categories = append(categories, s)
+			}
+		}
+		return ml.NewInput(ml.TypeString, categories)
+	}
+	return ml.Input{Type: ml.TypeFloat} // a tensor stores integers as floats too
+}
+
+// encode converts a row to the graph's input values. It panics if a value has the wrong type.
+func (m *Model) encode(row ml.Row) []float64 {
+	if len(row) != len(m.kinds) {
+		fail("the row has %d values, but the model needs %d", len(row), len(m.kinds))
+	}
+	cells := make([]float64, len(row))
+	for i, v := range row {
+		x, isNumber := v.Number()
+		if !isNumber || m.inputs[i].Type != ml.TypeFloat {
+			x = m.encodeCell(i, v)
+		}
+		if m.kinds[i] == typeFloat || m.kinds[i] == typeDouble {
+			x = float64(float32(x)) // round to float32, as scikit-learn's trees do
+		}
+		cells[i] = x
+	}
+	return cells
+}
+
+// encodeCell converts v to the type of a column, and returns it as a tensor stores it.
+func (m *Model) encodeCell(column int, v ml.Value) float64 {
+	in := m.inputs[column]
+	converted, err := in.Convert(v)
+	if converted == nil && err == nil {
+		converted, err = in.Convert(m.file.missing.At(column))
+	}
+	if err != nil {
+		fail("%s %v", m.card.Columns[column].Name, err)
+	}
+	if in.Type == ml.TypeString {
+		s, _ := converted.(string) // ONNX has "" for a missing string
+		if id, ok := m.file.strings.find(s); ok {
+			return id
+		}
+		return unknownString
+	}
+	switch converted {
+	case nil:
+		return math.NaN()
+	case true:
+		return 1
+	case false:
+		return 0
+	}
+	return converted.(float64)
+}
+
+// explain returns the message for a row's error. For an unknown category, it names the column and the value.
+func (m *Model) explain(row ml.Row, err error) string {
+	if errors.Is(err, errUnknownCategory) {
+		for i, v := range row {
+			if m.kinds[i] == typeString && m.encodeCell(i, v) == unknownString {
+				return fmt.Sprintf("the model does not know the %s %q", m.card.Columns[i].Name, v.Original())
+			}
+		}
+	}
+	return err.Error()
+}
