@@ -1,0 +1,16 @@
+from collections.abc import Sequence
+from typing import Any
+
+from typing_extensions import Self
+
+from ._team import Team
+
+# Arrays are Any: they are NumPy's if the program has imported NumPy, and lists otherwise.
+class Classifier(Team):
+    labels_: Sequence[Any]
+    def fit(self, X: Any, y: Any) -> Self: ...
+    def predict(self, X: Any) -> Any: ...
+    def predict_proba(self, X: Any) -> Any: ...
+    def score(self, X: Any, y: Any, sample_weight: Any = None) -> float: ...
+    @property
+    def classes_(self) -> Any: ...

@@ -1,0 +1,60 @@
+import os
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import AbstractContextManager
+from typing import Any, TypeAlias
+
+from ._scoreboard import Scoreboard
+
+_Path: TypeAlias = str | os.PathLike[str]
+
+LOCAL: tuple[str, ...]
+shared: list[Node]
+
+def share(
+    model: Any,
+    X: Any = None,
+    y: Any = None,
+    *,
+    prepare: Callable[[Any], Any] | None = None,
+    join: str | None = None,
+    name: str | None = None,
+    columns: Iterable[Any] | None = None,
+    labels: Iterable[Any] | None = None,
+    test: tuple[Any, Any] | list[Any] | None = None,
+    lend: bool | Any = False,
+    here: bool | None = None,
+    members_only: bool | None = None,
+    held_out: Any = None,
+    with_: _Path | Iterable[_Path] | None = None,
+    **settings: object,
+) -> Node: ...
+
+class Members(list[dict[str, Any]]): ...
+
+class Node(AbstractContextManager[Node]):
+    url: str
+    password: str
+    name: str
+    labels: Mapping[str, Any]
+    def __init__(
+        self,
+        url: str,
+        password: str = "",
+        name: str = "",
+        labels: Mapping[str, Any] = {},
+        child: Any = None,
+        server: Any = None,
+    ) -> None: ...
+    @property
+    def join_link(self) -> str: ...
+    @property
+    def page(self) -> str: ...
+    @property
+    def worth(self) -> dict[str, Any]: ...
+    @property
+    def members(self) -> Members: ...
+    def evaluate(self, X: Any = None, y: Any = None, *, for_: str | None = None) -> Scoreboard: ...
+    def save(self, file: _Path) -> None: ...
+    def close(self) -> None: ...
+    def ask(self, path: str, question: Any = None) -> Any: ...
+    def __exit__(self, *problem: object) -> None: ...
