@@ -1,0 +1,85 @@
+"""Runs the Python snippets of each page of the manual as one script, and type-checks that script."""
+
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+ROOT = pathlib.Path(__file__).parents[2]
+pytestmark = pytest.mark.current
+
+SAME_AS_MODEL = "assert list(caucus.Classifier().predict(X_test)) == list(model.predict(X_test))"
+ON_LEADERBOARD = 'assert node.evaluate()["board"]["keeper"] == "teacher"'
+
+# For each page: the code before its snippets, and the check after them.
+PAGES = {
+    "docs/contest.md": ("", """
+assert (pd.read_csv("submission.csv").Survived == inputs.y_new).mean() > 0.8
+assert len(prices) == len(test) and 5 < prices.mean() < 90"""),
+    "docs/hidden-test.md": ("LINK = inputs.hand_out()", ON_LEADERBOARD),
+    "docs/lesson.md": ("LINK = inputs.hand_out()", ON_LEADERBOARD),
+    "docs/http.md": ("""
+inputs.run("train", "train.csv", "--label=Survived", "--save=titanic.caucus")
+URL = inputs.serve("titanic.caucus").partition("/#")[0]
+X_test = test""", """
+assert [result["label"] for result in reply["results"]] == ["1", "0"]
+assert team.score(X_test, y_new) > 0.7"""),
+    "docs/lending.md": ("", 'caucus._node.shared[-1].save("lent.caucus")'),
+    "docs/models.md": ("", SAME_AS_MODEL + """
+assert abs(caucus.load("forest.onnx").predict_proba(X_test) - model.predict_proba(X_test)).max() < 1e-4"""),
+    "docs/no-rank.md": ("node = caucus.share(model, X, y)", SAME_AS_MODEL),
+    "docs/pictures.md": ('inputs.draw_shapes("photos", 0)', """
+new = inputs.draw_shapes("new", 1)
+own = head.predict_proba([embed(Image.open(path)) for path in new])
+assert abs(caucus.Classifier(node).predict_proba(new) - own).max() < 1e-4
+assert caucus.Classifier(node).score(new, [path.parent.name for path in new]) > 0.9"""),
+}
+PRELUDE = """
+import caucus
+import manual_inputs as inputs
+from manual_inputs import X, X_new, X_test, X_train, columns, model, test, train, y, y_new, y_train
+"""
+MYPY_CONFIG = """
+[mypy]
+follow_imports = silent
+[mypy-sklearn.*,skl2onnx.*,timm.*,torchvision.*]
+ignore_missing_imports = True
+"""
+
+
+def snippets(page: pathlib.Path) -> list[str]:
+    return re.findall(r"```python\n(.*?)```", page.read_text("utf-8"), re.DOTALL)
+
+
+def write_script(page: str, folder: pathlib.Path) -> pathlib.Path:
+    setup, check = PAGES[page]
+    code = "\n".join([PRELUDE, setup, *snippets(ROOT / page), check])
+    script = folder / (re.sub(r"\W", "_", page) + ".py")
+    script.write_text(code.replace('"http://localhost:5001', 'URL + "'), "utf-8")
+    shutil.copy(pathlib.Path(__file__).with_name("manual_inputs.py"), folder)
+    return script
+
+
+def test_no_page_is_left_out() -> None:
+    pages = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
+    assert {page.relative_to(ROOT).as_posix() for page in pages if snippets(page)} == set(PAGES)
+
+
+@pytest.mark.usefixtures("share")  # for its directory and environment
+@pytest.mark.parametrize("page", [
+    pytest.param(page, marks=pytest.mark.pretrained if page == "docs/pictures.md" else ()) for page in PAGES
+])
+def test_snippets_run(page: str, tmp_path: pathlib.Path) -> None:
+    subprocess.run([sys.executable, write_script(page, tmp_path)], check=True, timeout=900)
+
+
+def test_snippets_pass_mypy(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "mypy.ini").write_text(MYPY_CONFIG)
+    (tmp_path / "wrong.py").write_text("import caucus\ncaucus.share(None).join_link + 1\n")  # proves that types apply
+    scripts = [write_script(page, tmp_path) for page in PAGES]
+    mypy = [sys.executable, "-m", "mypy", "wrong.py", *scripts]
+    report = subprocess.run(mypy, cwd=tmp_path, stdout=subprocess.PIPE, text=True).stdout
+    assert re.findall(r"^(.*): error", report, re.MULTILINE) == ["wrong.py:2"], report
