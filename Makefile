@@ -1,7 +1,11 @@
 # Everything here also works without make: each target is a line or two.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
+STACK ?= current
+MARKS_current = not pretrained
+MARKS_oldest = not current
+MARKS_pretrained = pretrained
 
-.PHONY: help up build wheel release test test-all interop interop-lock simulate faults many lint lint-page joint owners bench compose-scene
+.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate faults many lint lint-page joint owners bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -23,8 +27,20 @@ test: ## run the tests that need only Go
 	go test ./...
 	@echo "make test-all also runs the tests that need a browser, Python or root."
 
-test-all: build ## run all tests; needs Linux, root, Chromium, Python and more: see CONTRIBUTING.md
+test-all: build test-python ## run all tests; needs Linux, root, Chromium, Python and more: see CONTRIBUTING.md
 	CAUCUS_TEST_BIN="$(CURDIR)/bin" go test -tags full -count=1 -timeout 30m ./...
+
+test-python: ## install the Python package and test it; needs uv: make test-python [STACK=oldest] [ONLY=lending] [CAUCUS_UNPINNED=1]
+	python/tools/stack $(STACK) uv pip install --quiet --reinstall-package caucus .
+	python/tools/stack $(STACK) pytest -p no:cacheprovider --durations=5 -m "$(MARKS_$(STACK))" -k "$(ONLY)"
+
+pretrained: ## run the manual's pretrained network with real weights; downloads PyTorch, some gigabytes
+	$(MAKE) test-python STACK=pretrained
+
+python-lock: ## pin the newest versions for make test-python and make pretrained
+	for f in python/requirements/*.in; do \
+		uv pip compile --quiet --upgrade --universal --python-version 3.13 --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
+	done
 
 interop: ## test against real model servers, exporters and clients; needs uv: make interop [ONLY=mlflow] [CAUCUS_UNPINNED=1]
 	uv run --no-project --isolated --python 3.11 --with-requirements tests/interop/requirements/pytest.txt \
@@ -58,6 +74,9 @@ lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflow
 	GOOS=darwin CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' ./...
 	go mod tidy -diff
 	go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 -shellcheck= -pyflakes= .github/workflows/*.yml
+
+lint-python: ## check Python with flake8 and mypy; needs uv
+	python/tools/stack current .ci/lint-python
 
 lint-page: ## check the JavaScript of the page; needs eslint and tsc, as in .ci/packages
 	.ci/lint-page

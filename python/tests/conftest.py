@@ -10,10 +10,6 @@ import pytest
 import caucus
 
 
-def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "current: needs a library or a version that the oldest supported stack lacks")
-
-
 @pytest.fixture
 def share(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., caucus.Node]]:
     """caucus.share in a temporary directory, on a free port. The nodes close with the test.

@@ -1,0 +1,31 @@
+# Runs the Python and interoperability tests against the newest release of every library and server.
+name: weekly
+
+on:
+  schedule:
+    - cron: "17 4 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  unpinned:
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [test-python, interop, pretrained]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    env:
+      CAUCUS_UNPINNED: "1"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: pipx install uv
+      - run: make ${{ matrix.target }}
