@@ -171,7 +171,7 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	if r.card.Format == 0 {
 		topic = topicPredict
 	}
-	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows, r.inExam))
+	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows, r.inExam, r.card.TakesOriginals()))
 	if err != nil {
 		return nil, err
 	}

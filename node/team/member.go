@@ -165,7 +165,9 @@ func (m *Member) Absence() (outcome, reason string) {
 func (p *Profile) hasFewRows() bool { return p.Rows > 0 && p.Rows < weight.MinRows && p.IsBuiltIn() }
 
 // IsBuiltIn reports whether the model uses one of Caucus's algorithms, so that Caucus measured the scores on its card.
-func (p *Profile) IsBuiltIn() bool { return !p.OwnCode && slices.Contains(train.Kinds(), p.Kind) }
+func (c *Card) IsBuiltIn() bool { return !c.OwnCode && slices.Contains(builtInKinds, c.Kind) }
+
+var builtInKinds = train.Kinds()
 
 // isConstant reports whether a column has one value in all the member's rows. The model ignores such a column, but it helps
 // to tell which member's data a row resembles.

@@ -14,12 +14,20 @@ import (
 // them was a quarter of the work for a joint answer.
 //
 //	rows:        how many rows, how many columns, then each value: a byte (0 unknown, 1 number,
-//	             2 text), and the number or the text; a final byte 1 marks a request that evaluates the model
+//	             2 text), the number or the text, and the cell's original text if 4 was added to that byte;
+//	             a final byte 1 marks a request that evaluates the model
 //	predictions: how many, then for each: the label, the sum of its flags, why it abstains,
 //	             how many probabilities, the probabilities, and the number if the flag hasNumber is set
 //
 // Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
-// protocol buffers. Releases before 0.5.0 ignore that final byte.
+// protocol buffers. Releases before 0.5.0 ignore that final byte. Releases before 0.8.0 cannot read originals.
+
+// The first byte of a value.
+const (
+	numberValue = 1 << iota
+	textValue
+	hasOriginal
+)
 
 // The flags of a prediction.
 const (
@@ -35,7 +43,7 @@ const maxValues = 4 << 20
 
 var errTruncated = errors.New("the message is damaged: it ends too early")
 
-func encodeRows(rows []ml.Row, inExam bool) []byte {
+func encodeRows(rows []ml.Row, inExam, withOriginals bool) []byte {
 	columns := 0
 	if len(rows) > 0 {
 		columns = len(rows[0])
@@ -45,12 +53,16 @@ func encodeRows(rows []ml.Row, inExam bool) []byte {
 	b = protowire.AppendVarint(b, uint64(columns))
 	for _, row := range rows {
 		for _, value := range row {
+			tag := flag(withOriginals && value.HasOriginal(), hasOriginal)
 			if x, ok := value.Number(); ok {
-				b = appendNumber(append(b, 1), x)
+				b = appendNumber(append(b, tag|numberValue), x)
 			} else if text, ok := value.Text(); ok {
-				b = protowire.AppendString(append(b, 2), text)
+				b = protowire.AppendString(append(b, tag|textValue), text)
 			} else {
-				b = append(b, 0)
+				b = append(b, tag)
+			}
+			if tag == hasOriginal {
+				b = protowire.AppendString(b, value.Original())
 			}
 		}
 	}
@@ -71,14 +83,21 @@ func decodeRows(b []byte) (_ []ml.Row, inExam bool, _ error) {
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
 	texts := string(b) // allocate once: all text values are slices of this string
+	text := func() string {
+		size := len(next(&r, protowire.ConsumeBytes))
+		end := len(b) - len(r.rest)
+		return texts[end-size : end]
+	}
 	for i := range values {
-		switch next(&r, protowire.ConsumeVarint) {
-		case 1:
+		tag := next(&r, protowire.ConsumeVarint)
+		switch tag &^ hasOriginal {
+		case numberValue:
 			values[i] = ml.Number(r.number())
-		case 2:
-			size := len(next(&r, protowire.ConsumeBytes))
-			end := len(b) - len(r.rest)
-			values[i] = ml.Text(texts[end-size : end])
+		case textValue:
+			values[i] = ml.Text(text())
+		}
+		if tag&hasOriginal != 0 {
+			values[i] = values[i].WithOriginal(text())
 		}
 	}
 	for i := range rows {
@@ -167,3 +186,7 @@ func (r *reader) count(size int) int {
 }
 
 func (r *reader) number() float64 { return math.Float64frombits(next(r, protowire.ConsumeFixed64)) }
+
+// TakesOriginals reports whether vote requests to the member carry the original text of their cells. A built-in model has no
+// use for it.
+func (c *Card) TakesOriginals() bool { return c.Format >= 8 && !c.IsBuiltIn() }
