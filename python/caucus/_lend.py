@@ -1,14 +1,16 @@
 """Makes a file of a model, which teammates run without Python while this notebook is closed."""
 
-import copy
 import json
-from collections.abc import Iterator
 from typing import Any
+
+from ._onnx import import_skl2onnx, parts_of, to_onnx
 
 # In these, scikit-learn keeps rows that a model was fitted on: neighbours, support vectors and the like.
 ROWS = {"_fit_X", "X_fit_", "X_train_", "X_", "support_vectors_", "component_indices_"}
 
 CHOOSE = "Choose another model, such as a forest with max_depth=10, or lend its answers: lend=test"
+
+TESTED_SKLEARN = "scikit-learn<1.11"  # the releases with which import_skl2onnx is known to work
 
 
 class NotLentError(Exception):
@@ -22,48 +24,45 @@ def make_copy(model: Any, example: Any, missing: list[Any]) -> bytes:
     missing: what the model gets in place of a missing value, for each column; None: nothing
     """
     model = getattr(model, "best_estimator_", model)
-    parts = list(parts_of(model))
-    for part in parts:
+    for part in parts_of(model):
         if ROWS & vars(part).keys():
             raise NotLentError(f"{type(part).__name__} keeps rows of X inside. {CHOOSE}")
-    if hasattr(model, "get_booster"):
-        booster = json.loads(model.get_booster().save_raw("json"))
-        booster["learner"]["caucus_missing"] = missing
-        return json.dumps(booster).encode()
+    if hasattr(model, "get_booster") or hasattr(model, "save_raw"):
+        return _xgboost_file(model, missing)
     try:
-        import numpy
-        from skl2onnx import to_onnx
-    except ImportError:
-        raise NotLentError('skl2onnx is missing. Run "pip install skl2onnx", and share the model again') from None
+        import_skl2onnx()
+    except Exception as e:  # mismatched versions also raise AttributeError, TypeError and others
+        raise NotLentError(_explain_import_error(e)) from e
     try:
-        model = copy.deepcopy(model)
-        for part in parts_of(model):
-            if hasattr(part, "flatten_transform"):  # skl2onnx only knows False, and predict does not use it
-                part.flatten_transform = False
-        if hasattr(example, "iloc") and any(type(part).__name__ == "ColumnTransformer" for part in parts):
-            table = example.astype({name: "float32" for name, kind in example.dtypes.items() if kind.kind in "iuf"})
-        else:
-            table = numpy.asarray(example)
-            table = table.astype(str if isinstance(table.flat[0], str) else "float32")
-        file = to_onnx(model, table)
+        file = to_onnx(model, example)
     except Exception as e:  # it raises what it likes
-        reason = str(e).partition("\n")[0].partition(". ")[0] or type(e).__name__
-        raise NotLentError(f"skl2onnx cannot convert it ({reason}). {CHOOSE}") from e
-    note = file.metadata_props.add()
-    note.key, note.value = "caucus_missing", json.dumps(missing)
+        raise NotLentError(f"skl2onnx cannot convert it ({_first_sentence(e)}). {CHOOSE}") from e
+    file.metadata_props.add(key="caucus_missing", value=json.dumps(missing))
     return bytes(file.SerializeToString())
 
 
-def parts_of(model: Any) -> Iterator[Any]:
-    """Yield a model of scikit-learn and all that is inside of it, such as the steps of a pipeline."""
-    if isinstance(model, (list, tuple)):
-        inside = list(model)
-    elif isinstance(model, dict):
-        inside = list(model.values())
-    elif hasattr(model, "__dict__") and (hasattr(model, "get_params") or type(model).__module__.startswith("sklearn.")):
-        yield model
-        inside = list(vars(model).values())
+def _xgboost_file(model: Any, missing: list[Any]) -> bytes:
+    """Return the JSON file of an XGBoost estimator or Booster."""
+    booster = model.get_booster() if hasattr(model, "get_booster") else model
+    file = json.loads(booster.save_raw("json"))
+    if booster is model:  # unlike an estimator, a Booster predicts with all its trees after early stopping
+        file["learner"]["attributes"].pop("best_iteration", None)
+    file["learner"]["caucus_missing"] = missing
+    return json.dumps(file).encode()
+
+
+def _explain_import_error(error: Exception) -> str:
+    """Return why skl2onnx cannot be imported, and the command that repairs the installation."""
+    module = (error.name or "") if isinstance(error, ImportError) else ""
+    if isinstance(error, ModuleNotFoundError) and module in ("skl2onnx", "onnx", "sklearn"):
+        return f'{module} is missing. Run "pip install skl2onnx", and share the model again'
+    if module.startswith("sklearn"):
+        command = f'pip install --upgrade skl2onnx "{TESTED_SKLEARN}"'
     else:
-        return
-    for part in inside:
-        yield from parts_of(part)
+        command = "pip install --upgrade skl2onnx onnx protobuf"
+    cause = f"{type(error).__name__}: {_first_sentence(error)}"
+    return f"skl2onnx cannot be imported ({cause}). Run this, and restart Python: {command}"
+
+
+def _first_sentence(error: Exception) -> str:
+    return str(error).strip().partition("\n")[0].partition(". ")[0] or type(error).__name__

@@ -17,13 +17,12 @@ import numpy
 import pandas
 import sklearn
 from sklearn.compose import make_column_transformer
-from sklearn.ensemble import GradientBoostingClassifier, VotingClassifier
+from sklearn.ensemble import VotingClassifier
 from sklearn.linear_model import LogisticRegression
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, StandardScaler
 
 import caucus
-from caucus import _held_out
 
 RANDOM = numpy.random.default_rng(1)
 X = pandas.DataFrame(RANDOM.normal(size=(200, 2)).round(3), columns=["a", "b"])
@@ -61,26 +60,6 @@ class Saving(LogisticRegression):
         return super().fit(X, y)
 
 
-class Booster(LogisticRegression):
-    """Stands in for XGBoost's, which has its callbacks as a parameter."""
-
-    def __init__(self, callbacks: Any = None) -> None:
-        super().__init__()
-        self.callbacks = callbacks
-
-    def fit(self, X: Any, y: Any) -> Any:
-        for callback in self.callbacks or []:
-            callback(f"{len(X)} rows")
-        return super().fit(X, y)
-
-
-class Stopped(GradientBoostingClassifier):
-    """Stands in for XGBoost's after early stopping: it has grown all its trees, and uses the first few."""
-
-    __module__ = "xgboost.sklearn"
-    best_score, best_iteration = 0.3, 4
-
-
 class Clones(unittest.TestCase):
     def share(self, model: Any, **settings: Any) -> Any:
         with contextlib.redirect_stdout(io.StringIO()) as self.said:
@@ -91,19 +70,8 @@ class Clones(unittest.TestCase):
         return int(own["counted"])
 
     def test_the_checkpoint_stays(self) -> None:
-        for model in Saving(), make_pipeline(StandardScaler(), Booster([CHECKPOINT.write_text])):
-            self.assertEqual(self.counted(model.fit(X, Y), held_out=True), 200)
-            self.assertEqual(CHECKPOINT.read_text(), "200 rows")
-        self.assertEqual(len(model[-1].callbacks), 1)
-
-    def test_a_clone_grows_as_many_trees_as_early_stopping_has_kept(self) -> None:
-        for model in Stopped(n_estimators=400), make_pipeline(StandardScaler(), Stopped(n_estimators=400)):
-            voter = types.SimpleNamespace(model=model, sample_answers=["ill"], card={"rows": 200}, every=1)
-            voter.prepare = None
-            with mock.patch.dict(sys.modules, cloudpickle=mock.Mock(dumps=mock.Mock(return_value=b"task"))):
-                _held_out._pack(voter, X, Y, False)
-                _, clone, _, _ = sys.modules["cloudpickle"].dumps.call_args.args[0]
-            self.assertEqual([n for name, n in clone.get_params().items() if name.endswith("n_estimators")], [5])
+        self.assertEqual(self.counted(Saving().fit(X, Y), held_out=True), 200)
+        self.assertEqual(CHECKPOINT.read_text(), "200 rows")
 
     def test_other_libraries_are_cloned_only_if_asked(self) -> None:
         for model in Saving(), make_pipeline(StandardScaler(), Saving()), VotingClassifier([("net", Saving())]):

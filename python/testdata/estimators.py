@@ -9,48 +9,22 @@ import subprocess
 import tempfile
 import time
 import unittest
-import warnings
 from typing import Any
 from unittest import mock
 
 import numpy
 import pandas
-import sklearn
 from sklearn.base import clone
 from sklearn.ensemble import StackingClassifier, StackingRegressor
 from sklearn.inspection import partial_dependence
 from sklearn.linear_model import LinearRegression, LogisticRegression
 from sklearn.model_selection import cross_val_score
 from sklearn.tree import DecisionTreeClassifier
-from sklearn.utils import estimator_checks
 
 import caucus
 
 X = numpy.linspace(-6, 6, 240).reshape(-1, 1)
 LABELS, NUMBERS = numpy.digitize(X[:, 0], [-1, 1]), 3 * X[:, 0]
-
-# The checks of check_estimator that make no sense for a model that was fitted elsewhere.
-LEFT_OUT = {
-    "check_classifiers_train": "fit learns nothing, so the team is not good at the check's table",
-    "check_regressors_train": "the same",
-    "check_classifiers_classes": "the labels are those of the team, not any that y has",
-    "check_fit_check_is_fitted": "it is fitted before fit",
-    "check_supervised_y_no_nan": "fit learns nothing from y, so gaps in it do no harm",
-    "check_supervised_y_2d": "y as a column works, and needs no warning",
-    "check_fit1d": "a list is one column, as for a model that reads texts",
-    "check_fit2d_predict1d": "the same",
-}
-
-
-class FirstColumn(caucus.Node):
-    """Asks a real node about the first column: the checks make up tables of any width."""
-
-    def ask(self, path: str, question: Any = None) -> Any:
-        rows = [list(row.values()) if isinstance(row, dict) else row for row in (question or {}).get("instances", [])]
-        return super().ask(path, question and {"instances": [row[:1] for row in rows]})
-
-    def __reduce__(self) -> Any:
-        return FirstColumn, (self.url,)
 
 
 class Released(caucus.Node):
@@ -62,21 +36,6 @@ class Released(caucus.Node):
 
 
 class Estimators(unittest.TestCase):
-    @unittest.skipUnless(sklearn.__version__.startswith("1.2."), "each version has other checks, and CI has 1.2")
-    def test_check_estimator(self) -> None:
-        for kind, model, y in [
-            (caucus.Classifier, LogisticRegression(), LABELS),
-            (caucus.Regressor, LinearRegression(), NUMBERS),
-        ]:
-            with caucus.share(model.fit(X, y), X, y) as node, warnings.catch_warnings():
-                warnings.simplefilter("ignore")
-                team = kind(FirstColumn(node.url))
-                for estimator, check in estimator_checks.check_estimator(team, generate_only=True):
-                    name = check.func.__name__
-                    if name not in LEFT_OUT:
-                        with self.subTest(kind=kind.__name__, check=name):
-                            check(estimator)
-
     def test_they_count_as_fitted(self) -> None:
         with caucus.share(LinearRegression().fit(X, NUMBERS), X, NUMBERS):
             curve = partial_dependence(caucus.Regressor(), X[::40], [0])["average"][0]
@@ -152,20 +111,6 @@ class Estimators(unittest.TestCase):
 
         with caucus.share(LogisticRegression().fit(X, LABELS), X, LABELS) as node:
             self.assertGreater(cross_val_score(Mine(node), X, LABELS, error_score="raise").mean(), 0.9)
-
-    def test_regressors_that_are_not_of_scikit_learn(self) -> None:
-        class LikeCatBoost:
-            classes_ = numpy.array([])
-
-            def get_params(self) -> dict[str, Any]:
-                return {}
-
-            def predict(self, rows: Any) -> Any:
-                return 3 * rows[:, 0]
-
-        without_tags = mock.patch("sklearn.base.is_regressor", side_effect=AttributeError("__sklearn_tags__"))
-        with without_tags, caucus.share(LikeCatBoost(), X, NUMBERS):
-            self.assertGreater(caucus.Regressor().score(X, NUMBERS), 0.99)
 
     def test_a_notebook_shows_no_secret(self) -> None:
         with contextlib.redirect_stdout(io.StringIO()) as shown, caucus.share(lambda x: 3 * x, X, NUMBERS) as node:

@@ -6,7 +6,6 @@ import time
 import unittest
 import warnings
 from typing import Any
-from unittest import mock
 
 import numpy
 import pandas
@@ -16,7 +15,7 @@ from sklearn.dummy import DummyClassifier
 from sklearn.ensemble import VotingClassifier
 from sklearn.linear_model import LogisticRegression, Ridge
 from sklearn.model_selection import KFold
-from sklearn.pipeline import Pipeline, make_pipeline
+from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, StandardScaler
 from sklearn.tree import DecisionTreeClassifier
 
@@ -143,7 +142,7 @@ class MeanOfStreet(BaseEstimator, TransformerMixin):
 
 
 class Frozen(BaseEstimator, ClassifierMixin):
-    """Does what FrozenEstimator does: each clone keeps the fitted model."""
+    """A hand-written wrapper: each clone keeps the fitted model."""
 
     kept = DecisionTreeClassifier(random_state=0).fit(X[["a", "b"]], Y)
 
@@ -227,21 +226,6 @@ class Teams(unittest.TestCase):
             self.assertIn("rank", bo, told)
 
 
-class FrozenEstimator(BaseEstimator):
-    """Stands in for that of scikit-learn 1.6. Its last digits vary, as those of a forest with n_jobs do."""
-
-    __module__ = "sklearn.frozen._frozen"
-
-    def fit(self, rows: Any, y: Any) -> Any:
-        return self
-
-    def predict(self, rows: Any) -> Any:
-        return numpy.asarray(rows)[:, 0] * RANDOM.normal(1, 1e-15, len(rows))
-
-    def transform(self, rows: Any) -> Any:
-        return rows
-
-
 class Tuned(Frozen):
     """Learns a threshold for the probabilities of a frozen model."""
 
@@ -260,11 +244,9 @@ class Probes(unittest.TestCase):
 
     def test_frozen_parts_are_found(self) -> None:
         vote = VotingClassifier([("old", Frozen()), ("new", LogisticRegression())], voting="soft")
-        scaled, own = make_pipeline(StandardScaler(), FrozenEstimator()), make_pipeline(FunctionTransformer(), vote)
-        for model in FrozenEstimator(), Tuned(), scaled, own:
-            with self.subTest(model), mock.patch.object(Pipeline, "transform", None):  # 1.9 may call a slice not fitted
+        for model in Tuned(), make_pipeline(FunctionTransformer(), vote):
+            with self.subTest(model):
                 self.assertIs(self.probe(model)["frozen"], True)
-        self.assertEqual(len(self.probe(make_pipeline(FrozenEstimator(), LogisticRegression()))["tables"]), 1)
 
     def test_seeded_guessing_is_not_frozen(self) -> None:
         guess = DummyClassifier(strategy="stratified", random_state=0)

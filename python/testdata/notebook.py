@@ -1,7 +1,6 @@
 """What people do in a notebook. At the end it says where its last node is, and waits until the test kills it."""
 
 import json
-import pathlib
 import subprocess
 import sys
 import time
@@ -16,7 +15,7 @@ from sklearn.linear_model import LogisticRegression
 from sklearn.model_selection import cross_val_score, train_test_split
 from sklearn.neighbors import KNeighborsClassifier
 from sklearn.pipeline import make_pipeline
-from sklearn.preprocessing import MinMaxScaler, OneHotEncoder
+from sklearn.preprocessing import OneHotEncoder
 from sklearn.tree import DecisionTreeClassifier, DecisionTreeRegressor
 
 import caucus
@@ -151,39 +150,6 @@ with caucus.share(tree, X_train, y_train, join=other.join_link, test=(X_test, y_
         assert "use caucus.Regressor" in str(e), e
     else:
         raise AssertionError("numbers are no labels")
-
-# Lending needs the package skl2onnx, and a model that keeps no rows. The copy votes when the notebook is closed.
-X, y = load_iris(return_X_y=True)
-model = LogisticRegression(max_iter=1000).fit(X, y)
-
-
-def lend(model, X=X, y=y, **settings):
-    """Return a shared model, and why it is not lent."""
-    with warnings.catch_warnings(record=True) as said:
-        warnings.simplefilter("always", UserWarning)
-        return caucus.share(model, X, y, lend=True, **settings), "".join(str(warning.message) for warning in said)
-
-
-assert 'Run "pip install skl2onnx"' in lend(model)[1]
-sys.path.append(str(pathlib.Path(__file__).parent / "installed"))
-for other_model, reason in [
-    (make_pipeline(MinMaxScaler(), KNeighborsClassifier()), "KNeighborsClassifier keeps rows"),
-    (DecisionTreeClassifier(max_depth=1), "would say something else"),
-]:
-    assert reason in lend(other_model.fit(X, y))[1], reason
-people = pandas.DataFrame({"name": [f"Ana {i}" for i in range(10)]})
-by_name = make_pipeline(OneHotEncoder(), LogisticRegression()).fit(people, y[45:55])
-assert "keeps the texts of name" in lend(by_name, people, y[45:55])[1]
-other = teammate("--model", "tree")
-node, reason = lend(model, join=other.join_link, name="away")
-assert not reason, reason
-while not any("copy" in member for member in other.members):
-    time.sleep(0.1)
-question = {"features": [6.7, None, 5.2, None]}  # nobody knows its widths
-label = node.ask("/predict", question)["label"]
-node.close()
-votes = other.ask("/consensus", {**question, "wait": "all"})["votes"]
-assert [vote["label"] for vote in votes if "copy" in vote] == [label], votes
 
 try:
     caucus.share(tree, X_train, y_train, name="eve", join=other.url + "/#join=" + "A" * 43)

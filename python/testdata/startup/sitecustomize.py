@@ -1,4 +1,4 @@
-"""Makes warnings.catch_warnings safe for the tests. Python imports this file at its start (see python_test.go).
+"""Makes warnings.catch_warnings safe for the tests. Python imports this file at its start (see test_scripts.py).
 
 catch_warnings saves the state of the module warnings, and restores it at its end. scikit-learn uses it in each
 predict, and a shared model predicts in another thread. If such a block ends after a test has begun to record

@@ -1,0 +1,149 @@
+"""Exports scikit-learn models with skl2onnx, and corrects how its files treat missing values."""
+
+import copy
+import importlib
+import math
+from collections.abc import Iterator
+from typing import Any
+
+from ._cells import names_of, plain, rows_of
+
+# skl2onnx 1.20 imports these classes, only to list them as convertible. scikit-learn 1.10 has removed them.
+REMOVED_CLASSES = ("PassiveAggressiveClassifier", "PassiveAggressiveRegressor")
+
+MISSING_STRING = ""  # what a node feeds to a string input whose value is missing
+
+
+def import_skl2onnx() -> Any:
+    """Return skl2onnx. While it is imported, placeholders stand in for the classes that scikit-learn lacks."""
+    linear_model = importlib.import_module("sklearn.linear_model")
+    removed = [name for name in REMOVED_CLASSES if not hasattr(linear_model, name)]
+    for name in removed:
+        setattr(linear_model, name, type(name, (), {}))
+    try:
+        return importlib.import_module("skl2onnx")
+    finally:
+        for name in removed:
+            delattr(linear_model, name)
+
+
+def to_onnx(model: Any, example: Any) -> Any:
+    """Return a fitted model as an ONNX ModelProto. example is a table with one row, as the model takes it."""
+    from ._unscale import fold_scalers  # it needs numpy, which this package does not require
+
+    skl2onnx = import_skl2onnx()
+    model = copy.deepcopy(model)  # the converters change it
+    parts = list(parts_of(model))
+    for part in parts:
+        if hasattr(part, "flatten_transform"):  # skl2onnx only knows False, and predict does not use it
+            part.flatten_transform = False
+        if type(part).__name__ == "Pipeline":
+            fold_scalers(part)
+    classes = {type(part).__name__: type(part) for part in parts}
+    return skl2onnx.convert_sklearn(
+        model,
+        name=f"ONNX({type(model).__name__})",  # the default is random, and teammates fetch a file that has changed
+        initial_types=_inputs(example, by_name="ColumnTransformer" in classes),
+        custom_conversion_functions={classes[name]: CONVERTERS[name] for name in classes.keys() & CONVERTERS},
+    )
+
+
+def parts_of(model: Any) -> Iterator[Any]:
+    """Yield a model of scikit-learn and all that is inside of it, such as the steps of a pipeline."""
+    if isinstance(model, (list, tuple)):
+        inside = list(model)
+    elif isinstance(model, dict):
+        inside = list(model.values())
+    elif hasattr(model, "__dict__") and (hasattr(model, "get_params") or type(model).__module__.startswith("sklearn.")):
+        yield model
+        inside = list(vars(model).values())
+    else:
+        return
+    for part in inside:
+        yield from parts_of(part)
+
+
+def _inputs(example: Any, by_name: bool) -> list[tuple[str, Any]]:
+    """Return the names and types of the graph's inputs: one for each named column, or one for the whole table."""
+    types = importlib.import_module("skl2onnx.common.data_types")
+    row = rows_of(example)[0]
+    tensors = [types.StringTensorType if isinstance(value, str) else types.FloatTensorType for value in row]
+    names = names_of(example)
+    if by_name and names:
+        return [(name, tensor([None, 1])) for name, tensor in zip(names, tensors)]
+    return [("X", tensors[0]([None, len(row)]))]
+
+
+def _convert(scope: Any, operator: Any, container: Any) -> list[Any]:
+    """Run skl2onnx's own converter for one estimator, and return the graph nodes that it has added."""
+    registry = importlib.import_module("skl2onnx.common._registration")
+    start = len(container.nodes)
+    registry.get_converter(operator.type)(scope, operator, container)
+    return list(container.nodes[start:])
+
+
+def _attributes(nodes: list[Any], op_prefix: str) -> list[dict[str, Any]]:
+    """Return the attributes, by name, of each node whose operator starts with op_prefix."""
+    return [{a.name: a for a in node.attribute} for node in nodes if node.op_type.startswith(op_prefix)]
+
+
+def _convert_trees(scope: Any, operator: Any, container: Any) -> None:
+    """Send missing values down the branch that each split has learned. skl2onnx always sends them right."""
+    nodes = _convert(scope, operator, container)
+    model = operator.raw_operator
+    trees = [estimator.tree_ for estimator in getattr(model, "estimators_", [model])]
+    if not hasattr(trees[0], "missing_go_to_left"):  # before scikit-learn 1.3
+        return
+    goes_left = [tree.missing_go_to_left.astype(bool) & (tree.children_left >= 0) for tree in trees]
+    for ensemble in _attributes(nodes, "TreeEnsemble"):
+        ids = zip(ensemble["nodes_treeids"].ints, ensemble["nodes_nodeids"].ints)
+        ensemble["nodes_missing_value_tracks_true"].ints[:] = [int(goes_left[tree][node]) for tree, node in ids]
+
+
+def _convert_imputer(scope: Any, operator: Any, container: Any) -> None:
+    """Impute missing strings. skl2onnx refuses an imputer that looks for NaN among strings."""
+    imputer = operator.raw_operator
+    if isinstance(imputer.statistics_[0], str) and plain(imputer.missing_values) is None:
+        imputer.missing_values = MISSING_STRING
+    _convert(scope, operator, container)
+
+
+def _convert_one_hot_encoder(scope: Any, operator: Any, container: Any) -> None:
+    """Keep the category of missing strings. skl2onnx turns it into the string "nan" or "None"."""
+    for categories in operator.raw_operator.categories_:
+        if _has_missing_string(categories):
+            categories[-1] = MISSING_STRING
+    _convert(scope, operator, container)
+
+
+def _convert_ordinal_encoder(scope: Any, operator: Any, container: Any) -> None:
+    """Give missing strings their code, which is NaN by default. skl2onnx numbers them like a category."""
+    encoder = operator.raw_operator
+    # With a float here, skl2onnx writes all codes as floats.
+    encoder.unknown_value = math.nan if encoder.unknown_value is None else float(encoder.unknown_value)
+    lookups = _attributes(_convert(scope, operator, container), "LabelEncoder")
+    for categories, lookup in zip(encoder.categories_, lookups):
+        if _has_missing_string(categories):
+            lookup["keys_strings"].strings[-1] = MISSING_STRING.encode()
+            if categories[-1] is not None:  # scikit-learn encodes None like any other category
+                lookup["values_floats"].floats[len(categories) - 1 :] = [encoder.encoded_missing_value]
+
+
+def _has_missing_string(categories: Any) -> bool:
+    """Return whether an encoder has seen both strings and a missing value, which it sorts last."""
+    return isinstance(categories[0], str) and plain(categories[-1]) is None
+
+
+CONVERTERS = {
+    "DecisionTreeClassifier": _convert_trees,
+    "DecisionTreeRegressor": _convert_trees,
+    "ExtraTreeClassifier": _convert_trees,
+    "ExtraTreeRegressor": _convert_trees,
+    "ExtraTreesClassifier": _convert_trees,
+    "ExtraTreesRegressor": _convert_trees,
+    "RandomForestClassifier": _convert_trees,
+    "RandomForestRegressor": _convert_trees,
+    "SimpleImputer": _convert_imputer,
+    "OneHotEncoder": _convert_one_hot_encoder,
+    "OrdinalEncoder": _convert_ordinal_encoder,
+}

@@ -1,0 +1,256 @@
+"""A lent copy predicts as its model does, and a model that cannot be lent says why."""
+
+import pathlib
+import pickle
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from typing import Any
+
+import numpy
+import pandas
+import pytest
+from sklearn import ensemble, preprocessing, tree
+from sklearn.base import is_classifier
+from sklearn.compose import make_column_transformer
+from sklearn.impute import SimpleImputer
+from sklearn.linear_model import LogisticRegression, Ridge
+from sklearn.model_selection import GridSearchCV
+from sklearn.neighbors import KNeighborsClassifier
+from sklearn.pipeline import make_pipeline
+from sklearn.preprocessing import FunctionTransformer, OneHotEncoder, OrdinalEncoder, StandardScaler
+
+import caucus
+from caucus._lend import make_copy
+
+Share = Callable[..., caucus.Node]
+NUMERIC = ["a", "b", "c"]
+SMALL = {"n_estimators": 5, "min_samples_leaf": 3, "random_state": 0}
+
+pytestmark = pytest.mark.filterwarnings("error:.*not lent")
+
+
+def make_rows(seed: int, incomplete: list[str]) -> tuple[pandas.DataFrame, pandas.Series]:
+    """Return features and a numeric target. The incomplete columns lack a fifth of their values."""
+    random = numpy.random.default_rng(seed)
+    rows = pandas.DataFrame(random.normal(size=(300, 3)), columns=NUMERIC)
+    rows["city"] = random.choice(["Bern", "Lima", "Oslo"], 300)
+    rows["member"] = random.random(300) < 0.5
+    target = rows.a - rows.b + rows.c + 2 * (rows.city == "Lima") - rows.member + random.normal(size=300)
+    for name in incomplete:
+        rows.loc[random.random(300) < 0.2, name] = numpy.nan
+    return rows, target
+
+
+COMPLETE, NUMBERS = make_rows(0, [])
+TRAIN, _ = make_rows(0, ["a", "b", "city"])
+TEST, _ = make_rows(1, ["a", "b", "c", "city"])  # c was complete in training
+CLASSES = numpy.digitize(NUMBERS, [-1, 1])
+
+
+def votes_of_copy(share: Share, model: Any, X: Any, y: Any, rows: pandas.DataFrame) -> list[dict[str, Any]]:
+    """Lend a model to a teammate, close its node, and return what the copy says for each row."""
+    teammate = share(lambda table: [y[0]] * len(table), X, y, name="bo", as_="number" if y is NUMBERS else "labels")
+    with share(model, X, y, name="ana", lend=True, join=teammate.join_link):
+        deadline = time.monotonic() + 60
+        while not any("copy" in member for member in teammate.members):
+            assert time.monotonic() < deadline, teammate.members
+            time.sleep(0.05)
+    records = rows.astype(object).where(rows.notna(), None).to_dict("records")
+    replies = [teammate.ask("/consensus", {"features": record, "wait": "all"}) for record in records]
+    return [vote for reply in replies for vote in reply["votes"] if "copy" in vote]
+
+
+def check_copy(share: Share, model: Any, train: Any, test: pandas.DataFrame) -> None:
+    """Fit and lend a model, and compare the copy with it on new rows."""
+    y = CLASSES if is_classifier(model) else NUMBERS
+    votes = votes_of_copy(share, model.fit(train, y), train, y, test)
+    if is_classifier(model):
+        probabilities = [[vote["probabilities"][str(label)] for label in model.classes_] for vote in votes]
+        numpy.testing.assert_allclose(probabilities, model.predict_proba(test), atol=1e-4)
+        assert [int(vote["label"]) for vote in votes] == model.predict(test).tolist()
+    else:
+        numpy.testing.assert_allclose([vote["prediction"] for vote in votes], model.predict(test), atol=1e-4)
+
+
+def class_name(value: Any) -> str:
+    return type(value).__name__
+
+
+@pytest.mark.parametrize(
+    "model",
+    [
+        LogisticRegression(),
+        Ridge(),
+        ensemble.RandomForestClassifier(**SMALL),
+        ensemble.GradientBoostingRegressor(**SMALL),
+    ],
+    ids=class_name,
+)
+def test_complete_rows(share: Share, model: Any) -> None:
+    check_copy(share, model, COMPLETE[NUMERIC], TEST[NUMERIC].dropna())
+
+
+@pytest.mark.current
+@pytest.mark.parametrize(
+    "model",
+    [
+        tree.DecisionTreeClassifier(random_state=0),
+        tree.DecisionTreeRegressor(random_state=0),
+        tree.ExtraTreeClassifier(random_state=0),
+        tree.ExtraTreeRegressor(random_state=0),
+        ensemble.RandomForestClassifier(**SMALL),
+        ensemble.RandomForestRegressor(**SMALL),
+        ensemble.ExtraTreesClassifier(**SMALL),
+        ensemble.ExtraTreesRegressor(**SMALL),
+        ensemble.BaggingRegressor(n_estimators=3, random_state=0),
+        ensemble.VotingClassifier(
+            [("forest", ensemble.RandomForestClassifier(**SMALL)), ("extra", ensemble.ExtraTreesClassifier(**SMALL))],
+            voting="soft",
+        ),
+        ensemble.StackingRegressor([("forest", ensemble.RandomForestRegressor(**SMALL))], cv=2),
+        make_pipeline(StandardScaler(), ensemble.RandomForestClassifier(**SMALL)),
+        GridSearchCV(ensemble.RandomForestRegressor(**SMALL), {"max_depth": [6]}, cv=2),
+    ],
+    ids=class_name,
+)
+def test_trees_with_missing_values(share: Share, model: Any) -> None:
+    check_copy(share, model, TRAIN[NUMERIC], TEST[NUMERIC])
+
+
+@pytest.mark.parametrize("kind", [ensemble.HistGradientBoostingClassifier, ensemble.HistGradientBoostingRegressor])
+def test_histogram_boosting_with_missing_values(share: Share, kind: Any) -> None:
+    check_copy(share, kind(max_iter=5), TRAIN[NUMERIC], TEST[NUMERIC])
+
+
+@pytest.mark.parametrize(
+    "encoder",
+    [
+        pytest.param(OneHotEncoder(), id="one-hot"),
+        pytest.param(OneHotEncoder(handle_unknown="ignore"), id="one-hot-ignore"),
+        pytest.param(make_pipeline(SimpleImputer(strategy="most_frequent"), OneHotEncoder()), id="most-frequent"),
+        pytest.param(make_pipeline(SimpleImputer(strategy="constant"), OneHotEncoder()), id="constant"),
+        pytest.param(OrdinalEncoder(encoded_missing_value=-1), id="ordinal"),
+        pytest.param(OrdinalEncoder(), id="ordinal-nan", marks=pytest.mark.current),
+    ],
+)
+def test_pipelines_with_missing_strings(share: Share, encoder: Any) -> None:
+    columns = make_column_transformer((encoder, ["city"]), (SimpleImputer(), NUMERIC), remainder="passthrough")
+    check_copy(share, make_pipeline(columns, ensemble.RandomForestClassifier(**SMALL)), TRAIN, TEST)
+
+
+@pytest.mark.parametrize("decimals", [0, 1])
+@pytest.mark.parametrize(
+    "scaler, model",
+    [
+        (StandardScaler(), ensemble.RandomForestRegressor(**SMALL)),
+        (preprocessing.MinMaxScaler(), ensemble.GradientBoostingClassifier(max_depth=6, **SMALL)),
+        (
+            make_column_transformer(
+                (make_pipeline(SimpleImputer(), preprocessing.RobustScaler()), ["c", "a"]),
+                (StandardScaler(), []),
+                remainder=preprocessing.MaxAbsScaler(),
+            ),
+            tree.DecisionTreeRegressor(random_state=0),
+        ),
+    ],
+    ids=class_name,
+)
+def test_scaled_values_that_lie_on_a_threshold(share: Share, scaler: Any, model: Any, decimals: int) -> None:
+    train, test = ((rows[NUMERIC].dropna() * 10).round() / 10**decimals for rows in (COMPLETE, TEST))
+    check_copy(share, make_pipeline(scaler, model), train, test)
+
+
+@pytest.mark.current
+@pytest.mark.parametrize("library", ["polars", "pyarrow"])
+def test_other_data_frames(share: Share, library: str) -> None:
+    import polars
+    import pyarrow
+
+    convert = polars.from_pandas if library == "polars" else pyarrow.table
+    columns = make_column_transformer((OneHotEncoder(), ["city"]), ("passthrough", NUMERIC))
+    model = make_pipeline(columns, ensemble.RandomForestRegressor(**SMALL)).fit(convert(TRAIN), NUMBERS)
+    votes = votes_of_copy(share, model, convert(TRAIN), NUMBERS, TEST)
+    numpy.testing.assert_allclose([vote["prediction"] for vote in votes], model.predict(convert(TEST)), atol=1e-4)
+
+
+@pytest.mark.current
+@pytest.mark.parametrize("kind", ["XGBClassifier", "XGBRegressor"])
+def test_xgboost(share: Share, kind: str) -> None:
+    import xgboost
+
+    check_copy(share, getattr(xgboost, kind)(n_estimators=5), TRAIN[NUMERIC], TEST[NUMERIC])
+
+
+@pytest.mark.current
+def test_booster_after_early_stopping(share: Share) -> None:
+    import xgboost
+
+    X = TRAIN[NUMERIC]
+    train, validation = xgboost.DMatrix(X[:200], NUMBERS[:200]), xgboost.DMatrix(X[200:], NUMBERS[200:])
+    booster = xgboost.train({}, train, 100, evals=[(validation, "validation")], early_stopping_rounds=5)
+    votes = votes_of_copy(share, booster, X, NUMBERS, TEST[NUMERIC])
+    expected = booster.predict(xgboost.DMatrix(TEST[NUMERIC]))
+    numpy.testing.assert_allclose([vote["prediction"] for vote in votes], expected, atol=1e-4)
+
+
+def test_a_model_that_rejects_missing_values_gets_the_median(share: Share) -> None:
+    X, rows = COMPLETE[NUMERIC], TEST[NUMERIC]
+    model = Ridge().fit(X, NUMBERS)
+    votes = votes_of_copy(share, model, X, NUMBERS, rows)
+    expected = model.predict(rows.fillna(X.quantile(interpolation="lower")))
+    numpy.testing.assert_allclose([vote["prediction"] for vote in votes], expected, atol=1e-4)
+
+
+def test_export_is_repeatable_and_leaves_the_model_alone() -> None:
+    X = TRAIN[["city"]]
+    model = make_pipeline(OneHotEncoder(), ensemble.RandomForestClassifier(**SMALL)).fit(X, CLASSES)
+    before = pickle.dumps(model)
+    assert make_copy(model, X.dropna()[:1], [None]) == make_copy(model, X.dropna()[:1], [None])
+    assert pickle.dumps(model) == before
+
+
+@pytest.mark.parametrize(
+    "steps, X, reason",
+    [
+        ([StandardScaler(), KNeighborsClassifier()], COMPLETE[NUMERIC], "KNeighborsClassifier keeps rows"),
+        ([FunctionTransformer(numpy.sin), LogisticRegression()], COMPLETE[NUMERIC], "skl2onnx cannot convert it"),
+        ([StandardScaler(), LogisticRegression()], COMPLETE[NUMERIC] + 1e9, "would say something else"),  # in float32
+        (
+            [OneHotEncoder(), LogisticRegression()],
+            pandas.DataFrame({"name": [f"Ana {i}" for i in range(300)]}),
+            "keeps the texts of name",
+        ),
+    ],
+)
+def test_refusals(share: Share, steps: list[Any], X: pandas.DataFrame, reason: str) -> None:
+    with pytest.warns(UserWarning, match=f"not lent: .*{reason}"):
+        share(make_pipeline(*steps).fit(X, CLASSES), X, CLASSES, lend=True)
+
+
+@pytest.mark.parametrize(
+    "damage, cause, command",
+    [
+        ("sys.modules['skl2onnx'] = None", "skl2onnx is missing", "pip install skl2onnx"),
+        ("del sklearn.linear_model.Lars", "cannot import name 'Lars'", '--upgrade skl2onnx "scikit-learn<'),
+        ("sys.modules['google.protobuf'] = None", "google.protobuf", "--upgrade skl2onnx onnx protobuf"),
+        ("import onnx; del onnx.helper.make_node", "make_node", "--upgrade skl2onnx onnx protobuf"),
+    ],
+)
+def test_import_failures_name_their_cause(damage: str, cause: str, command: str) -> None:
+    script = f"""
+import sys, sklearn.linear_model
+from caucus._lend import NotLentError, make_copy
+{damage}
+before = dir(sklearn.linear_model)
+try:
+    make_copy(sklearn.linear_model.Ridge(), [[1.0]], [None])
+except NotLentError as error:
+    print(error)
+assert dir(sklearn.linear_model) == before, "a placeholder was left behind"
+"""
+    packages = pathlib.Path(caucus.__file__).parents[1]
+    message = subprocess.check_output([sys.executable, "-c", script], cwd=packages, text=True)
+    assert cause in message
+    assert command in message
