@@ -159,9 +159,9 @@ func toFloat(v Value) (float64, bool) {
 
 func toBool(v Value) (any, error) {
 	switch LabelKey(v.String()) {
-	case "true", "t", "yes", "y", "1":
+	case "true", "t", "yes", "y", "on", "1":
 		return true, nil
-	case "false", "f", "no", "n", "0":
+	case "false", "f", "no", "n", "off", "0":
 		return false, nil
 	}
 	return nil, fmt.Errorf("must be True or False, not %.100q", v.Original())

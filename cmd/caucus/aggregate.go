@@ -106,6 +106,7 @@ func printMajority(ctx context.Context, names, urls []string, row ml.Row) error 
 			ballots = append(ballots, vote.Ballot{Label: p.Label, Probabilities: p.Probabilities})
 		}
 	}
+	printWarnings(names, answers, problems)
 	// The user may have reached these nodes by mistake: "caucus up" listens on the ports that Flask apps often use.
 	if nodes != nil {
 		say(`Note: Caucus itself answers at %s. If you meant your own apps, stop it with Ctrl-C, and start them.`, strings.Join(nodes, ", "))
@@ -121,8 +122,24 @@ func printMajority(ctx context.Context, names, urls []string, row ml.Row) error 
 	return nil
 }
 
+// printWarnings prints the servers' warnings. Like refusals, these may advise flags, so it says which command takes them.
+func printWarnings(names []string, answers []serverAnswer, problems []error) {
+	needsFlags := false
+	for i, a := range answers {
+		for _, warning := range a.warnings {
+			say("Note: %s: %s", names[i], warning)
+		}
+		_, refused := upstream.Refused(problems[i])
+		needsFlags = needsFlags || refused || a.warnings != nil
+	}
+	if needsFlags {
+		say("Note: aggregate takes no flags. To use them, start a node: caucus serve --upstream URL --feature-names A,B,C,D")
+	}
+}
+
 type serverAnswer struct {
 	ml.Prediction
+	warnings    []string
 	isLocalNode bool // the server is a Caucus node with a model on this machine
 }
 
@@ -132,7 +149,7 @@ func askServer(ctx context.Context, url string, o upstream.Options, row ml.Row) 
 		return serverAnswer{}, err
 	}
 	answer := serverAnswer{isLocalNode: server.IsCaucus() && server.Card().Asks == ""}
-	predictions, err := server.Predict(ctx, []ml.Row{row})
+	predictions, err := server.Predict(ctx, []ml.Row{inOrderOf(server.Card(), o.Columns, row)})
 	if err != nil {
 		return answer, err
 	}
@@ -140,7 +157,20 @@ func askServer(ctx context.Context, url string, o upstream.Options, row ml.Row) 
 		return answer, errors.New(why)
 	}
 	answer.Prediction = predictions[0]
+	answer.warnings = server.Notes()
 	return answer, nil
+}
+
+// inOrderOf reorders a row with the given columns for a model that has the same columns in another order.
+func inOrderOf(card ml.Card, columns []ml.Column, row ml.Row) (ordered ml.Row) {
+	for _, c := range card.Columns {
+		j := ml.FindName(ml.Names(columns), c.Name)
+		if j < 0 {
+			return row
+		}
+		ordered = append(ordered, row[j])
+	}
+	return ordered
 }
 
 func prompt(in *bufio.Reader, question string) (string, error) {

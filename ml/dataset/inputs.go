@@ -70,3 +70,6 @@ func impliedType(c *table.Column, categories []string) ml.Type {
 	}
 	return ml.TypeInteger
 }
+
+// NameInFile returns the file's spelling of a column's name. Columns has standard names for Iris.
+func (t *Dataset) NameInFile(column int) string { return t.cells[column].Name }

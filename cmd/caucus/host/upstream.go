@@ -95,12 +95,12 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 
 // openPaired connects to a model server. If the server names its columns differently, the rows of t are used to match them.
 func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Dataset) (*upstream.Server, error) {
+	o.Table = t
 	server, err := upstream.Open(ctx, url, o)
-	if err != nil || t == nil || server.Card().IsPictures() {
-		return server, err
+	if err != nil {
+		return nil, err
 	}
-	server, note := server.Pair(ctx, t)
-	if note != "" {
+	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
 		h.Terminal.Say("Note: %s", note)
 	}
 	return server, nil

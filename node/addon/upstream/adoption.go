@@ -33,7 +33,7 @@ func (a Adoption) Apply(ctx context.Context, own Nameless) ml.Model {
 	if card := own.Card(); !slices.Equal(ml.Names(card.Columns), a.Columns) || !slices.Equal(card.Labels, a.Labels) {
 		return nil
 	}
-	named := own.Named(a.Card)
+	named := withNamesOf(ctx, own, a.Card)
 	earlier := Teammate{Card: a.Card.Canonical(), Predict: func(context.Context, []ml.Row) ([]ml.Prediction, error) { return a.Answers, nil }}
 	if dependsOnOrder(ctx, own.Card(), named) && compare(ctx, named, earlier) != rightOrder {
 		return nil

@@ -77,6 +77,8 @@ func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 		if len(value) > 0 && len(a.scores) == len(value) {
 			return a, nil
 		}
+	case []output:
+		return parseOutputs(value, card)
 	case map[string]any:
 		return parseObject(value, card)
 	}

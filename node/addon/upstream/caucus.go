@@ -13,11 +13,7 @@ type caucus struct{ card ml.Card }
 // IsCaucus reports whether the server has turned out to be a Caucus node or a shared notebook.
 func (s *Server) IsCaucus() bool {
 	f := s.format.Load()
-	if f == nil {
-		return false
-	}
-	_, ok := f.format.(caucus)
-	return ok
+	return f != nil && is[caucus](f)
 }
 
 func findCard(ctx context.Context, base endpoint) (caucus, error) {
@@ -43,13 +39,13 @@ func findCard(ctx context.Context, base endpoint) (caucus, error) {
 func (c caucus) kind() string { return c.card.Kind }
 func (caucus) batchSize() int { return 1000 }
 
-func (caucus) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
-	answer, err := base.ask(ctx, withDefaultPath(base.URL, "/predict"), map[string]any{"instances": rows})
-	predictions, err := splitPredictions(answer, err, len(rows))
+func (c caucus) ask(ctx context.Context, base endpoint, b batch) ([]any, error) {
+	answer, err := base.ask(ctx, withDefaultPath(base.URL, "/predict"), map[string]any{"instances": b.rows})
+	predictions, err := splitPredictions(answer, err, len(b.rows))
 	// A node, unlike a notebook, sends class indexes in "predictions" and the label names in "labels". Prefer the names.
 	reply, _ := answer.(map[string]any)
 	labels, _ := reply["labels"].([]any)
-	if err != nil || len(labels) != len(rows) {
+	if err != nil || len(labels) != len(b.rows) || c.card.Number != nil { // a regression's labels are rounded
 		return predictions, err
 	}
 	probabilities, _ := reply["probabilities"].([]any)
@@ -58,7 +54,7 @@ func (caucus) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, err
 			continue // the node abstained on this row
 		}
 		said := map[string]any{"label": label}
-		if len(probabilities) == len(rows) { // probabilities are absent if some members gave only labels
+		if len(probabilities) == len(b.rows) { // probabilities are absent if some members gave only labels
 			said["probabilities"] = probabilities[i]
 		}
 		predictions[i] = said

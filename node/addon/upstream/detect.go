@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -43,7 +42,9 @@ func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate,
 		f, err := s.searchFormat(ctx, question)
 		if err == nil {
 			f.numbering, f.warning = s.tryPictures(ctx, f)
+			s.verify(ctx, f)
 			s.format.Store(f)
+			s.recordError(ctx, nil) // the caller may have given up
 		}
 		return f, err
 	})
@@ -99,8 +100,17 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	if s.Card().TakesFile() {
 		return s.tryUploads(ctx, nil)
 	}
-	all := slices.Concat(findGradio(ctx, s.base), findOpenAPI(ctx, s.base, columns), findOpenInference(ctx, s.base))
-	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, append(all, commonFormats(columns, findServing(ctx, s.base))...)), rows)
+	spellings := s.spellings()
+	all := slices.Concat(
+		findGradio(ctx, s.base),
+		findOpenAPI(ctx, s.base, columns),
+		findOpenInference(ctx, s.base, spellings),
+		commonFormats(spellings, findServing(ctx, s.base)),
+	)
+	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, all), rows)
+	if best == nil && !reason.busy && !s.isSentAsParsed(rows[0]) {
+		best, _, _ = s.choose(ctx, withParsedValues(retryable), rows)
+	}
 	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
 	if isNumbered(columns) && (wantsPicture || best == nil && !reason.busy) { // no column names, so it may take pictures
 		forPictures, _, _ := s.tryUploads(ctx, nil)
@@ -123,7 +133,8 @@ func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
 // rows, because a server may ignore unknown fields and predict from its defaults. If none works, it returns the formats
 // whose URL exists but rejected the request, and the most informative error.
 func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ *candidate, refused []candidate, reason *refusal) {
-	var same, retryable *candidate
+	var same []*candidate
+	var retryable *candidate
 	learnt := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
 	for i := 0; i < len(all); i++ {
 		g := all[i]
@@ -132,7 +143,7 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 			return &g, nil, nil
 		}
 		if err == nil {
-			same = cmp.Or(same, &g)
+			same = append(same, &g)
 			continue
 		}
 		// Treat a network error as a refusal: some servers drop the connection on an unexpected request, but keep running.
@@ -152,17 +163,42 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 		if reason == nil || no.kind > reason.kind {
 			reason = no
 		}
-		if len(no.missing) > 1 && !learnt { // FastAPI's error lists the missing fields: try those next
+		if next := g.describedBy(no, s.Card().Columns); next != nil && !learnt {
 			learnt = true
-			_, isPost := g.format.(jsonBody)
-			next := format(jsonBody{})
-			if no.inURL {
-				next = query{post: isPost}
-			}
-			all = slices.Insert(all, i+1, withFixedFields(s.base.URL, []candidate{byName(next, no.missing, s.Card().Columns)})...)
+			all = slices.Insert(all, i+1, withFixedFields(s.base.URL, next)...)
 		}
 	}
-	return cmp.Or(retryable, same), refused, reason
+	if retryable != nil {
+		return retryable, refused, reason
+	}
+	return s.chooseAmongConstant(ctx, same), refused, reason
+}
+
+// describedBy returns the format to try next if the refusal of g lists the fields, as those of FastAPI and MLflow do.
+func (g candidate) describedBy(no *refusal, own []ml.Column) []candidate {
+	m, isMLflow := g.format.(mlflow)
+	switch {
+	case isMLflow && no.signature != nil:
+		return []candidate{m.withSignature(no.signature, own)}
+	case len(no.missing) < 2:
+		return nil
+	case no.inURL:
+		return []candidate{byName(query{post: is[jsonBody](&g)}, no.missing, own)}
+	}
+	return []candidate{byName(jsonBody{}, no.missing, own)}
+}
+
+// chooseAmongConstant returns the most plausible of the formats that got one answer for all rows, or nil if there are none.
+// It prefers one whose values the server reads, and then one with the user's column names.
+func (s *Server) chooseAmongConstant(ctx context.Context, all []*candidate) *candidate {
+	if len(all) < 2 {
+		return cmp.Or(all...)
+	}
+	i := slices.IndexFunc(all, func(f *candidate) bool { return !s.ignoresInvalidRow(ctx, f) })
+	if i < 0 {
+		i = slices.IndexFunc(all, func(f *candidate) bool { return sameOrder(f.columns, s.Card().Columns) })
+	}
+	return all[max(i, 0)]
 }
 
 // wantsRealRows reports whether the format is probably right although the server refused it: the request followed the
@@ -193,7 +229,7 @@ func (s *Server) wantsCodes(ctx context.Context, refused []candidate, rows []ml.
 	if names == nil {
 		return nil
 	}
-	works, _, _ := s.choose(ctx, refused, coded)
+	works, _, _ := s.choose(ctx, withParsedValues(refused), coded)
 	if works == nil {
 		return nil
 	}
@@ -233,22 +269,20 @@ func (s *Server) advise(ctx context.Context, no *refusal) error {
 // test sends each row in format g and reports whether the answers differ. It fails if any row gets no usable answer.
 func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ bool, err error) {
 	if own := s.Card().Columns; len(g.columns) > 0 && (len(g.columns) != len(rows[0]) || countCommon(own, g.columns) > 0 && !sameOrder(own, g.columns)) {
-		rows = samples(g.columns)
+		rows = samples(s.cardOf(g).Columns)
 	}
 	g.width = len(rows[0])
 	card := s.cardOf(g)
-	var first answer
 	for i, row := range rows {
 		row = slices.Clone(row)
 		for j, f := range g.fields {
 			row[j] = f.Schema.allowed(row[j], i > 0)
 		}
-		s.Add(1)
-		said, err := g.ask(ctx, s.base, []ml.Row{row})
-		if err != nil {
-			return false, err
+		start := time.Now()
+		a, err := s.askOne(ctx, g, row)
+		if took := time.Since(start); i == 0 || took < g.latency {
+			g.latency = took
 		}
-		a, err := parseAnswer(said[0], card)
 		if err != nil {
 			return false, err
 		}
@@ -256,11 +290,10 @@ func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ 
 		if p := anyIndex.apply(a).toPrediction(card); p.Abstain != "" && card.Predicts() {
 			return false, &refusal{reason: p.Abstain, kind: wrongLabel}
 		}
-		if i == 0 {
-			first = a
-		}
-		differ = differ || !reflect.DeepEqual(a, first)
+		g.answers = append(g.answers, a)
 	}
+	first := g.answers[0]
+	differ = !allEqual(g.answers)
 	// While the labels are unknown, an answer cannot be checked against them. One with several words may be an error message,
 	// so reject it if it is long or the same for all rows. Detection runs again once the labels are known.
 	if isSentence := strings.ContainsAny(first.label, " '"); isSentence && !card.Predicts() && g.fields == nil && (!differ || len(first.label) > 60) {
@@ -278,9 +311,11 @@ func samples(columns []ml.Column) []ml.Row {
 		case c.Picture:
 			small[i], large[i] = picture.Sample(), picture.Sample()
 		case len(c.Values) > 0:
-			small[i], large[i] = ml.Text(c.Values[0]), ml.Text(c.Values[len(c.Values)-1])
+			small[i], large[i] = category(c.Values[0]), category(c.Values[len(c.Values)-1])
 		case c.Text:
 			small[i], large[i] = ml.Text("a"), ml.Text("b")
+		case c.Date != "":
+			small[i], large[i] = date(c.Min, c.Date), date(c.Max, c.Date)
 		case c.Min < c.Max:
 			small[i], large[i] = ml.Number(c.Min), ml.Number(c.Max)
 		default:
@@ -289,4 +324,12 @@ func samples(columns []ml.Column) []ml.Row {
 		}
 	}
 	return []ml.Row{small, large}
+}
+
+// category returns a text as a file would give it, in which True is a Boolean.
+func category(text string) ml.Value { return ml.Text(text).WithOriginal(text) }
+
+// date returns days since 1970 as a file with this layout would give them.
+func date(days float64, layout string) ml.Value {
+	return ml.Number(days).WithOriginal(time.Unix(int64(days*86_400), 0).UTC().Format(layout))
 }

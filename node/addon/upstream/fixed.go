@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"caucus/ml"
 )
 
 // This file copies fixed fields, the query parameters of a URL such as /predict?model_name=small, into the request body.
@@ -38,6 +40,33 @@ func withFixedFields(base *url.URL, plain []candidate) (all []candidate) {
 		all = append(all, g)
 	}
 	return all
+}
+
+// fixedColumns returns the query parameters of u that are named after one of the columns.
+func fixedColumns(u *url.URL, columns []ml.Column) (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(u.Query())) {
+		if ml.FindName(ml.Names(columns), name) >= 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// removeExampleRow removes a whole row from the query of u, which was probably copied from a browser. The app would read
+// these values in place of the ones that are asked.
+func removeExampleRow(u *url.URL, columns []ml.Column) {
+	if len(columns) == 0 {
+		columns = columnsOf(irisNames[0])
+	}
+	for _, spelling := range [][]ml.Column{columns, columnsOf(numbered("feature", 0, len(columns)))} {
+		if names := fixedColumns(u, spelling); len(names) == len(columns) {
+			query := u.Query()
+			for _, name := range names {
+				query.Del(name)
+			}
+			u.RawQuery = query.Encode()
+		}
+	}
 }
 
 // addFields encodes question, which must be a JSON object, and appends fields to it. A value that is valid JSON, such as 2

@@ -7,8 +7,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-
-	"caucus/ml"
 )
 
 // This file has the request formats of small hand-written servers, such as Flask and FastAPI apps.
@@ -31,14 +29,14 @@ type query struct {
 	fixed url.Values // constant fields added to the form
 }
 
-func (q query) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
-	names, row := q.names, rows[0]
+func (q query) ask(ctx context.Context, base endpoint, b batch) ([]any, error) {
+	names, row := q.names, b.rows[0]
 	if names == nil {
 		var list []string
 		for _, v := range row {
-			list = append(list, v.String())
+			list = append(list, textOf(v))
 		}
-		names, row = []string{"features"}, ml.Row{ml.Text(strings.Join(list, ","))}
+		names, row = []string{"features"}, []any{strings.Join(list, ",")}
 	}
 	return askNamed(names, row, func(r record) (any, error) {
 		u, question := *base.URL, any(rawBody{formType, []byte(strings.TrimSuffix(r.form()+"&"+q.fixed.Encode(), "&"))})
@@ -60,6 +58,7 @@ type jsonBody struct {
 	// wrappers lists the JSON containers around the row, outermost first: "data" for {"data":ROW}, and "" for [ROW].
 	wrappers []string
 	fixed    url.Values // constant fields added to the outermost object
+	lists    bool       // send {"age":[70]}
 }
 
 // isObject reports whether the request body is a JSON object rather than an array.
@@ -70,7 +69,7 @@ func (b jsonBody) isObject() bool {
 	return b.names != nil
 }
 
-func (b jsonBody) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
+func (b jsonBody) ask(ctx context.Context, base endpoint, one batch) ([]any, error) {
 	post := func(question any) (any, error) {
 		for _, name := range slices.Backward(b.wrappers) {
 			if name == "" {
@@ -85,22 +84,24 @@ func (b jsonBody) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any,
 		return base.ask(ctx, withDefaultPath(base.URL, cmp.Or(b.path, "/predict")), question)
 	}
 	if b.names != nil {
-		return askNamed(b.names, rows[0], func(r record) (any, error) { return post(r) })
+		return askNamed(b.names, one.rows[0], func(r record) (any, error) {
+			if b.lists {
+				r = r.asColumns()
+			}
+			return post(r)
+		})
 	}
-	answer, err := post(rows[0])
+	answer, err := post(one.rows[0])
 	return []any{answer}, err
 }
 
 // askNamed sends a row as named values. If a row with missing values is refused, it retries without those fields, because
 // the server may have defaults for them.
-func askNamed(names []string, row ml.Row, ask func(record) (any, error)) ([]any, error) {
-	r := make(record, len(names))
-	for i, name := range names {
-		r[i] = cell{name, row[i]}
-	}
+func askNamed(names []string, row []any, ask func(record) (any, error)) ([]any, error) {
+	r := newRecord(names, row)
 	answer, err := ask(r)
 	err = cmp.Or(err, errorIn(answer))
-	known := slices.DeleteFunc(r, func(c cell) bool { return c.value.IsUnknown() })
+	known := slices.DeleteFunc(r, func(c cell) bool { return c.value == nil })
 	if no := asRefusal(err); no != nil && !no.busy && len(known) < len(names) {
 		answer, err = ask(known)
 	}
@@ -112,7 +113,24 @@ type record []cell
 
 type cell struct {
 	name  string
-	value ml.Value
+	value any
+}
+
+func newRecord(names []string, row []any) record {
+	r := make(record, len(names))
+	for i, name := range names {
+		r[i] = cell{name, row[i]}
+	}
+	return r
+}
+
+// asColumns returns the record as a table with one row, in which each value is a list.
+func (r record) asColumns() record {
+	columns := make(record, len(r))
+	for i, c := range r {
+		columns[i] = cell{c.name, []any{c.value}}
+	}
+	return columns
 }
 
 func (r record) MarshalJSON() ([]byte, error) {
@@ -129,7 +147,7 @@ const formType = "application/x-www-form-urlencoded"
 func (r record) form() string {
 	var pairs []string
 	for _, c := range r {
-		pairs = append(pairs, url.QueryEscape(c.name)+"="+url.QueryEscape(c.value.String()))
+		pairs = append(pairs, url.QueryEscape(c.name)+"="+url.QueryEscape(textOf(c.value)))
 	}
 	return strings.Join(pairs, "&")
 }

@@ -19,7 +19,7 @@ type format interface {
 	kind() string   // the kind of server, as shown to users
 	batchSize() int // maximum number of rows in one request
 	// ask sends the rows and returns the server's decoded JSON answer for each.
-	ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error)
+	ask(ctx context.Context, base endpoint, b batch) ([]any, error)
 }
 
 // ask sends question (see send) and returns the decoded response, whatever its shape.
@@ -51,30 +51,12 @@ func withDefaultPath(base *url.URL, path string) string {
 	return u.String()
 }
 
-// mlflow is MLflow's format: {"dataframe_split":{"columns":[..],"data":[[..]]}}, or {"inputs":[[..]]} if names is nil.
-type mlflow struct {
-	names []string
-	azure bool // use Azure ML's variant, which names the table input_data
-}
-
-func (mlflow) kind() string   { return "mlflow" }
-func (mlflow) batchSize() int { return 1000 }
-
-func (m mlflow) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
-	path, question := "/invocations", map[string]any{"inputs": rows}
-	if table := map[string]any{"columns": m.names, "data": rows}; m.azure {
-		path, question = azurePath, map[string]any{"input_data": table}
-	} else if m.names != nil {
-		question = map[string]any{"dataframe_split": table}
-	}
-	answer, err := base.ask(ctx, withDefaultPath(base.URL, path), question)
-	return splitPredictions(answer, err, len(rows))
-}
-
-// serving is the format of TensorFlow Serving and KServe: {"instances":[[5.1,3.5]]}.
+// serving is the format of TensorFlow Serving and KServe: {"instances":[[5.1,3.5]]}, or {"instances":[{"age":70}]} with names.
 type serving struct {
 	model string
 	hint  string // advice for the user if the server does not know the model name
+	names []string
+	lists bool // send {"age":[70]}: KServe's own runtimes make a DataFrame of each instance
 }
 
 // findServing asks a KServe server for its models, and returns the request format for the first. TensorFlow Serving cannot
@@ -98,16 +80,27 @@ func findServing(ctx context.Context, base endpoint) serving {
 func (serving) kind() string   { return "tf-serving" }
 func (serving) batchSize() int { return 1000 }
 
-func (s serving) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
+func (s serving) ask(ctx context.Context, base endpoint, b batch) ([]any, error) {
 	address := withDefaultPath(base.URL, "/v1/models/"+url.PathEscape(s.model)+":predict")
 	if strings.Contains(base.Path, "/v1/models/") {
 		address = WithPathSuffix(*base.URL, ":predict")
 	}
-	answer, err := base.ask(ctx, address, map[string]any{"instances": rows})
+	instances := make([]any, len(b.rows))
+	for i, row := range b.rows {
+		switch {
+		case s.names == nil:
+			instances[i] = row
+		case s.lists:
+			instances[i] = newRecord(s.names, row).asColumns()
+		default:
+			instances[i] = newRecord(s.names, row)
+		}
+	}
+	answer, err := base.ask(ctx, address, map[string]any{"instances": instances})
 	if no := asRefusal(err); no != nil && no.status == http.StatusNotFound && s.hint != "" {
 		return nil, &refusal{reason: s.hint, kind: explained}
 	}
-	return splitPredictions(answer, err, len(rows))
+	return splitPredictions(answer, err, len(b.rows))
 }
 
 // splitPredictions extracts the answers for n rows from {"predictions":[..]} or a bare list. It passes on a non-nil err.
@@ -136,7 +129,17 @@ type candidate struct {
 	width     int         // number of values in a row; set when the format is tested
 	numbering numbering
 	warning   string // warning for the user if the server gets too many training pictures wrong; see tryPictures
+	parsed    bool   // see withParsedValues
+	verification
 }
+
+// is reports whether the candidate's format has type F.
+func is[F format](c *candidate) bool {
+	_, ok := c.format.(F)
+	return ok
+}
+
+const maxColumns = 10_000 // limits what a server can declare
 
 // irisNames lists common spellings of the Iris columns. Most small servers come from a course that uses Iris.
 var irisNames = [][]string{
@@ -146,16 +149,50 @@ var irisNames = [][]string{
 
 const azurePath = "/score" // Azure ML's prediction route
 
+// spellings returns the lists of names under which the server may expect the columns. The first has placeholders.
+func (s *Server) spellings() [][]string {
+	columns := s.Card().Columns
+	all := [][]string{numbered("feature", 0, len(columns))}
+	add := func(names []string) {
+		if !slices.ContainsFunc(all, func(other []string) bool { return slices.Equal(names, other) }) {
+			all = append(all, names)
+		}
+	}
+	add(ml.Names(columns))
+	inFile := ml.Names(columns)
+	for j, c := range columns {
+		if k := s.tableIndex(c); k >= 0 {
+			inFile[j] = s.table.NameInFile(k)
+		}
+	}
+	add(inFile)
+	if len(columns) == 4 && (isNumbered(columns) || ml.ColumnKey(columns[0].Name) == "sepallength") {
+		for _, names := range irisNames {
+			add(names)
+		}
+	}
+	return all
+}
+
+// dataFrameFormats returns the formats of servers that build a DataFrame, and do not describe their input.
+func dataFrameFormats(spellings [][]string, server serving) (all []candidate) {
+	for _, names := range spellings[1:] {
+		for _, f := range []format{
+			serving{model: server.model, names: names},
+			serving{model: server.model, names: names, lists: true},
+			jsonBody{names: names, wrappers: []string{"input"}}, // as in LitServe's examples
+			jsonBody{names: names, wrappers: []string{"input", ""}},
+			jsonBody{names: names, wrappers: []string{"data", ""}},
+		} {
+			all = append(all, candidate{format: f, columns: columnsOf(names)})
+		}
+	}
+	return all
+}
+
 // commonFormats returns the formats to try, the most common ones first.
-func commonFormats(columns []ml.Column, server serving) []candidate {
-	n := len(columns)
-	spellings := [][]string{numbered("feature", 0, n)}
-	if !isNumbered(columns) {
-		spellings = append(spellings, ml.Names(columns))
-	}
-	if n == 4 && (isNumbered(columns) || ml.ColumnKey(columns[0].Name) == "sepallength") {
-		spellings = slices.CompactFunc(append(spellings, irisNames...), slices.Equal)
-	}
+func commonFormats(spellings [][]string, server serving) []candidate {
+	n := len(spellings[0])
 	var all []candidate
 	add := func(columns []ml.Column, formats ...format) {
 		for _, f := range formats {
@@ -194,7 +231,7 @@ func commonFormats(columns []ml.Column, server serving) []candidate {
 			mlflow{names: names, azure: true},
 		)
 	}
-	return all
+	return append(all, dataFrameFormats(spellings, server)...)
 }
 
 // numbered returns n names such as f0, f1, f2, counting from first.

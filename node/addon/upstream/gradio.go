@@ -3,6 +3,7 @@ package upstream
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -14,8 +15,8 @@ import (
 
 // gradio posts {"data":[5.1,3.5]} to a function of a Gradio app.
 type gradio struct {
-	address *url.URL
-	inputs  []gradioComponent
+	address         *url.URL
+	inputs, outputs []gradioComponent
 }
 
 // gradioApp holds the parts of a Gradio app's /config response that format detection needs.
@@ -26,6 +27,7 @@ type gradioApp struct {
 	Dependencies []struct {
 		Name            any `json:"api_name"` // a string, or false if the function has no API
 		Inputs, Outputs []int
+		Queue           any // false if the function is not queued
 	}
 }
 
@@ -50,23 +52,34 @@ func findGradio(ctx context.Context, base endpoint) []candidate {
 			continue
 		}
 		var list fields
-		var inputs []gradioComponent
-		for _, id := range d.Inputs[:min(len(d.Inputs), 1000)] {
-			if i := slices.IndexFunc(app.Components, func(p gradioComponent) bool { return p.ID == id }); i >= 0 {
-				list, inputs = append(list, app.Components[i].field()), append(inputs, app.Components[i])
-			}
+		inputs, outputs := app.components(d.Inputs), app.components(d.Outputs)
+		for _, in := range inputs {
+			list = append(list, in.field())
 		}
-		return []candidate{
-			{format: gradio{base.JoinPath(app.Prefix, "api", name), inputs}, columns: list.columns(), fields: list},
-			{format: gradio{base.JoinPath(app.Prefix, "call", name), inputs}, columns: list.columns(), fields: list},
+		via := func(route string) candidate {
+			return candidate{format: gradio{base.JoinPath(app.Prefix, route, name), inputs, outputs}, columns: list.columns(), fields: list}
 		}
+		if d.Queue == false {
+			return []candidate{via("api")}
+		}
+		// Only the queue runs a generator to its end, and keeps the app's concurrency limit. Gradio 3 has no such route.
+		return []candidate{via("call"), via("api")}
 	}
 	return nil
 }
 
+func (app gradioApp) components(ids []int) (list []gradioComponent) {
+	for _, id := range ids[:min(len(ids), 1000)] {
+		if i := slices.IndexFunc(app.Components, func(p gradioComponent) bool { return p.ID == id }); i >= 0 {
+			list = append(list, app.Components[i])
+		}
+	}
+	return list
+}
+
 func (p gradioComponent) field() field {
 	s := schema{Default: p.Props.Value, Minimum: p.Props.Minimum, Maximum: p.Props.Maximum}
-	s.Type = cmp.Or(map[string]string{"textbox": "string", "checkbox": "boolean"}[p.Type], "number")
+	s.Type = map[string]any{"textbox": "string", "checkbox": "boolean", "number": "number", "slider": "number"}[p.Type]
 	_, s.Enum = p.choices()
 	return field{Name: p.Props.Label, Required: true, Schema: s}
 }
@@ -83,24 +96,13 @@ func (p gradioComponent) choices() (names []string, values []any) {
 	return names, values
 }
 
-// checkboxValues maps common spellings of yes and no to a checkbox state.
-var checkboxValues = map[string]bool{
-	"1": true, "true": true, "t": true, "yes": true, "y": true, "on": true,
-	"0": false, "false": false, "f": false, "no": false, "n": false, "off": false,
-}
-
-// value converts v to the type that the input expects. Gradio does not convert, and in Python the string "False" is true.
-func (p gradioComponent) value(v ml.Value) (any, error) {
+// value returns the input's choice that v stands for, or v itself if the input has no choices.
+func (p gradioComponent) value(v any) (any, error) {
 	names, values := p.choices()
 	switch {
-	case p.Type == "checkbox" && v.IsUnknown():
+	case p.Type == "checkbox" && v == nil:
 		return p.Props.Value == true, nil // use the checkbox's default state
-	case p.Type == "checkbox":
-		if yes, ok := checkboxValues[ml.LabelKey(v.String())]; ok {
-			return yes, nil
-		}
-		return nil, refuse("%.100s takes yes or no, not %.100q", p.Props.Label, v)
-	case len(values) == 0 || v.IsUnknown():
+	case len(values) == 0 || v == nil:
 		return v, nil
 	}
 	var written []string
@@ -108,51 +110,59 @@ func (p gradioComponent) value(v ml.Value) (any, error) {
 		written = append(written, valueOf(value).String())
 	}
 	for _, spellings := range [][]string{written, names} {
-		if i := ml.MatchLabel(spellings, v.String()); i >= 0 {
+		if i := ml.MatchLabel(spellings, textOf(v)); i >= 0 {
 			return values[i], nil
 		}
 	}
 	if p.Props.TakesOthers {
 		return v, nil
 	}
-	return nil, refuse("%.100s takes %.200s, not %.100q", p.Props.Label, strings.Join(names, ", "), v)
+	return nil, refuse("%.100s takes %.200s, not %.100q", p.Props.Label, strings.Join(names, ", "), textOf(v))
 }
 
 func (gradio) kind() string   { return "gradio" }
 func (gradio) batchSize() int { return 1 }
 
-func (g gradio) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
-	if len(rows[0]) != len(g.inputs) {
-		return nil, refuse("the Gradio app has %d inputs, not %d", len(g.inputs), len(rows[0]))
+func (g gradio) ask(ctx context.Context, base endpoint, b batch) ([]any, error) {
+	if len(b.rows[0]) != len(g.inputs) {
+		return nil, refuse("the Gradio app has %d inputs, not %d", len(g.inputs), len(b.rows[0]))
 	}
-	values := make([]any, len(rows[0]))
-	for i, v := range rows[0] {
+	values := make([]any, len(b.rows[0]))
+	for i, v := range b.rows[0] {
 		var err error
 		if values[i], err = g.inputs[i].value(v); err != nil {
 			return nil, err
 		}
 	}
 	var reply struct {
-		Data  []any
+		Data  json.RawMessage
 		Event string `json:"event_id"`
 	}
 	err := base.Call(ctx, g.address.String(), "", map[string]any{"data": values}, &reply)
 	if err == nil && reply.Event != "" { // since Gradio 4, requests are queued and the result is fetched separately
 		reply.Data, err = g.result(ctx, base, reply.Event)
 	}
-	if err != nil || len(reply.Data) == 0 {
+	data, _ := decode(reply.Data).([]any)
+	if err != nil || len(data) == 0 {
 		return nil, cmp.Or(err, refuse("the Gradio app answers without a prediction"))
 	}
-	if label, ok := reply.Data[0].(map[string]any); ok && label["confidences"] != nil { // the output is a gr.Label
-		label["probabilities"] = label["confidences"]
+	outputs := make([]output, min(len(data), 100))
+	for i := range outputs {
+		if label, ok := data[i].(map[string]any); ok && label["confidences"] != nil { // the output is a gr.Label
+			label["probabilities"] = label["confidences"]
+		}
+		outputs[i].value = data[i]
+		if i < len(g.outputs) {
+			outputs[i].name = g.outputs[i].Props.Label
+		}
 	}
-	return reply.Data[:1], nil
+	return []any{outputs}, nil
 }
 
 var lastEvent = regexp.MustCompile(`(?m)^event: (complete|error)\s+data: (.*)`)
 
 // result waits for the outputs of the queued request with this event ID.
-func (g gradio) result(ctx context.Context, base endpoint, event string) ([]any, error) {
+func (g gradio) result(ctx context.Context, base endpoint, event string) (json.RawMessage, error) {
 	events, err := base.send(ctx, g.address.JoinPath(url.PathEscape(event)).String(), "", nil)
 	last := lastEvent.FindSubmatch(events)
 	if last == nil {
@@ -162,6 +172,5 @@ func (g gradio) result(ctx context.Context, base endpoint, event string) ([]any,
 		words := cmp.Or(errorMessage(last[2]), "its own terminal shows the error")
 		return nil, &refusal{status: http.StatusInternalServerError, reason: "the Gradio app fails: " + words, kind: explained}
 	}
-	outputs, _ := decode(last[2]).([]any)
-	return outputs, nil
+	return last[2], nil
 }

@@ -36,7 +36,7 @@ func TestGradioGetsTheValuesThatItsInputsTake(t *testing.T) {
 	for input, sent := range map[string]map[string]string{ // the app answers with the JSON that it got
 		`"type":"checkbox","props":{"label":"x"}`: {
 			"Y": "true", "true": "true", "YES": "true", "1.0": "true", "n": "false", "False": "false", "0": "false",
-			"": "false", "sometimes": `x takes yes or no, not "sometimes"`, "2": `x takes yes or no, not "2"`,
+			"": "false", "sometimes": `x must be True or False, not "sometimes"`, "2": `x must be True or False, not "2"`,
 		},
 		`"type":"radio","props":{"label":"x","choices":[["1","1"],["Female","Female"]]}`: {
 			"1": `"1"`, "female": `"Female"`, "male": `x takes 1, Female, not "male"`,
@@ -74,7 +74,8 @@ func TestInputsWithOtherNamesArePairedOnTheTable(t *testing.T) {
 		if err != nil || !strings.Contains(strings.Join(m.Notes(), ""), "It gets Fare as") {
 			t.Fatalf("%v; before the trial, the notes are %q", err, m.Notes())
 		}
-		m, note := m.Pair(t.Context(), table)
+		m = mustOpen(t, url, Options{Labels: table.Labels, Columns: table.Columns, Table: table})
+		note := m.Pairing()
 		if !strings.Contains(note, `Fare as "Ticket price"`) || m.Notes() != nil {
 			t.Errorf("it says %q, and then %q", note, m.Notes())
 		}

@@ -82,6 +82,9 @@ func normalize(scores []float64) []float64 {
 	if slices.Min(scores) < 0 || math.Abs(sum-1) > 0.02 && math.Abs(sum-100) > 2 {
 		return nil
 	}
+	if math.Abs(sum-1) < 1e-6 {
+		return scores
+	}
 	out := make([]float64, len(scores))
 	for i, x := range scores {
 		out[i] = x / sum

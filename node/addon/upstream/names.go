@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"caucus/ml"
 	"caucus/ml/groups"
@@ -57,7 +56,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		if found == rightOrder {
 			return irisModel, adoptionNote(mate.Name, before, irisModel.Card())
 		}
-		named := own.Named(mate.Card)
+		named := withNamesOf(ctx, own, mate.Card)
 		after := named.Card()
 		if isNumbered(after.Columns) && !isNumbered(mate.Card.Columns) {
 			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d columns have no names, and %s has others. %s", len(after.Columns), mate.Name, namingAdvice))
@@ -83,12 +82,29 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 			namingAdvice, mate.Name, columnList(after))
 	}
 	for _, mate := range unconfirmed {
-		if named := own.Named(mate.Card); !wrong[columnList(named.Card())] {
+		if named := withNamesOf(ctx, own, mate.Card); !wrong[columnList(named.Card())] {
 			return named, adoptionNote(mate.Name, before, named.Card()) +
 				". Warning: its answers do not confirm this order, and in another one its votes are wrong"
 		}
 	}
 	return nil, note
+}
+
+// withNamesOf is like own.Named. A server without names was assumed to have four columns, but may have ignored some of them.
+// So it is tried again if the team has fewer.
+func withNamesOf(ctx context.Context, own Nameless, team ml.Card) ml.Model {
+	named := own.Named(team)
+	s, isServer := named.(*Server)
+	if columns := named.Card().Columns; !isServer || !isNumbered(columns) || len(team.Columns) >= len(columns) {
+		return named
+	}
+	narrower := *s
+	narrower.state = &state{}
+	narrower.Probe(ctx, probeTimeout)
+	if f := narrower.format.Load(); f == nil || f.ignoresRow {
+		return named
+	}
+	return &narrower
 }
 
 func columnList(card ml.Card) string { return strings.Join(ml.Names(card.Columns), ",") }
@@ -99,7 +115,7 @@ func isPositional(ctx context.Context, m ml.Model) bool {
 		return false
 	}
 	if m, ok := m.(*Server); ok {
-		m.Probe(ctx, 20*time.Second)
+		m.Probe(ctx, probeTimeout)
 		if f := m.format.Load(); f == nil || !isNumbered(f.columns) {
 			return false // the server takes named columns, or no request has worked yet, perhaps for lack of names
 		}

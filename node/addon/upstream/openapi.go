@@ -39,6 +39,7 @@ type schema struct {
 	Properties   fields
 	AnyOf, AllOf []schema
 	Required     []string
+	Orient       string // of a BentoML dataframe: records or columns
 
 	Default, Example                   any
 	Minimum, Maximum                   any
@@ -58,7 +59,7 @@ func (s schema) allowed(v ml.Value, large bool) ml.Value {
 	case len(s.Enum) > 0:
 		return valueOf(s.Enum[0])
 	case s.Type == "string":
-		return cmp.Or(valueOf(s.Example), valueOf(s.Default), ml.Text(v.String()))
+		return cmp.Or(valueOf(s.Example), valueOf(s.Default), ml.Text(v.Original()))
 	case !isNumber && s.Type == nil:
 		return v
 	}
@@ -70,6 +71,16 @@ func (s schema) allowed(v ml.Value, large bool) ml.Value {
 		x = high
 	}
 	return ml.Number(min(max(x, low), high))
+}
+
+// categories returns the strings among the allowed values.
+func (s schema) categories() (list []string) {
+	for _, value := range s.Enum {
+		if category, ok := value.(string); ok {
+			list = append(list, category)
+		}
+	}
+	return list
 }
 
 // limit returns a schema's lowest (side -1) or highest (side 1) allowed number, given its inclusive and exclusive bound.
@@ -152,6 +163,10 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 			wrappers, s = append(wrappers, s.Properties[0].Name), d.resolve(s.Properties[0].Schema)
 		case len(s.Properties) > 0:
 			return []candidate{byName(jsonBody{path: path, wrappers: wrappers}, d.resolveAll(s.Properties, s.Required), own)}
+		case s.Type == "dataframe" && s.Orient != "columns":
+			return []candidate{withOwnNames(jsonBody{path: path, wrappers: append(wrappers, "")}, own)}
+		case s.Type == "dataframe" || s.Type == "object":
+			return []candidate{withOwnNames(jsonBody{path: path, wrappers: wrappers, lists: s.Orient == "columns"}, own)}
 		case s.Items != nil && d.isContainer(*s.Items):
 			wrappers, s = append(wrappers, ""), d.resolve(*s.Items)
 		default: // the array may be one row or a list of rows: try both
@@ -161,12 +176,21 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 	return nil
 }
 
+// withOwnNames returns the candidate for a server that takes named columns, but does not list them.
+func withOwnNames(b jsonBody, own []ml.Column) candidate {
+	b.names = ml.Names(own)
+	return candidate{format: b, columns: columnsOf(b.names)}
+}
+
 // resolve follows $ref and takes the first option of anyOf or allOf. It omits fields whose value the server's URL already
 // sets.
 func (d *openAPISpec) resolve(s schema) schema {
 	for range 5 {
 		if options := slices.Concat(s.AnyOf, s.AllOf); len(options) > 0 {
 			s = options[0]
+			if s.Type != "array" && slices.ContainsFunc(options[1:], func(o schema) bool { return o.Type == "string" }) {
+				s.Type, s.Enum = nil, nil // a union such as int | str
+			}
 		} else if s.Ref != "" {
 			s = d.Components.Schemas[s.Ref[strings.LastIndex(s.Ref, "/")+1:]]
 		}
@@ -177,7 +201,7 @@ func (d *openAPISpec) resolve(s schema) schema {
 // isContainer reports whether s describes an object, array or tensor, rather than a scalar.
 func (d *openAPISpec) isContainer(s schema) bool {
 	s = d.resolve(s)
-	return len(s.Properties) > 0 || s.Type == "array" || s.Type == "tensor"
+	return len(s.Properties) > 0 || s.Type == "array" || s.Type == "object" || s.Type == "tensor" || s.Type == "dataframe"
 }
 
 // resolveAll returns the fields with their schemas resolved and Required set.
@@ -203,13 +227,8 @@ func (f fields) columns() (columns []ml.Column) {
 		return columnsOf(numbered("feature", 0, len(f)))
 	}
 	for _, field := range f {
-		c := ml.Column{Name: field.Name, Text: field.Schema.Type == "string"}
-		for _, value := range field.Schema.Enum {
-			if word, ok := value.(string); ok {
-				c.Text, c.Values = true, append(c.Values, word)
-			}
-		}
-		columns = append(columns, c)
+		categories := field.Schema.categories()
+		columns = append(columns, ml.Column{Name: field.Name, Text: field.Schema.Type == "string" || categories != nil, Values: categories})
 	}
 	return columns
 }

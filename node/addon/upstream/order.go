@@ -102,37 +102,63 @@ func trialBudget(m ml.Model) (rows, swaps int) {
 }
 
 // betterOrder returns the correlation of m's predictions with the reference answers, and a permutation of the columns that
-// clearly raises it, or nil. It greedily applies the best swap of two columns, up to maxSwaps times.
+// clearly raises it, or nil.
 func (t trial) betterOrder(ctx context.Context, m ml.Model) (baseline float64, order []int) {
-	for i := range t.card.Columns {
-		order = append(order, i)
-	}
-	baseline = t.correlation(ctx, m, order)
+	all := indexes(len(t.card.Columns))
+	baseline = t.correlation(ctx, m, all)
+	return baseline, t.improve(ctx, m, baseline, all, nil)
+}
+
+// improve returns a permutation that clearly raises the correlation above baseline, or nil. It greedily applies the best swap
+// of two movable columns, up to maxSwaps times. In the first step it also tries the guesses.
+func (t trial) improve(ctx context.Context, m ml.Model, baseline float64, movable []int, guesses [][]int) []int {
 	threshold := baseline + min(max(0.6*(1-baseline), minGain), clearGain)
 	if threshold >= 1 {
-		return baseline, nil
+		return nil
 	}
-	best := baseline
+	_, budget := trialBudget(m)
+	best, order := baseline, indexes(len(t.card.Columns))
 	for range maxSwaps {
 		from := order
-		_, swaps := trialBudget(m)
-		for apart := 1; apart < len(from); apart++ {
-			for i := 0; i+apart < len(from) && swaps > 0 && ctx.Err() == nil; i, swaps = i+1, swaps-1 {
-				swapped := slices.Clone(from)
-				swapped[i], swapped[i+apart] = from[i+apart], from[i]
-				if r := t.correlation(ctx, m, swapped); r > best {
-					best, order = r, swapped
-				}
+		for _, other := range append(swapsOf(from, movable, budget), guesses...) {
+			if ctx.Err() != nil {
+				break
+			}
+			if r := t.correlation(ctx, m, other); r > best {
+				best, order = r, other
 			}
 		}
 		if slices.Equal(from, order) || baseline >= minCorrelation { // if the order was plausible, more swaps would only fit noise
 			break
 		}
+		guesses = nil
 	}
 	if best <= threshold {
-		return baseline, nil
+		return nil
 	}
-	return baseline, order
+	return order
+}
+
+// swapsOf returns up to limit copies of order with two movable positions swapped, neighbours first.
+func swapsOf(order, movable []int, limit int) (all [][]int) {
+	for apart := 1; apart < len(movable); apart++ {
+		for i := 0; i+apart < len(movable) && len(all) < limit; i++ {
+			a, b := movable[i], movable[i+apart]
+			swapped := slices.Clone(order)
+			swapped[a], swapped[b] = order[b], order[a]
+			all = append(all, swapped)
+		}
+	}
+	return all
+}
+
+// indexes returns 0, 1, ..., n-1.
+func indexes(n int) []int {
+	list := make([]int, n)
+	for i := range list {
+		list[i] = i
+	}
+	return list
 }
 
 // correlation predicts the trial's rows with permuted columns, and correlates the result with the reference answers. It

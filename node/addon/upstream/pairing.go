@@ -1,64 +1,76 @@
 package upstream
 
 import (
-	"context"
 	"fmt"
-	"math/rand/v2"
+	"slices"
 	"strings"
-	"time"
 
 	"caucus/ml"
-	"caucus/ml/dataset"
-	"caucus/ml/table"
 )
 
-// This file handles servers whose input names match none of the table's column names, such as "Ticket price" for Fare.
-// Columns are then paired with inputs by position.
+// This file pairs the user's columns with a server's inputs, which may have other names, such as "Ticket price" for Fare.
 
-// pairing returns a note that lists which column is sent as which server input, or "" if they are matched by name.
-func (s *Server) pairing() string {
-	f, own := s.format.Load(), s.given.Columns
-	if f == nil || len(own) < 2 || isNumbered(f.columns) || !canName(own, f.columns) || sameOrder(own, f.columns) {
-		return ""
+// pairColumns returns the column for each of the server's inputs. Equal names are paired first. If as many of the user's
+// columns as inputs remain, they are paired in order. An input without a partner is a column of its own.
+func (f *candidate) pairColumns(own []ml.Column) []ml.Column {
+	if isNumbered(own) {
+		return f.columns
 	}
-	if _, isNode := f.format.(caucus); isNode {
-		return ""
+	if len(own) == len(f.columns) && (sameOrder(own, f.columns) || countCommon(own, f.columns) == 0) {
+		return own
 	}
-	var pairs []string
-	for i, c := range own[:min(len(own), 20)] {
-		pairs = append(pairs, fmt.Sprintf("%s as %.60q", c.Name, f.columns[i].Name))
+	columns, unused := slices.Clone(f.columns), slices.Clone(own)
+	var unpaired []int
+	for j, c := range columns {
+		k := ml.FindName(ml.Names(unused), c.Name)
+		if k < 0 {
+			unpaired = append(unpaired, j)
+			continue
+		}
+		if unused[k].Text || unused[k].Min < unused[k].Max { // it has more than a name
+			columns[j] = unused[k]
+			columns[j].Name = c.Name
+		}
+		unused = slices.Delete(unused, k, k+1)
 	}
-	return fmt.Sprintf("the server has other names. It gets %s. If that is wrong, name your columns in its order, "+
-		"with --feature-names", strings.Join(pairs, ", "))
-}
-
-// Pair finds out which table column belongs to which server input when their names do not match. It has the server predict
-// rows of data in several column orders, and returns a Server that uses the clearly best one, and a note for the user. A
-// remote server is not tested; Notes then tells the user the assumed order.
-func (s *Server) Pair(ctx context.Context, data *dataset.Dataset) (paired *Server, note string) {
-	rows, swaps := trialBudget(s)
-	if s.ordered || s.pairing() == "" || swaps == 0 {
-		return s, ""
-	}
-	t := trial{card: s.given}
-	for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(data.Len())[:min(rows, data.Len())] {
-		t.rows = append(t.rows, data.Row(i))
-		if s.given.Number != nil {
-			t.answers = append(t.answers, ml.Prediction{Number: data.Numbers[i]})
-		} else {
-			t.answers = append(t.answers, ml.Prediction{Label: ml.MatchLabel(s.given.Labels, data.Answer(i))})
+	isOptional := func(j int) bool { return f.fields != nil && !f.fields[j].Required } // it may be a setting, such as a threshold
+	if len(unpaired) == len(unused) && !slices.ContainsFunc(unpaired, isOptional) {
+		for k, j := range unpaired {
+			columns[j] = unused[k]
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	baseline, better := t.betterOrder(ctx, s)
-	s.problem.Store("") // clear errors caused by trying wrong orders
-	if better == nil && (baseline < clearGain || ctx.Err() != nil) {
-		return s, "" // no column order predicts the table's answers well
+	return columns
+}
+
+// byPosition returns the indexes of the user's columns that the server does not get under their own name.
+func (s *Server) byPosition(f *candidate) (list []int) {
+	if isNumbered(s.given.Columns) || is[caucus](f) {
+		return nil
 	}
-	copied := *s
-	if copied.ordered = true; better != nil {
-		copied.given.Columns = table.Pick(s.given.Columns, better)
+	names := append(ml.Names(f.columns), f.fields.names()...)
+	for j, c := range s.cardOf(f).Columns {
+		if ml.FindName(names, c.Name) < 0 {
+			list = append(list, j)
+		}
 	}
-	return &copied, copied.pairing()
+	return list
+}
+
+// Pairing returns a note that lists the columns which are sent under another name, or "". Once the order is confirmed, Notes
+// no longer has it.
+func (s *Server) Pairing() string {
+	f := s.format.Load()
+	if f == nil || s.ordered || len(f.columns) < 2 || isNumbered(f.columns) {
+		return ""
+	}
+	columns := s.cardOf(f).Columns
+	var pairs []string
+	for _, j := range s.byPosition(f) {
+		pairs = append(pairs, fmt.Sprintf("%s as %.60q", columns[j].Name, f.columns[j].Name))
+	}
+	if pairs == nil {
+		return ""
+	}
+	return fmt.Sprintf("the server has other names. It gets %s. If that is wrong, name your columns in its order, "+
+		"with --feature-names", strings.Join(pairs[:min(len(pairs), 20)], ", "))
 }

@@ -39,13 +39,11 @@ func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, no
 		if err != nil || truth < 0 {
 			continue
 		}
-		s.Add(1)
 		tried++
-		said, err := g.ask(ctx, s.base, []ml.Row{{ml.Text(cell)}})
+		a, err := s.askOne(ctx, g, ml.Row{ml.Text(cell)})
 		if err != nil {
 			continue // a failed request counts as a wrong answer
 		}
-		a, _ := parseAnswer(said[0], card) // an unreadable answer becomes an abstention below
 		for k, n := range all {
 			p := n.apply(a).toClass(card.Labels)
 			scoresAgree := p.Probabilities == nil || p.Probabilities[truth] == slices.Max(p.Probabilities)

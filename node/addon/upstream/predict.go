@@ -28,21 +28,27 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	if len(rows[0]) != format.width {
 		return nil, refuse("%s predicts from %d values, not from %d", s.base.Host, format.width, len(rows[0]))
 	}
-	// Put rows with missing values last: many servers refuse a whole batch because of one missing value.
-	var order []int
-	for _, gap := range []bool{false, true} {
-		for i, row := range rows {
-			if slices.ContainsFunc(row, ml.Value.IsUnknown) == gap {
-				order = append(order, i)
-			}
+	predictions = make([]ml.Prediction, len(rows))
+	converter, values := s.converter(format), make([][]any, len(rows))
+	var complete, incomplete []int
+	for i, row := range rows {
+		values[i], err = converter.row(row)
+		switch {
+		case err != nil:
+			predictions[i].Abstain = err.Error()
+		case slices.Contains(values[i], nil):
+			incomplete = append(incomplete, i)
+		default:
+			complete = append(complete, i)
 		}
 	}
-	sorted, answers := table.Pick(rows, order), make([]ml.Prediction, len(rows))
+	// Put rows with missing values last: many servers refuse a whole batch because of one missing value.
+	order := append(complete, incomplete...)
+	sorted, answers := batch{converter.inputs, table.Pick(values, order)}, make([]ml.Prediction, len(order))
 	err = InBatches(answers, format.batchSize(), func(start, end int) error {
 		budget := bisectBudget
-		return s.ask(ctx, format, sorted[start:end], answers[start:end], &budget)
+		return s.ask(ctx, format, sorted.slice(start, end), answers[start:end], &budget)
 	})
-	predictions = make([]ml.Prediction, len(rows))
 	for i, index := range order {
 		predictions[index] = answers[i]
 	}
@@ -77,16 +83,16 @@ func abstain(answers []ml.Prediction, err error) {
 	}
 }
 
-// ask fills answers with the server's predictions for rows. If the server refuses the batch, ask bisects it to isolate the
+// ask fills answers with the server's predictions for b. If the server refuses the batch, ask bisects it to isolate the
 // bad rows, using at most *budget extra requests. An error means that the server is unreachable or crashed.
-func (s *Server) ask(ctx context.Context, f *candidate, rows []ml.Row, answers []ml.Prediction, budget *int) error {
-	s.Add(len(rows))
-	said, err := f.ask(ctx, s.base, rows)
+func (s *Server) ask(ctx context.Context, f *candidate, b batch, answers []ml.Prediction, budget *int) error {
+	s.Add(len(b.rows))
+	said, err := f.ask(ctx, s.base, b)
 	no := asRefusal(err)
-	if half := len(rows) / 2; no != nil && no.kind > noRoute && !no.busy && half > 0 && *budget > 1 {
+	if half := len(b.rows) / 2; no != nil && no.kind > noRoute && !no.busy && half > 0 && *budget > 1 {
 		*budget -= 2
-		first := s.ask(ctx, f, rows[:half], answers[:half], budget)
-		second := s.ask(ctx, f, rows[half:], answers[half:], budget)
+		first := s.ask(ctx, f, b.slice(0, half), answers[:half], budget)
+		second := s.ask(ctx, f, b.slice(half, len(b.rows)), answers[half:], budget)
 		switch {
 		case first != nil && second != nil:
 			return first
@@ -105,12 +111,17 @@ func (s *Server) ask(ctx context.Context, f *candidate, rows []ml.Row, answers [
 		return nil
 	}
 	card := s.Card()
+	labelOnly := !card.TakesFile() && f.scoresContradict(card.Labels)
 	for i := range said {
-		if a, err := parseAnswer(said[i], card); err != nil {
+		a, err := parseAnswer(said[i], card)
+		if err != nil {
 			answers[i].Abstain = err.Error()
-		} else {
-			answers[i] = f.numbering.apply(a).toPrediction(card)
+			continue
 		}
+		if labelOnly {
+			a.scores = nil
+		}
+		answers[i] = f.numbering.apply(a).toPrediction(card)
 	}
 	return nil
 }

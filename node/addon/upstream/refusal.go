@@ -14,14 +14,15 @@ import (
 
 // A refusal is the error for a server that is reachable, but whose reply has no usable prediction.
 type refusal struct {
-	status  int
-	reason  string
-	kind    refusalKind
-	busy    bool          // the server is overloaded or rate-limited, so a retry may succeed
-	hasForm bool          // the reply is an HTML page with a form
-	wait    time.Duration // the server's Retry-After delay, or 0
-	missing fields        // the fields that FastAPI reported as missing
-	inURL   bool          // the missing fields belong in the query string, not in the body
+	status    int
+	reason    string
+	kind      refusalKind
+	busy      bool          // the server is overloaded or rate-limited, so a retry may succeed
+	hasForm   bool          // the reply is an HTML page with a form
+	wait      time.Duration // the server's Retry-After delay, or 0
+	missing   fields        // the fields that FastAPI reported as missing
+	inURL     bool          // the missing fields belong in the query string, not in the body
+	signature fields        // the columns that MLflow reported
 }
 
 // refusalKind classifies a refusal. Higher values tell the user more about what is wrong.
@@ -58,7 +59,7 @@ func refuse(format string, values ...any) error {
 
 // parseRefusal builds a refusal from a response with an error status and its body, text.
 func parseRefusal(resp *http.Response, text []byte) *refusal {
-	no := &refusal{status: resp.StatusCode, kind: statusOnly}
+	no := &refusal{status: resp.StatusCode, kind: statusOnly, signature: signatureIn(text)}
 	message := errorMessage(text)
 	var fastAPI struct {
 		Detail []struct {

@@ -36,8 +36,8 @@ type rawBody struct {
 	body        []byte
 }
 
-func (u upload) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
-	file, err := picture.Content(rows[0].At(0).String())
+func (u upload) ask(ctx context.Context, base endpoint, b batch) ([]any, error) {
+	file, err := picture.Content(textOf(b.rows[0][0]))
 	if err != nil {
 		return nil, refuse("%v", err)
 	}

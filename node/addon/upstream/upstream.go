@@ -8,6 +8,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,28 +16,32 @@ import (
 
 	"caucus/cluster/machine"
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/picture"
 )
 
 // Options describe the model, for servers that cannot describe it themselves.
 type Options struct {
-	Target   string         // name of the column that the model predicts
-	Labels   []string       // class names, in the order of the model's class indexes
-	Number   *ml.NumberCard // set instead of Labels for a regression model
-	Columns  []ml.Column    // input columns, in the order that the model expects
-	Ordered  bool           // the user gave the order of Columns; if false, it may just be a table's order
-	Pictures []picture.File // the model's training pictures
+	Target   string           // name of the column that the model predicts
+	Labels   []string         // class names, in the order of the model's class indexes
+	Number   *ml.NumberCard   // set instead of Labels for a regression model
+	Columns  []ml.Column      // input columns, in the order that the model expects
+	Ordered  bool             // the user gave the order of Columns; if false, it may just be a table's order
+	Pictures []picture.File   // the model's training pictures
+	Table    *dataset.Dataset // the model's training table, or nil
 
 	Machine *machine.Machine // provides the network connections; nil means this computer
 }
 
 // Server is an ml.Model that sends its rows to an external model server over HTTP.
 type Server struct {
-	base     endpoint
-	given    ml.Card // the card built from Options
-	names    ml.Card // labels, columns and target adopted from a teammate
-	ordered  bool    // given.Columns are known to be in the order that the server expects
-	pictures []picture.File
+	base        endpoint
+	given       ml.Card // the card built from Options
+	names       ml.Card // labels, columns and target adopted from a teammate
+	ordered     bool    // given.Columns are known to be in the order that the server expects
+	pictures    []picture.File
+	table       *dataset.Dataset
+	tableInputs func() []ml.Input
 	*state
 	*SendCounter
 }
@@ -49,6 +54,8 @@ type state struct {
 	failed  atomic.Pointer[failure]
 }
 
+const probeTimeout = 20 * time.Second
+
 // Open returns the model behind a URL such as http://localhost:5000. It fails only if the URL is invalid. An unreachable
 // server is reported by Notes, and votes as soon as it is up.
 func Open(ctx context.Context, address string, o Options) (*Server, error) {
@@ -56,12 +63,23 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	removeExampleRow(base, o.Columns)
 	s := &Server{base: endpoint{base, NewClient(o.Machine, base)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: RemoteHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // assume the four Iris features, the most common case
 	}
-	s.Probe(ctx, 20*time.Second)
+	timeout := probeTimeout
+	if o.Table != nil {
+		s.table, s.tableInputs = o.Table, sync.OnceValue(o.Table.Inputs)
+		timeout += verifyTimeout
+	}
+	s.Probe(ctx, timeout)
+	if f := s.format.Load(); f != nil && f.betterOrder != nil && !isNumbered(f.columns) {
+		// Pairing inputs that have other names was a guess, so take the better one while nobody has seen the card.
+		s.given.Columns = f.betterOrder
+		f.order, f.betterOrder = rightOrder, nil
+	}
 	return s, nil
 }
 
@@ -89,18 +107,20 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	if c, ok := f.format.(caucus); ok {
 		card = c.card
 		card.Asks = cmp.Or(s.given.Asks, card.Asks) // the host that gets the rows; a local Caucus node may forward them to one
-	} else if f.columns != nil && !canName(card.Columns, f.columns) {
-		card.Columns = f.columns
-		if slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {
+	} else if f.columns != nil {
+		card.Columns = f.pairColumns(card.Columns)
+		if isNumbered(s.given.Columns) && slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {
 			card.Columns = names.Columns // the teammate's columns have more detail, such as typical values
 		}
+	} else if isNumbered(card.Columns) {
+		card.Columns = columnsOf(numbered("feature", 0, f.width))
 	}
 	card.Kind = f.kind()
 	if f.batchSize() == 1 && card.Asks != "" {
 		card.MaxRows = 100 // each row costs a request, and tunnels such as ngrok limit requests
 	}
 	fit := countCommon(card.Columns, names.Columns) > 0 || len(names.Columns) == 0
-	if _, tensors := f.format.(openInference); tensors || isNumbered(card.Columns) { // generic names: compare only the count
+	if is[openInference](f) || isNumbered(card.Columns) { // generic names: compare only the count
 		fit = fit || len(card.Columns) == len(names.Columns)
 	}
 	if !fit {
@@ -109,28 +129,23 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	return WithNames(card, names)
 }
 
-// canName reports whether the server's columns can be paired by position with names, the columns given by the user. The two
-// lists must have the same names in the same order, or no name in common. Anything between suggests a different order.
-func canName(names, columns []ml.Column) bool {
-	return len(names) == len(columns) && !isNumbered(names) && (countCommon(names, columns) == 0 || sameOrder(names, columns))
-}
-
 func sameOrder(a, b []ml.Column) bool {
 	return slices.EqualFunc(a, b, func(a, b ml.Column) bool { return ml.ColumnKey(a.Name) == ml.ColumnKey(b.Name) })
 }
 
-// Notes returns the server's current error or warning for the user, if there is one.
+// Notes returns the server's current error, or else the warnings about its setup.
 func (s *Server) Notes() []string {
 	if problem, _ := s.problem.Load().(string); problem != "" {
 		return []string{problem}
 	}
-	if f := s.format.Load(); f != nil && f.warning != "" {
+	f := s.format.Load()
+	if f == nil {
+		return nil
+	}
+	if f.warning != "" {
 		return []string{f.warning}
 	}
-	if pairing := s.pairing(); pairing != "" && !s.ordered {
-		return []string{pairing}
-	}
-	return nil
+	return s.warnings(f)
 }
 
 func (s *Server) recordError(ctx context.Context, err error) {

@@ -1,0 +1,158 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"caucus/ml"
+)
+
+// This file finds the type that a server expects for each column, and converts rows to these types.
+
+// A batch is the content of one request.
+type batch struct {
+	inputs []ml.Input // one for each column
+	rows   [][]any    // values as ml.Input.Convert returns them
+}
+
+func (b batch) slice(start, end int) batch { return batch{b.inputs, b.rows[start:end]} }
+
+// A converter converts rows for one request format.
+type converter struct {
+	format  *candidate
+	columns []ml.Column
+	inputs  []ml.Input
+}
+
+// converter uses the types that the server declares, and otherwise those of the training table.
+func (s *Server) converter(f *candidate) converter {
+	c := converter{format: f, columns: s.cardOf(f).Columns}
+	for j, column := range c.columns {
+		var in ml.Input
+		if !f.parsed && !is[caucus](f) {
+			in = s.inferredInput(column)
+		}
+		if in.Type == ml.TypeBool && is[query](f) {
+			in.Type = ml.TypeString // a URL has no Booleans, so use the table's spelling
+		}
+		c.inputs = append(c.inputs, f.declaredInput(j, in))
+	}
+	return c
+}
+
+// inferredInput returns a column's type in the training table or, without one, in the model card.
+func (s *Server) inferredInput(c ml.Column) ml.Input {
+	if j := s.tableIndex(c); j >= 0 {
+		return s.tableInputs()[j]
+	}
+	isNotBool := func(category string) bool {
+		_, ok := ml.ParseCell(category).Bool()
+		return !ok
+	}
+	if c.Text && (c.Values == nil || slices.ContainsFunc(c.Values, isNotBool)) {
+		return ml.Input{Type: ml.TypeString}
+	}
+	return ml.Input{}
+}
+
+// tableIndex returns the index of c in the training table, or -1.
+func (s *Server) tableIndex(c ml.Column) int {
+	if s.table == nil || c.Picture {
+		return -1
+	}
+	return ml.Card{Columns: s.table.Columns}.Find(c.Name)
+}
+
+var schemaTypes = map[string]ml.Type{"boolean": ml.TypeBool, "integer": ml.TypeInteger, "number": ml.TypeFloat, "string": ml.TypeString}
+
+// declaredInput overrides in with what the server declares for column j.
+func (f *candidate) declaredInput(j int, in ml.Input) ml.Input {
+	if m, ok := f.format.(openInference); ok {
+		in.Type = cmp.Or(m.declaredType(j), in.Type)
+	}
+	if j >= len(f.fields) {
+		return in
+	}
+	s := f.fields[j].Schema
+	if categories := s.categories(); categories != nil && len(categories) == len(s.Enum) {
+		return ml.NewInput(ml.TypeString, categories)
+	}
+	name, _ := s.Type.(string)
+	in.Type = cmp.Or(schemaTypes[name], in.Type)
+	return in
+}
+
+func (c converter) row(row ml.Row) ([]any, error) {
+	if len(row) != len(c.columns) {
+		return nil, refuse("the model has %d columns, not %d", len(c.columns), len(row))
+	}
+	values := make([]any, len(row))
+	for j, v := range row {
+		var err error
+		if values[j], err = c.value(j, v); err != nil {
+			return nil, refuse("%.100s %v", c.columns[j].Name, err)
+		}
+	}
+	return values, nil
+}
+
+func (c converter) value(j int, v ml.Value) (any, error) {
+	_, isBool := v.Bool()
+	switch f := c.format; {
+	case is[caucus](f) && c.columns[j].Text:
+		v = ml.Text(v.Original()) // only a notebook itself knows all its categories, and whether NA is one
+	case f.parsed, isBool && (is[query](f) || is[caucus](f)):
+		v = v.Parsed()
+	}
+	return c.inputs[j].Convert(v)
+}
+
+// askOne converts a row, and returns the server's answer to it.
+func (s *Server) askOne(ctx context.Context, f *candidate, row ml.Row) (answer, error) {
+	c := s.converter(f)
+	values, err := c.row(row)
+	if err != nil {
+		return answer{}, err
+	}
+	return s.sendOne(ctx, f, batch{c.inputs, [][]any{values}})
+}
+
+func (s *Server) sendOne(ctx context.Context, f *candidate, b batch) (answer, error) {
+	s.Add(1)
+	said, err := f.ask(ctx, s.base, b)
+	if err != nil {
+		return answer{}, err
+	}
+	return parseAnswer(said[0], s.cardOf(f))
+}
+
+// withParsedValues returns variants of the formats that send 60 for "60 months", and "True" for true.
+func withParsedValues(formats []candidate) []candidate {
+	formats = slices.Clone(formats)
+	for i := range formats {
+		formats[i].parsed = true
+	}
+	return formats
+}
+
+// isSentAsParsed reports whether withParsedValues would make no difference for row.
+func (s *Server) isSentAsParsed(row ml.Row) bool {
+	for j, c := range s.Card().Columns {
+		value, _ := s.inferredInput(c).Convert(row[j]) // an error gives nil, which differs
+		if !slices.Equal(toJSON(value), toJSON(row[j])) {
+			return false
+		}
+	}
+	return true
+}
+
+// textOf formats a value for a URL or a form.
+func textOf(value any) string {
+	switch value.(type) {
+	case string, int64:
+		return fmt.Sprint(value)
+	}
+	return valueOf(value).String()
+}

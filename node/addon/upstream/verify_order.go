@@ -1,0 +1,120 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"math/rand/v2"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+const (
+	minTrialRows = 20
+	goodFit      = 0.8 // with this correlation between predictions and target, no other order is tried
+)
+
+// verifyOrder checks the columns that are sent by position. It searches for a better order on one half of some training rows,
+// and tests it on the other half: for a weak model, the best of many orders is often better by chance.
+func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.Column) {
+	movable := s.byPosition(f)
+	if len(movable) < 2 {
+		return untried, nil
+	}
+	m := *s
+	m.state = &state{} // errors for wrong orders are not the server's
+	m.format.Store(f)
+	n, _ := trialBudget(&m)
+	all := s.trainingTrial(m.Card(), n)
+	if len(all.rows) < minTrialRows {
+		return untried, nil
+	}
+	search, holdout := all.halves()
+	given := indexes(f.width)
+	fit := search.correlation(ctx, &m, given)
+	if fit >= goodFit && isNumbered(f.columns) {
+		return rightOrder, nil
+	}
+	better := search.improve(ctx, &m, fit, movable, commonOrders(all.card.Columns, movable))
+	holdoutFit := holdout.correlation(ctx, &m, given)
+	if better != nil && isGain(holdoutFit, holdout.correlation(ctx, &m, better), len(holdout.rows)) {
+		return wrongOrder, table.Pick(all.card.Columns, better)
+	}
+	fit = (fit + holdoutFit) / 2
+	best := slices.MaxFunc(all.card.Columns, func(a, b ml.Column) int { return a.Tells - b.Tells })
+	columnFit := math.Sqrt(float64(best.Tells) / 100)
+	switch {
+	case ctx.Err() != nil:
+		return untried, nil
+	case fit < columnFit/2 && isGain(fit, columnFit, len(all.rows)):
+		return wrongOrder, nil
+	case fit < clearGain:
+		return unsure, nil
+	}
+	return rightOrder, nil
+}
+
+// isGain reports whether one correlation on n rows exceeds another by two standard errors, after Fisher's transformation.
+func isGain(before, after float64, n int) bool {
+	const limit = 0.999 // the transformation of 1 is infinite
+	return math.Atanh(min(after, limit))-math.Atanh(min(before, limit)) > 2*math.Sqrt(2/float64(n-3))
+}
+
+// commonOrders returns orders that a few swaps would not reach: alphabetical, reversed, and shifted by one.
+func commonOrders(columns []ml.Column, movable []int) [][]int {
+	n := len(columns)
+	if len(movable) < n || n < 3 {
+		return nil
+	}
+	sorted, reversed := indexes(n), indexes(n)
+	slices.SortFunc(sorted, func(a, b int) int { return cmp.Compare(columns[a].Name, columns[b].Name) })
+	slices.Reverse(reversed)
+	return [][]int{sorted, reversed, append(indexes(n)[1:], 0), append([]int{n - 1}, indexes(n-1)...)}
+}
+
+// trainingTrial returns up to n training rows with the card's columns, and their targets. It has no rows if the server is on
+// another host, or the table lacks a column.
+func (s *Server) trainingTrial(card ml.Card, n int) trial {
+	t := trial{card: card.Canonical()}
+	t.card.Columns = card.Columns
+	var columns []int
+	for _, c := range card.Columns {
+		columns = append(columns, s.tableIndex(c))
+	}
+	if s.table == nil || card.Asks != "" || slices.Contains(columns, -1) {
+		return t
+	}
+	for _, i := range s.balancedSample(n) {
+		t.rows = append(t.rows, table.Pick(s.table.Cells(i), columns))
+		if s.table.Numbers != nil {
+			t.answers = append(t.answers, ml.Prediction{Number: s.table.Numbers[i]})
+		} else {
+			t.answers = append(t.answers, ml.Prediction{Label: ml.MatchLabel(card.Labels, s.table.Answer(i))})
+		}
+	}
+	t.rows = card.ReadTexts(t.rows)
+	return t
+}
+
+// balancedSample returns the indexes of up to n training rows in random order, with equally many of each class if possible.
+func (s *Server) balancedSample(n int) []int {
+	random := rand.New(rand.NewPCG(1, 2))
+	rows := random.Perm(s.table.Len())
+	if y := s.table.Y; y != nil {
+		seen, rank := make([]int, len(s.table.Labels)), make([]int, len(rows))
+		for _, i := range rows {
+			rank[i] = seen[y[i]]
+			seen[y[i]]++
+		}
+		slices.SortFunc(rows, func(a, b int) int { return rank[a] - rank[b] })
+	}
+	rows = rows[:min(n, len(rows))]
+	return table.Pick(rows, random.Perm(len(rows)))
+}
+
+func (t trial) halves() (first, second trial) {
+	half := len(t.rows) / 2
+	return trial{t.card, t.rows[:half], t.answers[:half]}, trial{t.card, t.rows[half:], t.answers[half:]}
+}

@@ -1,0 +1,26 @@
+"""Flask, which declares no types."""
+from typing import Any
+
+import flask
+import pandas as pd
+
+import loans
+
+mixed = loans.fit()
+numbers = loans.fit("numbers")
+app = flask.Flask(__name__)
+
+
+@app.post("/predict")
+def predict() -> dict[str, Any]:
+    row = pd.DataFrame([flask.request.json])
+    return {"prediction": mixed.predict(row)[0], "probabilities": mixed.predict_proba(row)[0].tolist()}
+
+
+@app.get("/numbers")
+def predict_numbers() -> dict[str, Any]:
+    row = [float(flask.request.args[f"feature{i}"] or "nan") for i in range(3)]
+    return {"prediction": numbers.predict([row])[0]}
+
+
+app.run(port=loans.port())
