@@ -142,6 +142,21 @@ func Given(fs *pflag.FlagSet) Settings {
 	return s
 }
 
+// Files returns the files that the flags name.
+func Files(fs *pflag.FlagSet) (paths []string) {
+	given := Given(fs)
+	for _, name := range namesWith(filePath) {
+		if given[name] != "" && given[name] != Flowers {
+			paths = append(paths, given[name])
+		}
+	}
+	for _, name := range namesWith(fileList) {
+		list, _ := fs.GetStringSlice(name) // ignore the error: not every command has the flag
+		paths = append(paths, list...)
+	}
+	return paths
+}
+
 // absolute makes value an absolute path if the named setting is a file.
 func absolute(name, value string) string {
 	if IsFile(name) && value != "" && value != Flowers {

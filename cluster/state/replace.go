@@ -2,11 +2,10 @@ package state
 
 import (
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -20,16 +19,46 @@ type Disk func(path string, data []byte) error
 // Replace writes a file that only this user can read. After a crash or on a full disk, the old content is
 // still there, and readers see all or nothing.
 func Replace(path string, data []byte) error {
-	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp")
+	return WriteAtomic(path, 0o600, func(temp *os.File) error {
+		_, err := temp.Write(data)
+		return err
+	})
+}
+
+// WriteAtomic calls write on a temporary file. On success it syncs that file, renames it to path, and syncs the directory.
+// For a file that a user has named, use package output, which checks what would be replaced.
+func WriteAtomic(path string, perm fs.FileMode, write func(temp *os.File) error) error {
+	dir, _ := filepath.Split(path)
+	temp, err := os.OpenFile(fmt.Sprintf("%scaucus.%d.tmp", dir, rand.Uint64()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return CannotWrite(path, err)
 	}
 	defer os.Remove(temp.Name()) // clean up after a failure
-	_, err = temp.Write(data)
-	if err = cmp.Or(err, temp.Sync(), temp.Close()); err != nil {
+	if err := write(temp); err != nil {
+		temp.Close()
+		if _, isDisk := errors.AsType[*fs.PathError](err); isDisk {
+			return CannotWrite(path, err)
+		}
+		return err
+	}
+	if err := cmp.Or(temp.Sync(), temp.Close()); err != nil {
 		return CannotWrite(path, err)
 	}
-	return CannotWrite(path, Rename(temp.Name(), path))
+	if err := Rename(temp.Name(), path); err != nil {
+		return CannotWrite(path, err)
+	}
+	SyncParent(path)
+	return nil
+}
+
+// SyncParent flushes the directory that contains path, so that a new name survives a power cut. It reports no error: the file
+// is in place by now, and Windows and some network file systems cannot sync a directory.
+func SyncParent(path string) {
+	parent, _ := filepath.Split(path)
+	if dir, err := os.Open(parent + "."); err == nil {
+		_ = dir.Sync()
+		dir.Close()
+	}
 }
 
 // Rename renames a file. On Windows it retries for a second, because renaming fails there while another program, such as a
@@ -67,28 +96,6 @@ func removeHalfWritten(folder string) {
 			os.Remove(filepath.Join(folder, file.Name()))
 		}
 	}
-}
-
-// Save writes a file that a user has asked for, with the usual permissions. It calls write on a temporary file, and renames
-// that to path only on success, so an existing file survives a full disk. No other file in the folder is touched.
-func Save(path string, write func(io.Writer) error) error {
-	temp := filepath.Join(filepath.Dir(path), "caucus-"+rand.Text()+".tmp")
-	file, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	if err != nil {
-		return CannotWrite(path, err)
-	}
-	defer os.Remove(temp) // clean up after a failure
-	if err := write(file); err != nil {
-		file.Close()
-		if _, isDisk := errors.AsType[*fs.PathError](err); isDisk {
-			return CannotWrite(path, err)
-		}
-		return err
-	}
-	if err := cmp.Or(file.Sync(), file.Close()); err != nil {
-		return CannotWrite(path, err)
-	}
-	return CannotWrite(path, Rename(temp, path))
 }
 
 // Exists reports whether there is a file or folder at path.

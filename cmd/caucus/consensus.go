@@ -41,6 +41,9 @@ A model file or a packed team answers without a running node.`,
   caucus consensus rose.jpg
   caucus consensus team.caucus new.csv --save out.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if file.Save != "" {
+				file.Protected = protectedFiles(append([]string{file.Data, file.Like}, args...))
+			}
 			if (len(args) > 1 || len(args) == 1 && file.Data != "") && namesModel(args[0]) {
 				if a.node != "" {
 					return usageError("%s answers by itself: leave out --node", args[0])

@@ -16,6 +16,7 @@ import (
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/node/addon/evaluate/report"
+	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 
@@ -97,7 +98,7 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 	if !e.showsOnlyBoard(reply) && !strings.EqualFold(filepath.Ext(e.save), ".csv") {
 		saved.Board = nil
 	}
-	return reply, saveReport(saved, e.columns, e.save)
+	return reply, saveReport(saved, e.columns, e.save, e.data.file)
 }
 
 // showsOnlyBoard reports whether to show only the hidden test's leaderboard, without the scores on this node's own rows.
@@ -108,7 +109,7 @@ func (e *evaluateOptions) showsOnlyBoard(reply api.Evaluation) bool {
 	return reply.Board != nil && !hasFlag && (reply.Board.IsMain || reply.Joint.Counted == 0)
 }
 
-func saveReport(e api.Evaluation, columns report.Columns, path string) error {
+func saveReport(e api.Evaluation, columns report.Columns, path string, inputs ...string) error {
 	ending := strings.ToLower(filepath.Ext(path))
 	page, err := report.File(e, columns, ending, version(), time.Now())
 	if errors.Is(err, report.ErrNothing) {
@@ -117,8 +118,12 @@ func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 	} else if errors.Is(err, report.ErrNoBoard) {
 		return terminal.WithCode(terminal.ExitUsage, err)
 	}
+	kind := output.Report
+	if ending == ".csv" {
+		kind = output.Scores
+	}
 	if err == nil {
-		err = os.WriteFile(path, page, 0o666)
+		err = refusalAsUsageError(outputFile(path, kind, inputs...).SaveBytes(page))
 	}
 	if err == nil && ending == ".csv" {
 		say("Saved %s.", path)

@@ -8,11 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cluster/state"
 	"caucus/cmd/caucus/host"
 	"caucus/configs"
 	"caucus/ml"
-	"caucus/node/addon/lend"
+	"caucus/node/addon/output"
 )
 
 func exportCommand() *cobra.Command {
@@ -32,14 +31,15 @@ The file has what a lent copy has, and no row. Whoever starts a node with it has
 			if filepath.Ext(save) != ".caucus" {
 				return usageError("name the file to write, with the ending .caucus: --save north.caucus")
 			}
-			if old := configs.StartOf(save, 1024); len(old) > 0 && !lend.IsFile(old) {
-				return fmt.Errorf(`%s is there already, and is no file of "caucus export": choose another name`, save)
+			out := outputFile(save, output.Export, configs.Files(cmd.Flags())...)
+			if err := out.Check(); err != nil {
+				return err
 			}
 			file, err := thisHost.Export(cmd.Context(), &s, cmd.Flags(), strings.TrimSuffix(filepath.Base(save), ".caucus"))
 			if err != nil {
 				return err
 			}
-			if err := state.Replace(save, file); err != nil {
+			if err := out.SaveBytes(file); err != nil {
 				return err
 			}
 			fmt.Printf("Saved %s (%s bytes).\n", save, ml.Thousands(strconv.Itoa(len(file))))

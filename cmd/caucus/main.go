@@ -146,6 +146,7 @@ votes, and anyone can ask for the joint answer.`,
 	add("look", "See what is going on:",
 		hintsCommand(), asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
 	add("more", "More:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
+	root.AddCommand(saveExportCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())

@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/configs"
 	"caucus/node/addon/evaluate/report"
 	"caucus/node/api"
 )
@@ -36,8 +35,6 @@ With the number of a test, it shows its board.`,
 				return usageError(`say which test to save, such as: caucus marks 1 --save marks.csv. "caucus marks" lists them`)
 			case save != "" && !slices.Contains([]string{".html", ".htm", ".csv"}, strings.ToLower(filepath.Ext(save))):
 				return usageError("--save %s: name a file such as marks.csv or board.html", save)
-			case isOtherTable(save):
-				return usageError("--save %s: that file is another table, and would be lost. Name a new one, such as marks-%s.csv", save, args[0])
 			}
 			get := func(ctx context.Context, c *api.Client) (api.Marks, error) { return oneTest(ctx, c, args[0], save) }
 			return ask(cmd, a, get, func(m api.Marks) { showBoard(m.Board) })
@@ -45,15 +42,6 @@ With the number of a test, it shows its board.`,
 	}
 	cmd.Flags().StringVar(&save, "save", "", "also write the board to this `FILE.csv` or FILE.html")
 	return cmd
-}
-
-// isOtherTable reports whether path is an existing CSV file other than a saved leaderboard, and so must not be overwritten.
-func isOtherTable(path string) bool {
-	if !strings.EqualFold(filepath.Ext(path), ".csv") {
-		return false
-	}
-	start := configs.StartOf(path, 64) // if the file cannot be opened, saving it will report the error
-	return len(start) > 0 && !strings.HasPrefix(string(withoutBOM(start)), "rank,name,model,")
 }
 
 func allMarks(ctx context.Context, c *api.Client) ([]api.Marks, error) {

@@ -8,10 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/ml"
-	"caucus/node/addon/pack"
+	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 
@@ -28,19 +26,25 @@ It has your own model and those that teammates lend (--lend). Your node must run
 			if len(args) != 1 {
 				return usageError("name one file to write, such as: caucus pack team.caucus")
 			}
-			if old := configs.StartOf(args[0], 1024); len(old) > 0 && !pack.Is(old) {
-				return fmt.Errorf("%s is there already, and is no packed team: choose another name", args[0])
+			out := outputFile(args[0], output.Pack)
+			if err := out.Check(); err != nil {
+				return err
+			}
+			show := func(p api.Pack) { showPack(args[0], p) }
+			if out.IsStdout() {
+				a.json = false
+				show = func(api.Pack) {}
 			}
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Pack, error) {
 				packed, err := c.Pack(ctx)
 				if err == nil {
-					err = state.Replace(args[0], packed.File)
+					err = out.SaveBytes(packed.File)
 				}
 				if a.json {
 					packed.File = nil
 				}
 				return packed, err
-			}, func(p api.Pack) { showPack(args[0], p) })
+			}, show)
 		},
 	}
 }

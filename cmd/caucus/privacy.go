@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cluster/state"
 	"caucus/cmd/caucus/host"
 	"caucus/configs"
+	"caucus/node/addon/output"
 	"caucus/node/api"
 	"caucus/node/privacy"
 )
@@ -48,7 +48,7 @@ settings of "caucus serve". With a .caucus file, it shows what is in that file.`
 			case err != nil:
 				return err
 			case save != "":
-				return saveSheet(sheet, save)
+				return saveSheet(sheet, outputFile(save, output.PrivacyReport, configs.Files(cmd.Flags())...))
 			case a.json:
 				return printJSON(sheet)
 			}
@@ -70,15 +70,15 @@ func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
 	return c.Privacy(ctx)
 }
 
-func saveSheet(sheet api.Sheet, path string) error {
+func saveSheet(sheet api.Sheet, out output.File) error {
 	var page bytes.Buffer
 	if err := privacy.Page.Execute(&page, sheet); err != nil {
 		return err
 	}
-	if err := state.Replace(path, []byte(clean(page.String()))); err != nil {
+	if err := out.SaveBytes([]byte(clean(page.String()))); err != nil {
 		return err
 	}
-	say("Saved %s. Open it in a browser to print it.", path)
+	say("Saved %s. Open it in a browser to print it.", out.Path)
 	return nil
 }
 

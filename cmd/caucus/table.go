@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,9 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
-	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/output"
 )
 
 func tableCommand() *cobra.Command {
@@ -86,14 +86,10 @@ func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 		say("Note: a spreadsheet would run cells such as %.40q, so they begin with ' in this file. Caucus reads them without it. For another program, leave out --save", escaped)
 	}
 	if plain {
-		text = withoutBOM(text)
+		text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	}
-	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutBOM(old), withoutBOM(text)) {
-		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
+	if bytes.Equal(configs.StartOf(path, int64(len(text))+1), text) {
+		return nil // nothing changes, so this succeeds even if the file has become a node's table
 	}
-	return state.Replace(path, text)
+	return outputFile(path, output.Table(text)).SaveBytes(text)
 }
-
-const byteOrderMark = "\ufeff"
-
-func withoutBOM(file []byte) []byte { return bytes.TrimPrefix(file, []byte(byteOrderMark)) }

@@ -2,15 +2,16 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"caucus/cluster/state"
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml/train"
+	"caucus/node/addon/output"
 )
 
 func trainCommand() *cobra.Command {
@@ -30,6 +31,10 @@ func trainCommand() *cobra.Command {
 			if !cmd.Flags().Changed("model") {
 				settings.Kind = configs.Given(cmd.Flags()).DefaultKind()
 			}
+			out := outputFile(save, output.Model, configs.Files(cmd.Flags())...)
+			if err := out.Check(); err != nil {
+				return err
+			}
 			t, err := thisHost.OpenTable(settings.Data)
 			if err != nil {
 				return err
@@ -39,11 +44,15 @@ func trainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			fmt.Println(strings.Join(describe.About(m.Card(), m, describe.LeftOut{Columns: dropped}), "\n"))
+			summary := os.Stdout
+			if out.IsStdout() {
+				summary = os.Stderr
+			}
+			fmt.Fprintln(summary, strings.Join(describe.About(m.Card(), m, describe.LeftOut{Columns: dropped}), "\n"))
 			if save == "" {
 				return nil
 			}
-			return state.Save(save, m.Save)
+			return out.Save(m.Save)
 		},
 	}
 	settings.TrainFlags(cmd.Flags())

@@ -2,9 +2,9 @@
 
 import base64
 import os
+import subprocess
 import time
 import urllib.parse
-import uuid
 import warnings
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,11 +12,13 @@ from typing import Any
 
 from ._advice import in_python
 from ._cells import names_of, rows_of
+from ._child import program, sentence
 from ._table import count_of
 
 PART_CELLS = 50_000  # the node gets the rows in parts of about this size
 PROGRESS_EVERY = 10.0  # seconds
 TRANSFER_TIMEOUT = 300.0
+EXIT_REFUSED = 2
 NOT_ASKED = "this node lends nothing. Start it with lend=True, or with lend=test for its answers to these rows"
 
 
@@ -58,10 +60,15 @@ class LentRows:
         yield []
 
 
-def with_flag(files: Any) -> str | None:
-    """Return one or more paths as the value of --with, which is a line of CSV."""
+def paths_of(files: Any) -> list[str]:
+    """Return the argument with_, one or more paths, as a list."""
     paths = [files] if isinstance(files, (str, os.PathLike)) else list(files or [])
-    return ",".join('"' + os.path.expanduser(path).replace('"', '""') + '"' for path in paths) or None
+    return [str(Path(path).expanduser().absolute()) for path in paths]
+
+
+def with_flag(paths: list[str]) -> str | None:
+    """Return paths as the value of --with, which is a line of CSV."""
+    return ",".join('"' + path.replace('"', '""') + '"' for path in paths) or None
 
 
 def await_copies(node: Any, with_votes: bool) -> list[str]:
@@ -90,7 +97,17 @@ def tell_holders(holders: list[str]) -> None:
         print('If they are new, stay until a teammate comes, or send a file: node.save("NAME.caucus")')
 
 
-def save(node: Any, file: Any, is_unnamed: bool, not_lent: str) -> None:
+def write_export(path: Path, content: bytes, inputs: list[str]) -> None:
+    """Write a file through the binary, which decides what may be replaced (see cmd/caucus/save.go)."""
+    command = [program(), "save-export", str(path.absolute()), *inputs]
+    no_window = getattr(subprocess, "CREATE_NO_WINDOW", 0)
+    done = subprocess.run(command, input=content, capture_output=True, creationflags=no_window)
+    if done.returncode:
+        error = FileExistsError if done.returncode == EXIT_REFUSED else OSError
+        raise error(sentence(done.stderr.decode(errors="replace")))
+
+
+def save(node: Any, file: Any, is_unnamed: bool, not_lent: str, inputs: list[str]) -> None:
     """Write what a node lends to a file. not_lent says why lending has failed, if it has."""
     path = Path(file).expanduser()
     if path.suffix != ".caucus":
@@ -104,11 +121,6 @@ def save(node: Any, file: Any, is_unnamed: bool, not_lent: str) -> None:
         if "lends nothing" not in str(e):
             raise
         raise RuntimeError(f"There is no copy to save: {not_lent or NOT_ASKED}") from None
-    unfinished = path.with_name(f"{uuid.uuid4().hex}.tmp")
-    try:
-        unfinished.write_bytes(base64.b64decode(reply["file"]))
-        unfinished.replace(path)
-    finally:
-        unfinished.unlink(missing_ok=True)
+    write_export(path, base64.b64decode(reply["file"]), inputs)
     print(f'Saved {reply["name"]} as {path}. Teammates give it to share: with_=["{path.name}"]')
     print(f'To see what is in it: !caucus privacy "{path}"')

@@ -16,7 +16,7 @@ from typing import Any
 
 from ._advice import forget, in_python
 from ._child import Child
-from ._copies import LentRows, await_copies, is_table, save, tell_holders, with_flag
+from ._copies import LentRows, await_copies, is_table, paths_of, save, tell_holders, with_flag
 from ._held_out import HeldOut
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
@@ -88,6 +88,7 @@ def share(
     settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "copy": base64.b64encode(copy).decode()}
     settings.update(here=here, members_only=members_only)
+    with_ = paths_of(with_)
     settings.update(with_=with_flag(with_), child_lent_rows=lent_rows and lent_rows.count)
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
@@ -101,6 +102,7 @@ def share(
         raise
     node.url, _, node.password = started["page"].partition("/#password=")
     node.name, node._unnamed = started["name"], unnamed
+    node._inputs = with_
     if folds:
         folds.start(child.send, started.get("units"))
     _tell(node, voter, started, bool(lent_rows), not_lent)
@@ -168,6 +170,7 @@ class Node(contextlib.AbstractContextManager):
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels
         self._child, self._server, self._folder, self._unnamed = child, server, name, False
+        self._inputs: list[str] = []
         self._not_lent = ""
 
     def __reduce__(self):  # a copy asks the same node, but cannot close it
@@ -206,7 +209,7 @@ class Node(contextlib.AbstractContextManager):
 
     def save(self, file: Any) -> None:
         """Write what this node lends to a file, such as "bo.caucus". Teammates give it to share as with_."""
-        save(self, file, self._unnamed, self._not_lent)
+        save(self, file, self._unnamed, self._not_lent, self._inputs)
 
     def close(self):
         """Leave the team."""

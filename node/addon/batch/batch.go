@@ -17,6 +17,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
+	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 
@@ -30,6 +31,7 @@ type File struct {
 	Sure          bool   // add a column with each prediction's confidence
 	Like          string // path of a sample submission whose format the output should follow
 	Layout        table.Layout
+	Protected     []output.Protected // files that no output may replace
 	Screen
 }
 
@@ -102,7 +104,7 @@ func (j *job) run(ctx context.Context) error {
 	}
 	err = j.predictChunks(ctx)
 	if j.Save != "" && j.out != nil {
-		err = errors.Join(err, j.out.Close())
+		err = errors.Join(err, output.Close(j.out))
 	}
 	for _, note := range j.summary.notes { // print notes even on failure: they may explain the error
 		j.Say("Note: %s", note)
@@ -181,7 +183,7 @@ func (j *job) createOutput() (err error) {
 			return fmt.Errorf("--check needs a file for its notes: %w. Choose another name for --save", err)
 		}
 	}
-	if j.out, err = os.Create(j.csvPath()); err == nil {
+	if j.out, err = j.outputAt(j.csvPath(), output.Predictions).Append(0); err == nil {
 		_, err = j.out.WriteString(j.bom)
 	}
 	return err
@@ -190,24 +192,23 @@ func (j *job) createOutput() (err error) {
 // saveDoubts writes the uncertain rows to a separate CSV file, least certain first.
 func (j *job) saveDoubts() error {
 	path := strings.TrimSuffix(j.Save, filepath.Ext(j.Save)) + "-to-check.csv"
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644) // never overwrite: the user may have edited it
+	doubts := j.summary.leastCertain()
+	rows := [][]string{j.header}
+	for _, d := range doubts {
+		rows = append(rows, d.cells)
+	}
+	err := j.outputAt(path, output.Predictions).Save(func(file io.Writer) error {
+		if _, err := io.WriteString(file, j.bom); err != nil {
+			return err
+		}
+		w := csv.NewWriter(file)
+		w.Comma = j.in.Separator()
+		return w.WriteAll(rows)
+	})
 	if errors.Is(err, os.ErrExist) {
 		return fmt.Errorf("the answers are saved, but %s is there already: move it away for the next --check", path)
 	}
 	if err != nil {
-		return err
-	}
-	file.WriteString(j.bom) // a write error resurfaces in w.Error below
-	w := csv.NewWriter(file)
-	w.Comma = j.in.Separator()
-	w.Write(j.header)
-	doubts := j.summary.leastCertain()
-	for _, d := range doubts {
-		w.Write(d.cells)
-	}
-	w.Flush()
-	if err := cmp.Or(w.Error(), file.Close()); err != nil {
-		os.Remove(path)
 		return fmt.Errorf("the answers are saved, but not the rows to check: %w. Try again with --resume", err)
 	}
 	j.Say("To check: %s in %s, the least certain first.", ml.CountRows(len(doubts)), path)

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/cluster/state"
 	"caucus/ml/table"
+	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 
@@ -24,13 +24,24 @@ func (j *job) csvPath() string {
 	return j.Save
 }
 
+func (j *job) outputAt(path string, kind output.Kind) output.File {
+	return output.File{Path: path, Kind: kind, Protected: j.Protected}
+}
+
 // prepareOutput refuses to overwrite an existing output file. With --resume, it reopens that file for appending.
 func (j *job) prepareOutput() error {
 	path := j.csvPath()
-	switch info, err := os.Stat(path); {
-	case path != j.Save && state.Exists(j.Save):
-		return fmt.Errorf("%s is there already: delete it, or choose another name", j.Save)
-	case err != nil || j.Resume && info.Size() == 0:
+	if isWorkbook(j.Save) {
+		if err := j.outputAt(j.Save, output.Predictions).Check(); err != nil {
+			return err
+		}
+	}
+	resumed := j.outputAt(path, output.Resumed)
+	if err := resumed.Check(); err != nil {
+		return err
+	}
+	switch {
+	case j.outputAt(path, output.Predictions).Check() == nil: // there is nothing to resume
 		return nil
 	case !j.Resume:
 		return fmt.Errorf("%s is there already: delete it, or add --resume to go on with it", path)
@@ -48,11 +59,15 @@ func (j *job) prepareOutput() error {
 	if j.Check && j.journal == nil && end > 0 {
 		j.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)
 	}
-	if err := os.Truncate(path, end); err != nil || end == 0 {
+	file, err := resumed.Append(end)
+	if err != nil {
 		return err
 	}
-	j.out, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
-	return err
+	if end == 0 { // the first reply writes the header again
+		return output.Close(file)
+	}
+	j.out = file
+	return nil
 }
 
 // skipFinished skips the input rows that the output at path already has, and returns the output offset to continue from.

@@ -12,15 +12,16 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/node/addon/output"
 )
 
 func isWorkbook(path string) bool { return strings.EqualFold(filepath.Ext(path), ".xlsx") }
 
 // saveWorkbook converts the finished CSV output to a workbook, saves that atomically, and removes the CSV file.
 func (j *job) saveWorkbook(ctx context.Context) error {
-	if err := state.Save(j.Save, func(file io.Writer) error { return j.writeWorkbook(ctx, file) }); err != nil {
+	out := j.outputAt(j.Save, output.Predictions)
+	if err := out.Save(func(file io.Writer) error { return j.writeWorkbook(ctx, file) }); err != nil {
 		const rest = "has all answers as CSV. To try again, run the same command with --resume"
 		return fmt.Errorf("the workbook is not finished: %w. %s %s", err, j.csvPath(), rest)
 	}

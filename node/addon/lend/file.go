@@ -120,6 +120,9 @@ func CheckRoom(mailed []*Parcel) error {
 	return nil
 }
 
+// Owner returns the id of the node that has signed the parcel.
+func (p *Parcel) Owner() identity.ID { return p.owner }
+
 // Model returns the model or the answers in the parcel.
 func (p *Parcel) Model() ml.Model { return p.model }
 

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"caucus/cmd/caucus/host"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/output"
+)
+
+// outputFile returns the output at path, for a command that reads the given inputs.
+func outputFile(path string, kind output.Kind, inputs ...string) output.File {
+	return output.File{Path: path, Kind: kind, Protected: protectedFiles(inputs)}
+}
+
+// protectedFiles returns the inputs, and the tables of the user's nodes, running or not. It leaves out the nodes' model files,
+// so that a model can be trained again.
+func protectedFiles(inputs []string) (files []output.Protected) {
+	for _, path := range inputs {
+		files = append(files, output.Protected{Path: path, Role: "an input"})
+	}
+	root, err := thisHost.Machine.Folder("nodes")
+	if err != nil {
+		return files // without a home folder, there are no nodes
+	}
+	for _, node := range configs.ReadAll(root) {
+		role := "a table of your node " + cmp.Or(node.Name, node.Folder)
+		for _, setting := range []string{"data", "test", "answers"} {
+			files = append(files, output.Protected{Path: node.Effective[setting], Role: role})
+		}
+	}
+	return files
+}
+
+// refusalAsUsageError gives a refusal to replace a file the exit code of a usage error.
+func refusalAsUsageError(err error) error {
+	if errors.Is(err, fs.ErrExist) {
+		return terminal.WithCode(terminal.ExitUsage, err)
+	}
+	return err
+}
+
+// saveExportCommand writes the file of Python's node.save, so that the rules for saving exist only once.
+func saveExportCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "save-export FILE [INPUT...]",
+		Short:  "Save the exported model on standard input",
+		Hidden: true,
+		Args:   cobra.MinimumNArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			exported, err := io.ReadAll(os.Stdin)
+			if err != nil {
+				return err
+			}
+			path, inputs := args[0], args[1:]
+			if len(inputs) > 0 && hasSameOwner(path, exported) { // with_=glob("*.caucus") includes the notebook's earlier output
+				inputs = nil
+			}
+			out := outputFile(path, output.Export, inputs...)
+			out.Kind.Perm = 0o666 // like any file of a notebook: teammates may read it in a shared folder
+			return refusalAsUsageError(out.SaveBytes(exported))
+		},
+	}
+}
+
+// hasSameOwner reports whether one node has signed both the file at path and exported.
+func hasSameOwner(path string, exported []byte) bool {
+	old, err := host.ReadMail(path)
+	if err != nil {
+		return false
+	}
+	parcel, err := lend.ReadFile(exported)
+	return err == nil && parcel.Owner() == old.Members[0].Owner()
+}

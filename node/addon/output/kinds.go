@@ -1,0 +1,77 @@
+package output
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"io/fs"
+	"regexp"
+
+	"caucus/node/addon/lend"
+	"caucus/node/addon/pack"
+)
+
+// A Kind is a type of output. It recognises files by their content, including those of every earlier release.
+type Kind struct {
+	name    string // completes "FILE is not ..."
+	matches func(io.Reader) bool
+	Perm    fs.FileMode // permissions of a new file, before the umask
+}
+
+// The kinds of output.
+var (
+	Model         = Kind{"a trained model", byStart(isModel), 0o666}
+	Export        = Kind{"an exported model", byStart(lend.IsFile), 0o600}
+	Pack          = Kind{"a packed team", byStart(pack.Is), 0o600}
+	Scores        = Kind{"a saved leaderboard", byStart(scoresHeader.Match), 0o666}
+	Report        = Kind{"an evaluation report", page("evaluation", oldReportTitle), 0o666}
+	PrivacyReport = Kind{"a privacy report", page("privacy", oldPrivacyTitle), 0o600}
+
+	// Predictions replace no file: they look like any other table, and users edit them.
+	Predictions = Kind{"empty", func(io.Reader) bool { return false }, 0o666}
+	// Resumed is for predictions whose rows the caller compares with the input before it appends more.
+	Resumed = Kind{"predictions", func(io.Reader) bool { return true }, 0o666}
+)
+
+const byteOrderMark = "\ufeff"
+
+// Table is the kind of a handed-out table. It replaces only a file with the same rows.
+func Table(csv []byte) Kind {
+	rows := bytes.TrimPrefix(csv, []byte(byteOrderMark))
+	hasSameRows := func(r io.Reader) bool {
+		old := readStart(r, len(byteOrderMark)+len(rows)+1)
+		return bytes.Equal(bytes.TrimPrefix(old, []byte(byteOrderMark)), rows)
+	}
+	return Kind{"the same table", hasSameRows, 0o600}
+}
+
+var (
+	scoresHeader = regexp.MustCompile(`^\x{feff}?rank,name,model,\w+,tries,note\r?\n`)
+	modelStart   = regexp.MustCompile(`^\{"format":"caucus model","version":\d+,"card":`)
+)
+
+func isModel(start []byte) bool {
+	z, err := gzip.NewReader(bytes.NewReader(start))
+	return err == nil && modelStart.Match(readStart(z, 64))
+}
+
+// Before 0.8.0, HTML reports did not name their generator. They are recognised by their head and title.
+const (
+	oldHead         = `content="default-src 'none'; style-src 'unsafe-inline'">\s+<meta name="viewport"[^>]+>\s+`
+	oldReportTitle  = `How well [^<]+ is predicted|[^<]+ keeps as a test|A test that [^<]+`
+	oldPrivacyTitle = `What (leaves|is in) [^<]+`
+)
+
+func page(generator, oldTitle string) func(io.Reader) bool {
+	current := `<meta name="generator" content="Caucus ` + generator + `">`
+	return byStart(regexp.MustCompile(current + `|` + oldHead + `<title>(` + oldTitle + `)</title>`).Match)
+}
+
+func byStart(matches func(start []byte) bool) func(io.Reader) bool {
+	return func(r io.Reader) bool { return matches(readStart(r, 4096)) }
+}
+
+func readStart(r io.Reader, size int) []byte {
+	start, _ := io.ReadAll(io.LimitReader(r, int64(size))) // ignore the error: what cannot be read matches no kind
+	return start
+}
