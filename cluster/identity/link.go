@@ -29,7 +29,7 @@ func ParseToken(s string) (Token, error) {
 		return Token{}, fmt.Errorf("the token in the link has %d characters, and needs 43. Copy the whole link again, once", n)
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(s)
-	if err != nil {
+	if err != nil || len(b) != len(Token{}) { // the decoder skips line breaks
 		return Token{}, errors.New("the token in the link has a wrong letter. Copy the whole link again")
 	}
 	return Token(b), nil

@@ -12,7 +12,7 @@ import (
 )
 
 // stored is a team that 0.3.0 has packed: auto, randforest and linear, each with a third of the flowers.
-func stored(t *testing.T) []byte {
+func stored(t testing.TB) []byte {
 	t.Helper()
 	file, err := os.ReadFile("testdata/format-3.caucus")
 	if err != nil {
