@@ -5,7 +5,7 @@ MARKS_current = not pretrained
 MARKS_oldest = not current
 MARKS_pretrained = pretrained
 
-.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate faults many lint lint-page joint owners bench compose-scene
+.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -54,6 +54,12 @@ interop-lock: ## pin the newest versions for make interop: make interop-lock [ON
 simulate: ## search for faults with simulated teams: make simulate [FOR=1h] [SEED=1]
 	go test -c -tags simulate -o bin/stories.test ./sim/stories
 	bin/stories.test -test.run TestSearch -for $(or $(FOR),10m) $(if $(SEED),-seed $(SEED))
+
+fuzz: ## run each fuzz target in turn: make fuzz [FOR=5m] [ONLY=FuzzPack]
+	@grep -rEo --include='*_test.go' '^func $(or $(ONLY),Fuzz)[A-Za-z]*' . | while IFS=': ' read -r file _ name; do \
+		echo "$$name"; \
+		go test -run '^$$' -fuzz "^$$name\$$" -fuzztime $(or $(FOR),5m) -fuzzminimizetime 20x "$$(dirname "$$file")" || exit 1; \
+	done
 
 faults: ## play random faults for half an hour: kills, splits, new addresses; needs Linux and root
 	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./scenes
