@@ -14,7 +14,7 @@ signal.signal(signal.SIGTERM, signal.default_int_handler)  # a cancelled run sto
 
 
 @pytest.fixture(scope="session")
-def venv() -> Callable[[str], Path]:
+def venv() -> Callable[..., Path]:
     """venv(NAME) returns a Python with the packages in requirements/NAME.txt."""
     return functools.cache(install)
 

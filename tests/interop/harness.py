@@ -25,14 +25,14 @@ NO_TELEMETRY = {
 }
 
 
-def install(name: str) -> Path:
+def install(name: str, version: str = "3.11") -> Path:
     """Install requirements/NAME.txt into a cached virtual environment, and return its Python."""
     unpinned = os.environ.get("CAUCUS_UNPINNED") == "1"
     cache = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache"))
     folder = cache / "caucus-interop" / ("newest" if unpinned else "pinned") / name
     python = folder / "bin" / "python"
     if not python.exists():
-        subprocess.run(["uv", "venv", "--quiet", "--clear", "--no-project", "--python", "3.11", folder], check=True)
+        subprocess.run(["uv", "venv", "--quiet", "--clear", "--no-project", "--python", version, folder], check=True)
     command = ["install", "--upgrade", "--exact", "-r", f"{name}.in"] if unpinned else ["sync", f"{name}.txt"]
     subprocess.run(["uv", "pip", *command, "--python", python], cwd=HERE / "requirements", check=True)
     return python

@@ -1,0 +1,66 @@
+"""Our HTTP API against KServe's client, and against its own OpenAPI document."""
+import json
+import random
+import subprocess
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from harness import HERE, TIMEOUT, Node
+
+# An XGBoost regressor with the categories "01", "1", "NA" and " 1". It predicts 1 for "1" or a missing value, else 2.
+PLANS = {"learner": {
+    "feature_names": ["plan"],
+    "objective": {"name": "reg:squarederror"},
+    "learner_model_param": {"base_score": "0", "num_feature": "1"},
+    "gradient_booster": {"name": "gbtree", "model": {
+        "cats": {"enc": [{"offsets": [0, 2, 3, 5, 7], "values": list(b"011NA 1")}]},
+        "tree_info": [0],
+        "trees": [{
+            "left_children": [1, -1, -1], "right_children": [2, -1, -1], "default_left": [1, 0, 0],
+            "split_indices": [0, 0, 0], "split_conditions": [0, 1, 2], "split_type": [1, 0, 0],
+            "categories": [0, 2, 3], "categories_sizes": [3],
+        }],
+    }},
+}}
+
+# Requests are not checked against the schema: the API accepts more forms than it lists, and rows must fit the model.
+CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
+
+# These could make the node call another address, or end its membership.
+EXCLUDED = ["PATCH /settings", "GET /doctor", "POST /leave"]
+
+
+def test_kserve_client(venv: Callable[..., Path], node: Callable[..., Node], tmp_path: Path) -> None:
+    model = tmp_path / "model.json"
+    model.write_text(json.dumps(PLANS))
+    urls = [node("--model", "randforest").url, node(model, "--name", "plans").url]
+    subprocess.run([venv("kserve"), HERE / "kserve_client.py", *urls], check=True, timeout=TIMEOUT)
+
+
+def write_houses(path: Path, seed: int) -> Path:
+    generator = random.Random(seed)
+    lines = ["area,town,price"]
+    for _ in range(150):
+        area = generator.uniform(30, 200)
+        lines.append(f"{area:.1f},{generator.choice(['Bern', 'Oslo'])},{generator.gauss(3 * area, 60):.1f}")
+    path.write_text("\n".join(lines))
+    return path
+
+
+@pytest.mark.parametrize("task", ["classification", "regression with a hidden test"])
+def test_schemathesis(venv: Callable[..., Path], node: Callable[..., Node], tmp_path: Path, task: str) -> None:
+    flags: list[object] = ["--model", "tree", "--name", "ana"]
+    if task != "classification":
+        train, test = write_houses(tmp_path / "train.csv", 1), write_houses(tmp_path / "test.csv", 2)
+        flags += [train, "--label", "price", "--test", test]
+    server = node(*flags)
+    password = server.run("invite", "--password").strip()
+    subprocess.run([
+        venv("schemathesis").with_name("schemathesis"), "run", f"{server.url}/openapi.json",
+        "--header", f"Authorization: Bearer {password}", "--checks", CHECKS,
+        "--phases", "examples,fuzzing", "--seed", "1", "--max-examples", "20", "--generation-database", "none",
+        "--suppress-health-check", "all", "--request-timeout", str(TIMEOUT), "--max-redirects", "0",
+        *(f"--exclude-name={name}" for name in EXCLUDED),
+    ], cwd=tmp_path, check=True, timeout=2 * TIMEOUT)
