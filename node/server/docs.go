@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/gin-gonic/gin"
+	"github.com/swaggest/jsonschema-go"
 	"github.com/swaggest/openapi-go"
 	"github.com/swaggest/openapi-go/openapi31"
 	"github.com/swaggest/swgui/v5emb"
@@ -53,6 +54,8 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 	r.Spec.Info.WithTitle("Caucus").WithVersion(cmp.Or(s.Version, "dev")).
 		WithDescription("Ask this node alone with /predict, or all members with /consensus.")
 	r.Spec.SetHTTPBearerTokenSecurity("password", "", "The password of this node: caucus invite --password")
+	r.AddTypeMapping(ml.Value{}, cell{})
+	r.AddTypeMapping(api.Features{}, row{})
 	for _, route := range s.routes {
 		if route.summary == "" {
 			continue
@@ -67,27 +70,82 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 			field := reflect.StructField{Name: "Value", Type: reflect.TypeFor[string](), Tag: reflect.StructTag(`path:"` + match[1] + `"`)}
 			o.AddReqStructure(reflect.New(reflect.StructOf([]reflect.StructField{field})).Interface())
 		}
-		if route.in != nil {
-			o.AddReqStructure(route.in)
-		}
+		describeRequest(o, route.in)
 		operation := o.(openapi31.OperationExposer).Operation()
 		if route.method == http.MethodGet && (path == "/consensus" || strings.HasSuffix(path, "/predict")) {
 			operation.Parameters = valueParameters(card)
 		}
-		o.AddRespStructure(reflect.New(reflect.TypeOf(route.out)).Interface())
-		o.AddRespStructure(api.Problem{}, openapi.WithContentType("application/problem+json"), func(cu *openapi.ContentUnit) { cu.IsDefault = true })
+		describeReply(o, route.out)
 		if route.access >= Owner {
 			o.AddSecurity("password")
 		}
 		if err := r.AddOperation(o); err != nil {
 			return nil, err
 		}
-		if body := operation.RequestBody; body != nil && body.RequestBody != nil {
+		_, isFile := route.in.(File)
+		if body := operation.RequestBody; body != nil && body.RequestBody != nil && !isFile {
 			content := body.RequestBody.Content["application/json"]
 			body.RequestBody.Content["application/json"] = *content.WithExample(exampleBody(route.in, card))
 		}
 	}
 	return r.Spec.MarshalJSON()
+}
+
+// File stands for a body that is not JSON in [Route.Doc]. It lists the possible content types.
+type File []string
+
+// AnyFile is the body of an upload.
+var AnyFile = File{"application/octet-stream"}
+
+// anyOf stands for a reply that has the type of one of its elements.
+type anyOf []any
+
+// These types have the schemas that reflection cannot derive: those of null, ml.Value and api.Features.
+type (
+	null struct{}
+	cell struct{}
+	row  struct{}
+)
+
+const cellSchema = `{"type": ["number", "string", "boolean", "null"]}`
+
+func (null) InlineJSONSchema() {}
+
+func (null) JSONSchemaBytes() ([]byte, error) { return []byte(`{"type": "null"}`), nil }
+
+func (cell) JSONSchemaBytes() ([]byte, error) { return []byte(cellSchema), nil }
+
+func (row) JSONSchemaBytes() ([]byte, error) {
+	return []byte(`{"type": ["array", "object"], "items": ` + cellSchema + `, "additionalProperties": ` + cellSchema + `}`), nil
+}
+
+func describeRequest(o openapi.OperationContext, in any) {
+	switch in := in.(type) {
+	case nil:
+	case File:
+		for _, contentType := range in {
+			o.AddReqStructure(nil, openapi.WithContentType(contentType), func(cu *openapi.ContentUnit) { cu.Format = "binary" })
+		}
+	default:
+		o.AddReqStructure(in)
+	}
+}
+
+func describeReply(o openapi.OperationContext, out any) {
+	switch body := out.(type) {
+	case File:
+		for _, contentType := range body {
+			o.AddRespStructure(nil, openapi.WithContentType(contentType))
+		}
+	case anyOf:
+		o.AddRespStructure(jsonschema.AnyOf(body...))
+	default:
+		if kind := reflect.TypeOf(out).Kind(); kind == reflect.Pointer || kind == reflect.Slice { // nil is encoded as null
+			out = jsonschema.AnyOf(out, null{})
+		}
+		o.AddRespStructure(out)
+	}
+	o.AddRespStructure(api.Problem{}, openapi.WithContentType("application/problem+json"), func(cu *openapi.ContentUnit) { cu.IsDefault = true })
 }
 
 // valueParameters describes the columns as query parameters.

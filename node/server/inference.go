@@ -1,7 +1,6 @@
 package server
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,9 +42,16 @@ func (v *values) UnmarshalJSON(b []byte) error {
 		return nil
 	}
 	var rows [][]ml.Value
-	err := json.Unmarshal(b, &rows)
+	if err := json.Unmarshal(b, &rows); err != nil {
+		return err
+	}
+	for i, row := range rows {
+		if len(row) != len(rows[0]) {
+			return fmt.Errorf("row %d has %d values, and row 1 has %d: use null for a missing value", i+1, len(row), len(rows[0]))
+		}
+	}
 	*v = slices.Concat(rows...)
-	return err
+	return nil
 }
 
 type inferenceRequest struct {
@@ -66,21 +72,6 @@ type inferenceReply struct {
 	Outputs   []output `json:"outputs"`
 }
 
-// send writes the reply as JSON. A missing number is written as NaN, as Python does, because an FP64 tensor cannot hold
-// null.
-func (r inferenceReply) send(c *gin.Context) error {
-	text, err := json.Marshal(r)
-	if err != nil {
-		return internalError(err)
-	}
-	if _, isNumber := r.Outputs[0].Data.([]*float64); isNumber { // a regression has one output, so the last [ begins its data
-		data := bytes.LastIndexByte(text, '[')
-		text = append(text[:data], bytes.ReplaceAll(text[data:], []byte("null"), []byte("NaN"))...)
-	}
-	c.Data(http.StatusOK, "application/json; charset=utf-8", text)
-	return nil
-}
-
 type output struct {
 	Name     string `json:"name"`
 	Shape    []int  `json:"shape"`
@@ -89,7 +80,7 @@ type output struct {
 }
 
 // outputsOf builds the output tensors: numbers for a regression, otherwise labels and probabilities. A row without an
-// answer gets an empty label and zeros.
+// answer gets an empty label and zeros, or null, which NumPy reads as NaN.
 func outputsOf(numbers []*float64, labels []string, probabilities [][]float64, classes int) []output {
 	if classes == 0 {
 		return []output{{"predict", []int{len(numbers), 1}, "FP64", numbers}}
@@ -143,6 +134,7 @@ func (s *Server) addInference() {
 // sendInferenceError writes an error in the format of the Open Inference Protocol.
 func sendInferenceError(c *gin.Context, err error) {
 	p := asProblem(err)
+	c.Header("Content-Type", errorType(c))
 	c.JSON(p.Status, gin.H{"error": p.Err})
 }
 
@@ -180,7 +172,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	if c.GetHeader("Inference-Header-Content-Length") != "" {
-		return nil, problem(http.StatusBadRequest, "binary data is not understood here: in tritonclient, use set_data_from_numpy(rows, binary_data=False)")
+		return nil, problem(http.StatusBadRequest, "binary data is not understood here: in tritonclient or kserve, use set_data_from_numpy(rows, binary_data=False)")
 	}
 	var request inferenceRequest
 	if err := DecodeJSON(c, &request); err != nil {
@@ -212,7 +204,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return nil, inferenceReply{ModelName: model, ID: request.ID, Outputs: wanted}.send(c)
+	return inferenceReply{ModelName: model, ID: request.ID, Outputs: wanted}, nil
 }
 
 func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked question.Rows, given api.Options) ([]output, error) {
@@ -267,18 +259,32 @@ func rowsOf(inputs []tensor, columns []ml.Column) ([]api.Features, error) {
 			return nil, fmt.Errorf("input %.40q has %d values, which do not fit its shape %v", in.Name, len(in.Data), in.Shape[:min(8, len(in.Shape))])
 		}
 	}
-	if len(inputs) == 1 && (ml.Card{Columns: columns}).Find(inputs[0].Name) < 0 {
-		data, width := inputs[0].Data, len(columns)
-		if width == 0 || len(data)%width != 0 {
-			return nil, fmt.Errorf("%d values are no whole rows of %d columns", len(data), width)
-		}
-		rows := make([]api.Features, len(data)/width)
-		for i := range rows {
-			rows[i].List = ml.Row(data[i*width : (i+1)*width])
-		}
-		return rows, nil
+	first := inputs[0]
+	hasAllColumns := len(first.Shape) == 2 && first.Shape[1] == len(columns) // even if a feature has its name, such as x
+	if len(inputs) == 1 && (hasAllColumns || (ml.Card{Columns: columns}).Find(first.Name) < 0) {
+		return matrixRows(first, len(columns))
 	}
 	return namedRows(inputs)
+}
+
+// matrixRows splits a tensor with all columns into rows. Its shape is flat, or has width values along the last axis or along
+// all axes but the first, such as [rows, 8, 8] for 64 pixels.
+func matrixRows(in tensor, width int) ([]api.Features, error) {
+	rank := len(in.Shape)
+	fits := rank < 2 || in.Shape[rank-1] == width || in.Shape[0]*width == len(in.Data)
+	if !fits || width == 0 || len(in.Data)%width != 0 {
+		return nil, fmt.Errorf("%s, but the model has %d features: send the shape [rows, %[2]d]", in.describe(), width)
+	}
+	rows := make([]api.Features, len(in.Data)/width)
+	for i := range rows {
+		rows[i].List = ml.Row(in.Data[i*width : (i+1)*width])
+	}
+	return rows, nil
+}
+
+// describe names the tensor and its shape, for an error message.
+func (t tensorInfo) describe() string {
+	return fmt.Sprintf("input %.40q has the shape %v", t.Name, t.Shape[:min(8, len(t.Shape))])
 }
 
 // namedRows converts tensors to rows, where each tensor holds one column and is named after it.
@@ -295,6 +301,9 @@ func namedRows(inputs []tensor) ([]api.Features, error) {
 		rows[i].ByName = map[string]ml.Value{}
 	}
 	for _, in := range inputs {
+		if len(in.Data) > 1 && !slices.Contains(in.Shape, len(in.Data)) {
+			return nil, fmt.Errorf("%s, but it is one feature: send the shape [rows, 1]", in.describe())
+		}
 		if len(in.Data) != len(rows) {
 			return nil, fmt.Errorf("input %.40q has %d values, and others have %d", in.Name, len(in.Data), len(rows))
 		}

@@ -132,13 +132,46 @@ func testSmallQuestionsStaySmall(t *sim.T) {
 	}
 }
 
+func TestTensorShapes(t *testing.T) { sim.Run(t, testTensorShapes) }
+
+func testTensorShapes(t *sim.T) {
+	n, _ := startEcho(t, "ana", "town")
+	for input, want := range map[string]string{
+		`"name":"x","shape":[3,2],"data":[1,2,3,4,5,6]`:   `"data":[1,3,5]`,
+		`"name":"x","shape":[3,2,1],"data":[1,2,3,4,5,6]`: `"data":[1,3,5]`,
+		`"name":"x","shape":[4],"data":[1,2,3,4]`:         `"data":[1,3]`,
+		`"name":"x","shape":[2,3],"data":[1,2,3,4,5,6]`:   "send the shape [rows, 2]",
+		`"name":"x","shape":[3],"data":[1,2,3]`:           "send the shape [rows, 2]",
+		`"name":"x","shape":[2,2],"data":[[1],[2,3,4]]`:   "row 2 has 3 values",
+		`"name":"Age","shape":[2,1],"data":[1,2]`:         `"data":[1,2]`,
+		`"name":"Age","shape":[2,2],"data":[1,2,3,4]`:     `"data":[1,3]`,
+		`"name":"Age","shape":[2,3],"data":[1,2,3,4,5,6]`: "send the shape [rows, 1]",
+	} {
+		if _, got := ask(t, n, "POST", "/v2/models/ana/infer", `{"inputs":[{`+input+`}]}`); !strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %s", input, got, want)
+		}
+	}
+}
+
+func TestInferenceErrorsAreJSON(t *testing.T) { sim.Run(t, testInferenceErrorsAreJSON) }
+
+func testInferenceErrorsAreJSON(t *sim.T) {
+	n, _ := startEcho(t, "ana", "town")
+	for _, path := range []string{"/v2", "/v2/models/ana/infer", "/v2/models/ana/versions/1/infer"} {
+		reply, body := ask(t, n, "POST", path, "{}")
+		if got := reply.Header.Get("Content-Type"); got != "application/json" || !strings.Contains(body, `"error":`) {
+			t.Errorf("%s: %s, %s", path, got, body)
+		}
+	}
+}
+
 func TestNotANumber(t *testing.T) { sim.Run(t, testNotANumber) }
 
 func testNotANumber(t *sim.T) {
 	n, _ := startEcho(t, "ana", "town")
 	for _, model := range []string{"ana", "consensus"} {
 		_, got := ask(t, n, "POST", "/v2/models/"+model+"/infer", `{"id":"null","inputs":[{"name":"Age","shape":[2],"data":[7,NaN]}]}`)
-		if !strings.HasSuffix(got, `"id":"null","outputs":[{"name":"predict","shape":[2,1],"datatype":"FP64","data":[7,NaN]}]}`) {
+		if !strings.HasSuffix(got, `"id":"null","outputs":[{"name":"predict","shape":[2,1],"datatype":"FP64","data":[7,null]}]}`) {
 			t.Errorf("%s: %s", model, got)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"strings"
 
 	"github.com/gin-gonic/gin"
 
@@ -34,11 +35,19 @@ func reply(handle Handler, sendError func(*gin.Context, error)) gin.HandlerFunc 
 
 func sendProblem(c *gin.Context, err error) {
 	problem := asProblem(err)
-	c.Header("Content-Type", "application/problem+json")
+	c.Header("Content-Type", errorType(c))
 	if problem.Status == http.StatusServiceUnavailable {
 		c.Header("Retry-After", "1")
 	}
 	c.AbortWithStatusJSON(problem.Status, problem)
+}
+
+// errorType returns the content type of an error. KServe's client drops the message unless it is exactly application/json.
+func errorType(c *gin.Context) string {
+	if strings.HasPrefix(c.Request.URL.Path+"/", "/v2/") {
+		return "application/json"
+	}
+	return "application/problem+json"
 }
 
 // asProblem gives an error its HTTP status. The default is 400.

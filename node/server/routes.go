@@ -42,6 +42,7 @@ func (s *Server) Route(pattern string, access Access, handle Handler) *Route {
 }
 
 // Doc lists the route in /docs and /openapi.json. in and out have the types of the request and the reply; in may be nil.
+// Use [File] for a body that is not JSON, and a pointer for a reply that can be null.
 func (r *Route) Doc(in, out any, summary string) { r.in, r.out, r.summary = in, out, summary }
 
 // Upload raises the body limit to maxBytes for the node's owner on localhost. The handler must stream the body to disk.
@@ -64,11 +65,11 @@ func (s *Server) mountRoutes(g *gin.Engine) {
 func (s *Server) addCoreRoutes() {
 	s.Route("GET /predict", Public, s.predict).Doc(nil, api.Prediction{},
 		"This node's own answer. Give values by the names of the columns, or as feature0, feature1, ...")
-	s.Route("POST /predict", Public, s.predict).Doc(api.Question{}, api.Prediction{},
+	s.Route("POST /predict", Public, s.predict).Doc(api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
 		"The same for features, or for many rows in instances.")
 	s.Route("GET /consensus", Public, s.consensus).Doc(api.Options{}, api.Consensus{},
 		"The joint answer of all members, with every vote.")
-	s.Route("POST /consensus", Public, s.consensus).Doc(api.Question{}, api.Consensus{},
+	s.Route("POST /consensus", Public, s.consensus).Doc(api.Question{}, anyOf{api.Consensus{}, api.Batch{}},
 		"The same for features, or for many rows in instances. A picture is a file in a form. With the header Accept: text/event-stream it sends the votes as they come.")
 	s.Route("POST /consensus/table", Public, s.consensusTable).Doc(api.Table{}, api.ScoredTable{},
 		"The joint answer for each row of a CSV file, as new columns of the same rows.")
@@ -76,7 +77,7 @@ func (s *Server) addCoreRoutes() {
 		"What one can ask here: columns, labels, accuracy.")
 	s.Route("GET /via/:id/predict", Public, s.predict).Doc(nil, api.Prediction{},
 		"The answer of one member, asked through this node.")
-	s.Route("POST /via/:id/predict", Public, s.predict).Doc(api.Question{}, api.Prediction{},
+	s.Route("POST /via/:id/predict", Public, s.predict).Doc(api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
 		"The same with a body.")
 	s.Route("GET /healthz", AlwaysOpen, s.healthy).Doc(nil, api.Health{},
 		"The node runs.")

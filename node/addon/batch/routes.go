@@ -17,9 +17,9 @@ type routes struct {
 // Start serves /table, which converts an uploaded file to CSV rows. The web page then requests predictions for them.
 func Start(srv *server.Server, files *uploads.Store) {
 	s := routes{srv, files}
-	s.Route("POST /table", server.Owner, s.readFile).Doc(nil, api.File{},
+	s.Route("POST /table", server.Owner, s.readFile).Doc(server.AnyFile, api.File{},
 		"A file with a table, as it was saved: .csv, .xlsx and others. It comes back as clean CSV.")
-	s.Route("POST /table/:name", server.Owner, s.readUpload).Upload(uploads.MaxBytes).Doc(nil, api.File{},
+	s.Route("POST /table/:name", server.Owner, s.readUpload).Upload(uploads.MaxBytes).Doc(server.AnyFile, api.File{},
 		"The same for all that the terminal reads, if it comes from this machine: Parquet, and folders as for PUT /files.")
 }
 

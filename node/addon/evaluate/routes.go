@@ -36,11 +36,11 @@ func (s routes) add() {
 		"How good each member is, and the joint answer, on the table and the labelled rows of this node.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
 		"The same on a CSV file with the right answers. Its other columns go to the members.")
-	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(uploads.MaxBytes).Doc(nil, api.Evaluation{},
+	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(uploads.MaxBytes).Doc(server.AnyFile, api.Evaluation{},
 		"The same for a file or folder as it was saved. It takes ?label= and sheet.")
-	s.Route("GET /report", server.Owner, s.report).Doc(nil, "",
+	s.Route("GET /report", server.Owner, s.report).Doc(nil, server.File{"text/html"},
 		"The board, or else the scoreboard, as a web page to print.")
-	s.Route("GET /report.csv", server.Owner, s.report).Doc(nil, "",
+	s.Route("GET /report.csv", server.Owner, s.report).Doc(nil, server.File{"text/csv"},
 		"The board as a table, for marks.")
 }
 

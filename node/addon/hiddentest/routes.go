@@ -39,12 +39,12 @@ func (s routes) add() {
 		}
 	}
 	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
-	s.Route("GET /board", server.Public, s.board).Doc(nil, api.Board{},
+	s.Route("GET /board", server.Public, s.board).Doc(nil, &api.Board{},
 		"How good each member is on the test that one of them keeps. It is null if nobody does.")
 	s.Route("POST /board/events", server.Public, s.guestEvents) // POST, since Cloudflare's quick tunnels buffer a GET's events
 	s.Route("GET /marks", server.Owner, s.marks).Doc(nil, []api.Marks{},
 		"The board of each test that this node has kept, the oldest first.")
-	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(nil, "",
+	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(nil, server.File{"text/csv", "text/html"},
 		"One of these as a file, by its number: 1.csv or 1.html.")
 }
 

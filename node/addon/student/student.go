@@ -33,7 +33,7 @@ func Start(s *server.Server, c Config) {
 	}
 	s.Route("GET /table", server.LocalOwner, c.firstRows).Doc(nil, api.TakenTable{},
 		"The first rows of the table that was handed out to this node.")
-	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(nil, "",
+	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(nil, server.File{"text/csv"},
 		"All of that table, for a spreadsheet.")
 	s.Route("GET /tries", server.Owner, startTries(s.Team, c).serve).Doc(nil, []api.Try{},
 		"The models that this node has trained on that table, the oldest first.")

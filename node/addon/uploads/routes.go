@@ -27,7 +27,7 @@ func Start(srv *server.Server, store *Store) {
 	s := routes{srv, store}
 	s.Route("GET /files", server.LocalOwner, s.listFiles).Doc(nil, []api.Upload{},
 		"The uploads in the folder of this node.")
-	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(MaxBytes).Doc(nil, api.Upload{},
+	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(MaxBytes).Doc(server.AnyFile, api.Upload{},
 		"Upload a file as the body, or a folder as a form whose fields are named like cat/1.jpg.")
 	s.Route("GET /files/:name", server.LocalOwner, s.previewFile).Doc(nil, api.Preview{},
 		"How Caucus reads an upload. It takes ?label=, as, sheet and drop.")
