@@ -25,7 +25,7 @@ const Example = "flowers"
 // extensions lists the file extensions that imply each flag. Unsupported ones such as .pkl are here to get a helpful error.
 var extensions = map[string][]string{
 	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".jsonl", ".ndjson", ".gz", ".zip"},
-	"model-file": {".model", ".caucus", ".onnx", ".json", ".ubj", ".pkl", ".pickle", ".joblib", ".pt", ".pth", ".h5", ".keras", ".cbm"},
+	"model-file": {".model", ".caucus", ".onnx", ".json", ".ubj", ".pkl", ".pickle", ".joblib", ".pt", ".pth", ".h5", ".keras", ".cbm", ".skops"},
 	"config":     {".yaml", ".yml"},
 }
 
@@ -93,6 +93,9 @@ func settingFor(word string, inMessage bool) string {
 	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(StartOf(word, 4<<20)) {
 		return "data"
 	}
+	if onnx.IsLightGBM(StartOf(word, 100)) {
+		return "model-file"
+	}
 	for name, list := range extensions {
 		if slices.Contains(list, strings.ToLower(filepath.Ext(word))) && !strings.Contains(word, "#join=") && !isSite(word) {
 			return name
@@ -109,6 +112,11 @@ func settingFor(word string, inMessage bool) string {
 		return "model"
 	}
 	return ""
+}
+
+// NamesModel reports whether path is a model file, even one in a format that Caucus cannot read.
+func NamesModel(path string) bool {
+	return state.Exists(path) && settingFor(path, true) == "model-file"
 }
 
 // isSite reports whether a word is a URL without a path, such as https://lab.pt.

@@ -14,6 +14,7 @@ import (
 	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/configs"
 	"caucus/node/api"
 )
 
@@ -84,10 +85,8 @@ func namesModel(arg string) bool {
 	switch strings.ToLower(filepath.Ext(arg)) {
 	case ".caucus", ".onnx": // accept a missing file too, so that a typo gets the right error
 		return state.Exists(arg) || !strings.Contains(arg, "=")
-	case ".model", ".json":
-		return state.Exists(arg)
 	}
-	return false
+	return configs.NamesModel(arg)
 }
 
 // ask sends one request to the node, and shows the reply to people or prints it as JSON.

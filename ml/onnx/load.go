@@ -1,10 +1,8 @@
-// Package onnx runs models that were trained in Python: ONNX files, as scikit-learn's exporter writes them,
+// Package onnx runs models that were trained in Python: ONNX files, as exported from scikit-learn, LightGBM and CatBoost,
 // and the JSON files of XGBoost.
 package onnx
 
 import (
-	"bytes"
-	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,33 +14,6 @@ import (
 type Options struct {
 	FeatureNames []string
 	LabelNames   []string
-}
-
-// unsupportedFormats lists the leading bytes of file formats that Caucus cannot read, each with its error message.
-var unsupportedFormats = []struct{ start, problem string }{
-	{"{", `This is a binary file of XGBoost. Save it as JSON: model.save_model("model.json")`},
-	{"[", `This is a list of trees, not the whole model. XGBoost saves it so: model.save_model("model.json")`},
-	{"<", "This is a web page, not a model. Download the file itself"},
-	{"\x80", "This is a pickle, which only Python can read. " + shareIt},
-	{"CBM1", "This is a model of CatBoost. " + shareIt},
-	{"tree\n", "This is a model of LightGBM. " + shareIt},
-	{"", "This is not a model file that Caucus knows. " + shareIt},
-}
-
-// Kind detects a model file's format: "caucus" (read by train.Load), or "onnx" or "xgboost" (read by Load). For any other
-// file, it returns an error with advice.
-func Kind(b []byte) (string, error) {
-	inObject, isObject := bytes.CutPrefix(b, []byte("{"))
-	switch {
-	case bytes.HasPrefix(b, []byte("\x1f\x8b")):
-		return "caucus", nil
-	case bytes.HasPrefix(b, []byte("\x08")):
-		return "onnx", nil
-	case isObject && bytes.HasPrefix(bytes.TrimSpace(inObject), []byte(`"`)):
-		return "xgboost", nil
-	}
-	i := slices.IndexFunc(unsupportedFormats, func(o struct{ start, problem string }) bool { return bytes.HasPrefix(b, []byte(o.start)) })
-	return "", errors.New(unsupportedFormats[i].problem)
 }
 
 // Load reads an ONNX file or a JSON file of XGBoost.

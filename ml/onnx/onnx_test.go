@@ -157,6 +157,7 @@ func TestRefused(t *testing.T) {
 	}
 	for start, want := range map[string]string{
 		"\x80\x04\x95": "pickle", "{L\x00": "save_model", "[\n  {": "save_model", "CBM1": "CatBoost", "tree\nversion=v4": "LightGBM", "": "caucus.share",
+		"x^\x95": "pickle", "PK\x03\x04..model/data.pkl": "PyTorch", "PK\x03\x04..1402.npy": "skops", "PK\x03\x04..metadata.json": "Keras",
 	} {
 		if _, err := onnx.Kind([]byte(start)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", start, err, want)
@@ -300,6 +301,7 @@ func FuzzLoad(f *testing.F) {
 	for _, name := range []string{"diabetes_linear.onnx", "diabetes_polynomial.onnx", "diabetes_power.onnx", "houses_ridge.onnx", "lightgbm_regression.onnx"} {
 		f.Add(unzip(f, numbers, name))
 	}
+	f.Add([]byte(cities))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if bytes := allocated(func() {
 			m, err := onnx.Load(b, onnx.Options{})

@@ -89,10 +89,22 @@ func (m *Model) withCategoryCounts(t *dataset.Dataset) *Model {
 	return &counted
 }
 
+// withBooleanClasses returns the model with the classes False and True if t has those. Model files store them as 0 and 1.
+func (m *Model) withBooleanClasses(t *dataset.Dataset) *Model {
+	no, yes := ml.MatchLabel(t.Labels, "False"), ml.MatchLabel(t.Labels, "True")
+	if m.namedLabels || len(m.labels) != 2 || len(t.Labels) != 2 || no < 0 || yes < 0 {
+		return m
+	}
+	named := *m
+	named.card.Labels = []string{t.Labels[no], t.Labels[yes]}
+	return &named
+}
+
 // Measured returns a copy of the model with its model card completed from the table t. Every model gets category
 // frequencies. A regressor whose columns are all in t also gets value ranges, any names that it lacks, and its error on t.
 func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error) {
-	if m = m.withCategoryCounts(t); !m.file.number || t.Numbers == nil {
+	m = m.withCategoryCounts(t).withBooleanClasses(t)
+	if !m.file.number || t.Numbers == nil {
 		return m, nil
 	}
 	named := m.Named(ml.Card{Target: t.Target, Columns: t.Columns}).(*Model)
