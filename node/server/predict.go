@@ -5,6 +5,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
@@ -30,10 +31,13 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 
 // askOne asks this node's model, or the member in the path /via/:id.
 func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here bool) (*consensus.SingleAnswer, error) {
-	one, err := consensus.AskOne(c.Request.Context(), v, c.Param("id"), asked, here)
+	id := c.Param("id")
+	one, err := consensus.AskOne(c.Request.Context(), v, id, asked, here)
 	switch {
 	case err != nil && here:
 		return nil, problem(http.StatusBadRequest, err.Error())
+	case err != nil && id != "" && v.Member(identity.ID(id)) == nil:
+		return nil, problem(http.StatusNotFound, err.Error())
 	case err != nil:
 		return nil, problem(http.StatusBadGateway, err.Error())
 	}

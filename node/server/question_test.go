@@ -85,6 +85,7 @@ func testHereKeepsARowAtHome(t *sim.T) {
 			{"/consensus/table?here=true", `{"csv":"Age,town\n60,Rome\n"}`, 200, false},
 			{"/v2/models/consensus/infer?here=true", `{` + tensor + `}`, 200, false},
 			{"/v2/models/consensus/infer?", `{` + tensor + `,"parameters":{"here":true}}`, 200, false},
+			{"/via/nobody/predict?Age=60", "", 404, false},
 			{"/via/bo/predict?Age=60&here=true", "", 400, false},
 		},
 		{"here", "for"}: {

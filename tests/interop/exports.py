@@ -113,6 +113,14 @@ def case(name: str, model: Any, X: pd.DataFrame, y: Any, data: Any = None, **opt
         write_answers(folder / "onnxruntime.json", model, *run_onnx(folder / "model.onnx", X[TRAIN:])[:len(answers)])
 
 
+class SurvivalRegressor(xgboost.XGBRegressor):
+    """survival:aft needs label bounds, which only xgboost.train accepts."""
+
+    def fit(self, X: pd.DataFrame, y: Any) -> None:
+        data = xgboost.DMatrix(X, label_lower_bound=y, label_upper_bound=y, enable_categorical=True)
+        self.load_model(xgboost.train({"objective": "survival:aft", "nthread": 1}, data).save_raw())
+
+
 def export_xgboost() -> None:
     X = with_missing(numbers.join(texts.astype("category")))
     for objective in ["binary:logistic", "binary:logitraw", "binary:hinge", "reg:logistic"]:
@@ -125,6 +133,7 @@ def export_xgboost() -> None:
     ]:
         model = xgboost.XGBRegressor(objective=objective, quantile_alpha=0.9, expectile_alpha=0.9, **XGBOOST)
         case(f"exact/xgboost-{objective}", model, X, amount / amount.max())
+    case("exact/xgboost-survival:aft", SurvivalRegressor(**XGBOOST), X, amount)
     case("exact/xgboost-forest", xgboost.XGBRFClassifier(**XGBOOST), X, three)
     case("exact/xgboost-one-hot-splits", xgboost.XGBRegressor(max_cat_to_onehot=10, **XGBOOST), X, score)
     case("exact/xgboost-booleans", xgboost.XGBClassifier(**XGBOOST), numbers > 0, score > 0)

@@ -31,6 +31,20 @@ CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,re
 # These could make the node call another address, or end its membership.
 EXCLUDED = ["PATCH /settings", "GET /doctor", "POST /leave"]
 
+CONFIG = """
+[[operations]]
+include-path-regex = "^/consensus"
+checks.not_a_server_error.expected-statuses = ["2xx", "4xx", "503"]  # 503 is the documented reply to a missed quorum
+
+[[operations]]
+include-name = "POST /via/{id}/predict"
+parameters.id = "%s"
+
+[[operations]]
+include-path = "/marks/{name}"
+parameters.name = "1.csv"
+"""
+
 
 def test_kserve_client(venv: Callable[..., Path], node: Callable[..., Node], tmp_path: Path) -> None:
     model = tmp_path / "model.json"
@@ -56,6 +70,7 @@ def test_schemathesis(venv: Callable[..., Path], node: Callable[..., Node], tmp_
         train, test = write_houses(tmp_path / "train.csv", 1), write_houses(tmp_path / "test.csv", 2)
         flags += [train, "--label", "price", "--test", test]
     server = node(*flags)
+    (tmp_path / "schemathesis.toml").write_text(CONFIG % json.loads(server.run("members", "--json"))["self"])
     password = server.run("invite", "--password").strip()
     subprocess.run([
         venv("schemathesis").with_name("schemathesis"), "run", f"{server.url}/openapi.json",
