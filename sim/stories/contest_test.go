@@ -3,6 +3,7 @@ package stories
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -30,8 +31,11 @@ type contestModel struct {
 	marks map[string]bool // all that she was ever shown: the number of a test and a member
 
 	table   string               // what she handed out last
-	test    string               // the hidden rows with their answers, and the columns
+	test    string               // the columns of the test, and its file
 	figures map[string]api.Entry // by name: the marks on that test of the members who have not started again since a calm
+	answers map[string]string    // of the hidden rows, by size
+	edited  int                  // hidden rows that were corrected, deleted or restored since figures was set
+	rows    int                  // the size of the test at that time
 }
 
 // agree notes that she has read what would leave, and said yes.
@@ -88,13 +92,31 @@ func (s *story) checkHandedOut(p *person) {
 		s.broken("the same rows are handed out as another table", "%s", p.Name)
 	}
 	c.table = text
-	if test := fmt.Sprint(answers, p.settings["drop"], p.settings["test"]); test != c.test {
+	c.edited += countDifferent(c.answers, answers)
+	c.answers = answers
+	if test := fmt.Sprint(p.settings["drop"], p.settings["test"]); test != c.test || s.layout.numbers && c.edited > 0 {
 		c.test, c.figures = test, nil
 	}
 	s.checkMarks(p, false)
 }
 
-// checkFigures checks at a calm that an unchanged model has kept its figure, as it would have if it were absent.
+// countDifferent returns the number of keys that only one map has, or that have different values.
+func countDifferent(a, b map[string]string) (n int) {
+	for key := range a {
+		if a[key] != b[key] {
+			n++
+		}
+	}
+	for key := range b {
+		if _, ok := a[key]; !ok {
+			n++
+		}
+	}
+	return n
+}
+
+// checkFigures checks at a calm that an unchanged model has kept its figure, as it would have if it were absent. Rescoring
+// may add or take one correct prediction for each edited hidden row. A new spelling of the classes edits no row.
 func (s *story) checkFigures(p *person, board *api.Board) {
 	c := &p.contest
 	if board == nil || c.test == "" || p.settings["test"] != "" {
@@ -103,13 +125,17 @@ func (s *story) checkFigures(p *person, board *api.Board) {
 	before := c.figures
 	c.figures = map[string]api.Entry{}
 	for _, e := range board.Entries {
-		if old := before[e.Name]; old.Node == e.Node && old.Figure != e.Figure { // a file can have the name of an earlier member
+		old := before[e.Name]
+		moved := math.Abs(math.Round(e.Figure*float64(board.Rows)) - math.Round(old.Figure*float64(c.rows)))
+		isExplained := c.edited > 0 && moved <= float64(c.edited)
+		if old.Node == e.Node && old.Figure != e.Figure && !isExplained { // a file can have the name of an earlier member
 			s.broken("an edit has changed the mark of an unchanged model", "%s shows %+v, and showed %v", p.Name, e, old.Figure)
 		}
 		if e.Rank > 0 && !e.Away && e.Note == "" {
 			c.figures[e.Name] = e
 		}
 	}
+	c.edited, c.rows = 0, board.Rows
 }
 
 func with(set map[string]bool, key string) map[string]bool {
@@ -218,6 +244,24 @@ func TestAnEditLeavesTheClassAlone(t *testing.T) {
 				bo types join=ana model=linear
 				all calm
 				ana edits `+edit+`
+				ana types hand-out=true
+			`)
+		})
+	}
+}
+
+func TestRewrittenLabelsCostNoMark(t *testing.T) {
+	for _, edit := range []string{"case", "swap"} {
+		t.Run(edit, func(t *testing.T) {
+			play(t, `
+				all have labels ids three-classes
+				ana types data=own hand-out=true model=linear
+				bo types join=ana model=linear
+				cy types join=ana model=tree
+				all calm
+				bo stops
+				ana edits `+edit+`
+				ana edits delete
 				ana types hand-out=true
 			`)
 		})

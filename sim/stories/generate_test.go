@@ -70,7 +70,11 @@ func (w *writer) step(words ...string) {
 
 // begin gives the people their places, and lets them start a team.
 func (w *writer) begin() {
-	w.step("all have", w.pick("labels", "numbers"), w.maybe(0.5, "ids"))
+	classes := ""
+	if w.inClass {
+		classes = "three-classes"
+	}
+	w.step("all have", w.pick("labels", "numbers"), w.maybe(0.5, "ids"), classes)
 	isFarApart, isSlow, data := w.chance(0.25), w.chance(0.6), w.pick("own", "own", "shared")
 	for i, who := range w.people {
 		if isFarApart && w.chance(0.8) {
@@ -136,7 +140,7 @@ func (w *writer) changeSwitch(who string) {
 }
 
 func (w *writer) edit(who string) {
-	w.step(who, "edits", w.pick("sort", "shuffle", "delete", "add", "answers", "ages", "unit", "undo"))
+	w.step(who, "edits", w.pick("sort", "shuffle", "delete", "add", "answers", "ages", "unit", "case", "swap", "undo"))
 }
 
 func (w *writer) changeTable(who string) {

@@ -41,7 +41,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	"has":     whileRunning((*story).expectCopies), // ana has bo cy; only in written stories
 	"asks":    whileRunning((*story).ask),          // ana asks [here]
 	"labels":  whileRunning((*story).label),        // ana labels 5|undo|clear
-	"edits":   (*story).edit,                       // ana edits sort|shuffle|delete|add|answers|ages|unit|undo
+	"edits":   (*story).edit,                       // ana edits sort|shuffle|delete|add|answers|ages|unit|case|swap|undo
 
 	// The network. A calm mends single cuts. Islands and delays stay.
 	"cuts":     func(s *story, p *person, words []string) { s.cut(p, words[0], s.t.Cut) },
@@ -57,9 +57,9 @@ var verbs = map[string]func(s *story, p *person, words []string){
 // grammar matches the steps that verbs can play, so that a typo does not pass for a test.
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
-).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?)|PERSON (
+).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
 	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|has( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
-	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
+	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| with=(none|PERSON)|
 	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|allow-guessing|here|members-only|hand-out)=(true|false))*))$`))
@@ -91,6 +91,7 @@ func duration(s *story, word string) time.Duration {
 
 func (s *story) chooseLayout(_ *person, words []string) {
 	s.layout = layout{numbers: slices.Contains(words, "numbers"), ids: slices.Contains(words, "ids")}
+	s.layout.threeClasses = slices.Contains(words, "three-classes")
 }
 
 func (s *story) openTunnel(p *person, _ []string) {

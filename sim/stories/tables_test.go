@@ -15,6 +15,8 @@ import (
 type layout struct {
 	numbers bool // the answer is a number, and no label
 	ids     bool // the first column numbers the rows
+
+	threeClasses bool // two of them together have under half of the rows
 }
 
 // A row is made up. No edit changes its size, and no other row has the same. So the model knows a row by its size.
@@ -22,6 +24,20 @@ type row struct {
 	id, age      int
 	size, answer string
 	colour       string
+	spelling
+}
+
+// A spelling says how a file writes the classes. It does not change which class a row belongs to.
+type spelling struct{ isCapital, isSwapped bool }
+
+func (s spelling) of(answer string) string {
+	if s.isSwapped {
+		answer = strings.NewReplacer("no", "maybe", "maybe", "no").Replace(answer)
+	}
+	if s.isCapital {
+		answer = strings.Replace(answer, "no", "No", 1)
+	}
+	return answer
 }
 
 // A table is the content of a file.
@@ -60,8 +76,10 @@ func (l layout) answer(score float64) string {
 	switch {
 	case l.numbers:
 		return fmt.Sprintf("%.6f1", 200+score) // seven decimals make an accidental match in sent bytes unlikely
-	case score > 145:
+	case score > 145 || l.threeClasses && score > 125:
 		return "yes"
+	case l.threeClasses && score > 95:
+		return "maybe"
 	}
 	return "no"
 }
@@ -112,7 +130,7 @@ func (s *story) csv(p *person, rows []row) string {
 	line("id", secretColumns+",size,age,colour,result")
 	for _, r := range rows {
 		name, ward := fmt.Sprint(secretOf(p), "-", spell(r.size)), fmt.Sprint(secretOf(p), "-ward-", r.id%3)
-		line(r.id, fmt.Sprintf("%s,%s,%s,%d,%s,%s", name, ward, r.size, r.age, r.colour, r.answer))
+		line(r.id, fmt.Sprintf("%s,%s,%s,%d,%s,%s", name, ward, r.size, r.age, r.colour, r.spelling.of(r.answer)))
 	}
 	return text.String()
 }
@@ -138,6 +156,7 @@ func (s *story) edit(p *person, words []string) {
 	case "add":
 		for range 5 {
 			rows = append(rows, s.layout.newRow(random, 1000+random.IntN(1e6), "red"))
+			rows[len(rows)-1].spelling = rows[0].spelling
 		}
 	case "answers":
 		for i := 0; i < len(rows); i += 9 {
@@ -150,6 +169,14 @@ func (s *story) edit(p *person, words []string) {
 	case "unit":
 		for i := range rows {
 			rows[i].age *= 2
+		}
+	case "case":
+		for i := range rows {
+			rows[i].isCapital = !rows[i].isCapital
+		}
+	case "swap":
+		for i := range rows {
+			rows[i].isSwapped = s.layout.threeClasses && !rows[i].isSwapped
 		}
 	case "undo":
 		rows = t.earlier[max(0, len(t.earlier)-2)]

@@ -131,7 +131,7 @@ func (r result) note() string {
 		notes = append(notes, "it was measured before the test was corrected")
 	}
 	if r.HadOtherAnswers {
-		notes = append(notes, "most answers of the test have changed since it has voted")
+		notes = append(notes, "most test rows of a class were relabelled after it voted")
 	}
 	if r.Lacks != "" {
 		notes = append(notes, "its model uses the column "+r.Lacks+", which the test does not have")

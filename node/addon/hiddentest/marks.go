@@ -146,7 +146,7 @@ type result struct {
 	IsTooGood       bool   `json:"too_good,omitempty"`
 	ByCopy          bool   `json:"by_copy,omitempty"`
 	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be rescored
-	HadOtherAnswers bool   `json:"other_answers,omitempty"` // rescored after most of the right answers had changed
+	HadOtherAnswers bool   `json:"other_answers,omitempty"` // rescored after most labels of a class had changed
 	HadOtherNumbers bool   `json:"other_numbers,omitempty"` // outdated, and most numeric answers changed, perhaps to another unit
 	HadOtherCells   bool   `json:"other_cells,omitempty"`   // features of the test were corrected after the model answered
 	Lacks           string `json:"lacks,omitempty"`         // a column that the model needs, and did not get

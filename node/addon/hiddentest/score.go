@@ -100,11 +100,21 @@ func (t *Test) grade(p paper) (figure float64) {
 			number, _ := strconv.ParseFloat(said, 64)
 			right, _ := ml.ReadNumber(t.answers[i])
 			figure += math.Abs(number - right)
-		} else if said == t.answers[i] {
+		} else if t.isSameClass(said, t.answers[i]) {
 			figure++
 		}
 	}
 	return figure / float64(t.Len())
+}
+
+// isSameClass reports whether two labels are spellings of one class, such as bad and Bad. Saved predictions have the spelling
+// of an earlier version of the table, so never compare them with ==.
+func (t *Test) isSameClass(a, b string) bool {
+	i, j := ml.MatchLabel(t.labels, a), ml.MatchLabel(t.labels, b)
+	if i < 0 && j < 0 { // a test file can have classes that the table lacks
+		return ml.MatchLabel([]string{a}, b) == 0
+	}
+	return i == j
 }
 
 func (t *Test) paperFile(id identity.ID) string {
@@ -123,8 +133,8 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
 		return r
 	}
-	hadOtherAnswers := 2*k.test.countCorrected(p, r.Figure) > k.test.Len()
-	// If most answers have changed, their unit or the meaning of the labels may have, and the old predictions don't fit.
+	hadOtherAnswers := k.test.isRecoded(p, r.Figure)
+	// The old predictions don't fit a new unit, nor classes that have a new meaning in the handed-out table.
 	if hadOtherAnswers && (k.test.isNumber || r.Table != k.test.table) {
 		r.HadOtherNumbers = k.test.isNumber
 		return r
@@ -151,18 +161,36 @@ func (k *keeper) hadOtherCells(id identity.ID, r result) bool {
 	return false
 }
 
-// countCorrected returns how many of the test's right answers have changed since p was saved. A number counts only if it
-// has moved by more than the model's mean error (figure), so rounding is no change.
-func (t *Test) countCorrected(p paper, figure float64) (rows int) {
+// minRecoded is the fewest changed labels that count as a recoding. Fewer are corrections, even in a rare class.
+const minRecoded = 3
+
+// isRecoded reports whether the target seems to have a new meaning since p was saved: most numbers have changed, or most
+// labels of some class. A number counts only if it has moved by more than the model's MAE (figure), so rounding is no change.
+func (t *Test) isRecoded(p paper, figure float64) bool {
+	rows, changed := map[string]int{}, map[string]int{} // by former class; a regression has only ""
 	for i, id := range distinct(t.ids) {
-		right, ok := p.Right[id]
-		before, _ := ml.ReadNumber(right)
-		now, _ := ml.ReadNumber(t.answers[i])
-		if ok && right != t.answers[i] && (!t.isNumber || math.Abs(now-before) > figure) {
-			rows++
+		class, ok := p.Right[id]
+		if !ok {
+			continue
+		}
+		isSame := t.isSameClass(class, t.answers[i])
+		if t.isNumber {
+			before, _ := ml.ReadNumber(class)
+			now, _ := ml.ReadNumber(t.answers[i])
+			class, isSame = "", math.Abs(now-before) <= figure
+		}
+		rows[class]++
+		if !isSame {
+			changed[class]++
 		}
 	}
-	return rows
+	recoded := 0
+	for class, n := range changed {
+		if 2*n > rows[class] {
+			recoded += n
+		}
+	}
+	return recoded >= minRecoded
 }
 
 // canGrade reports whether the saved predictions p cover every row of the test, and use no label that has since been
