@@ -66,7 +66,7 @@ func table(m *Model, n *Node) []setting {
 		{"hand-out", &m.HandOut, perTable | sharing | backedUp, "give your table to members who have none, but hide 30% of its rows as a test"},
 		{"test", &m.Test, perTable | sharing | backedUp | filePath, "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here"},
 		{"new-contest", &m.NewContest, oneStart, "with --hand-out or --test: begin with an empty board; the marks so far are kept"},
-		{"yes", &m.Yes, oneStart, "agree to the question about your contest that has this `CODE`; all agrees to any, unread"},
+		{"yes", &m.Yes, inExport | oneStart, "agree to the question about your contest that has this `CODE`; all agrees to any, unread"},
 		{"feature-names", &m.FeatureNames, inExport | definesModel | perServer, "`NAMES` of the columns, if the model does not have them"},
 		{"label-names", &m.LabelNames, inExport | definesModel | perServer, "`NAMES` of the labels, if the model does not have them"},
 

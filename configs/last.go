@@ -22,6 +22,7 @@ import (
 // Last is what a node's state folder says about its last start.
 type Last struct {
 	Folder    string   // the name of the state folder
+	Path      string   // the path of the state folder
 	Name      string   // the name that teammates saw; empty before 0.5.0
 	KeepsName bool     // Name stays the same when the model changes
 	Effective Settings // all settings in effect, including the --config file and the default kind of model
@@ -102,7 +103,7 @@ var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 
 // ReadLast reads a state folder, which may be empty or in use by a running node.
 func ReadLast(folder string) *Last {
-	l := &Last{Folder: filepath.Base(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
+	l := &Last{Folder: filepath.Base(folder), Path: filepath.Clean(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
 	var f found
 	old := readJSON(folder, foundFile, &f) != nil
 	unread := l.readTyped(folder, f.Pending)

@@ -2,7 +2,9 @@ package configs
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"slices"
@@ -100,11 +102,6 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 	return taken
 }
 
-// HidesRowsOf reports whether the node keeps rows of the given table back as a test.
-func (l *Last) HidesRowsOf(given Settings) bool {
-	return l.Effective["hand-out"] == "true" && l.Effective.hasTableOf(given)
-}
-
 // SharesBeyond returns the settings that share something, and that a start with the given ones would take from last time.
 func (l *Last) SharesBeyond(given Settings) Settings {
 	all, more := given.over(l.Effective), Settings{}
@@ -174,11 +171,34 @@ func DroppedByAny(nodes []*Last, columns []string) (dropped []string) {
 	return dropped
 }
 
-// hasTableOf reports whether both settings name the same file to learn from.
+// hasTableOf reports whether both settings name the same table or, without one, the same model file. An exact copy, such as
+// an upload, counts as the same.
 func (s Settings) hasTableOf(other Settings) bool {
-	a, errA := os.Stat(s["data"])
-	b, errB := os.Stat(other["data"])
-	return errA == nil && errB == nil && os.SameFile(a, b)
+	pathA, pathB := cmp.Or(s["data"], s["model-file"]), cmp.Or(other["data"], other["model-file"])
+	a, errA := os.Stat(pathA)
+	b, errB := os.Stat(pathB)
+	switch {
+	case errA != nil || errB != nil:
+		return false
+	case os.SameFile(a, b):
+		return true
+	case !a.Mode().IsRegular() || !b.Mode().IsRegular() || a.Size() != b.Size():
+		return false
+	}
+	sumA, errA := checksum(pathA)
+	sumB, errB := checksum(pathB)
+	return errA == nil && errB == nil && sumA == sumB
+}
+
+func checksum(path string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	hash := sha256.New()
+	_, err = io.Copy(hash, file)
+	return string(hash.Sum(nil)), err
 }
 
 // dropMore implements --drop +MORE: it sets --drop to the union of before and more, and returns that list.

@@ -73,6 +73,8 @@ type Card struct {
 	MaxRows   int    `json:"max_rows,omitempty"`   // maximum rows per question; 0 means no extra limit
 
 	Least int `json:"least,omitempty"` // set by Redacted: categories with fewer rows than this are not listed
+
+	Dropped []string `json:"-"` // private columns, of which Redacted keeps only the name and the type
 }
 
 // A Column is one feature.

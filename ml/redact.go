@@ -27,6 +27,9 @@ func (c Card) Redacted(minRows int) Card {
 	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
+		if slices.Contains(c.Dropped, column.Name) {
+			column.removeValues()
+		}
 		if tooFew(cmp.Or(column.Filled, c.Rows)) {
 			column.Min, column.Max, column.Typical = 0, 0, 0
 		}
@@ -39,6 +42,14 @@ func (c Card) Redacted(minRows int) Card {
 		column.Hidden += before - len(column.Values) - len(column.Unknown)
 	}
 	return c.Rounded()
+}
+
+// removeValues deletes everything that c says about its training data, except how to parse a cell.
+func (c *Column) removeValues() {
+	c.Hidden = min(1, c.Hidden+len(c.Values)) // a text column without any category would count as free text
+	c.Values, c.Unknown, c.Cycles = nil, nil, nil
+	c.Min, c.Max, c.Typical = 0, 0, 0
+	c.Tells, c.Empty = 0, false
 }
 
 // HasRange reports whether the column's Min and Max are known.
@@ -103,6 +114,9 @@ func (c Card) Redactor(redacted Card) func(string) string {
 		secrets = append(secrets, Number(r.Min).String(), Number(r.Max).String(), r.Example())
 	}
 	for _, column := range c.Columns {
+		if slices.Contains(redacted.Dropped, column.Name) {
+			secrets = slices.Concat(secrets, column.Values, column.Unknown)
+		}
 		r := column.rounded()
 		for _, x := range []float64{column.Min, column.Max, column.Typical} {
 			if x != r.Min && x != r.Max && x != r.Typical {

@@ -32,7 +32,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	}
 	uploads.Start(s, files)
 	batch.Start(s, files)
-	pack.Start(s, c.LentCopy)
+	pack.Start(s, c.LentCopy, c.Policy)
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.leadsToOtherTeam))
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent})
@@ -75,11 +75,7 @@ func (c Config) isRemoteStudent() bool {
 }
 
 func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
-	l := lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed}
-	if c.HiddenTest.State.Offers > 0 { // a table was handed out, so students' models may have columns that were dropped later
-		l.Private = c.Drop
-	}
-	return l
+	return lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed, Policy: c.Policy}
 }
 
 func (c Config) examConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {

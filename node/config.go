@@ -37,6 +37,7 @@ type Config struct {
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
 	LentCopy    []byte                       // the serialised Model (lend.Pack) or its predictions, for teammates; nil shares neither
+	Policy      privacy.ExportPolicy         // which copies may leave; LentCopy has passed it
 	Mailed      []*lend.Parcel               // other people's models, loaded from files (--with); they vote like members
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
 	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent

@@ -20,9 +20,16 @@ import (
 	"caucus/node/vote/weight"
 )
 
+// RedactedCard returns the model's card without rare categories, exact ranges and the values of dropped columns.
+func (c Config) RedactedCard() ml.Card {
+	card := c.Model.Card()
+	card.Dropped = c.Policy.Dropped
+	return card.Redacted(c.MinRows)
+}
+
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
-	card := team.Card{Card: c.Model.Card().Redacted(c.MinRows), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
+	card := team.Card{Card: c.RedactedCard(), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
 	card.LentAnswers = answers.Count(c.LentCopy)
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest

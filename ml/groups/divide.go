@@ -30,16 +30,21 @@ func Of(t *dataset.Dataset, minRows int, card ml.Card) *Set {
 	if s == nil {
 		return nil
 	}
-	for _, c := range t.Constant {
-		if !personal.MatchString(c.Name) && !dataset.IDName.MatchString(c.Name) {
-			s.Same = append(s.Same, c)
-		}
-	}
-	s.Same = redacted(s.Same, minRows)
+	s.Same = redacted(SharedConstants(t), minRows)
 	if columns := sharedColumns(t.Columns, minRows); !slices.EqualFunc(columns, card.Redacted(minRows).Columns, isAlike) {
 		s.setColumns(columns)
 	}
 	return s
+}
+
+// SharedConstants returns the constant columns of t whose values go into Set.Same.
+func SharedConstants(t *dataset.Dataset) (shared []ml.Column) {
+	for _, c := range t.Constant {
+		if !personal.MatchString(c.Name) && !dataset.IDName.MatchString(c.Name) {
+			shared = append(shared, c)
+		}
+	}
+	return shared
 }
 
 func isAlike(a, b ml.Column) bool {

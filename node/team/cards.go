@@ -173,6 +173,7 @@ func (t *Team) IsCardOutdated() bool {
 func (t *Team) UnredactedCard(m ml.Model) ml.Card {
 	card := m.Card()
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
+	card.Dropped = t.dropped
 	return card
 }
 

@@ -36,6 +36,7 @@ type Team struct {
 	written map[identity.ID]*Profile // the members' model cards as last saved to disk
 
 	heldOutFacts atomic.Pointer[ml.Facts] // diagnostics of an external model, added to its model card by SetFacts
+	dropped      []string                 // see ml.Card.Dropped
 
 	mu    sync.Mutex
 	facts Facts
@@ -44,7 +45,7 @@ type Team struct {
 
 // New makes the team of a node that votes with this model. Call it before the cluster starts.
 func New(c *cluster.Cluster, folder *state.Folder, log *slog.Logger, model ml.Model, own Card) *Team {
-	t := &Team{Cluster: c, Folder: folder, Log: log, changed: make(chan struct{}, 1)}
+	t := &Team{Cluster: c, Folder: folder, Log: log, dropped: own.Dropped, changed: make(chan struct{}, 1)}
 	t.ctx, t.stop = context.WithCancel(context.Background())
 	t.loadCards(model, own)
 	t.Refresh()

@@ -34,16 +34,16 @@ func (s *story) export(p *person, words []string) {
 func (s *story) exportTable(p *person) ([]byte, error) {
 	s.file(p, "own")
 	last := configs.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
-	isServed := last["data"] == p.path("own") // an upload is another file
+	isServed := last["data"] == p.path("own")
 	args := []string{p.path("own"), "--label=result", "--model=tree"}
 	if !isServed || last["drop"] == "" {
 		args = append(args, "--drop="+secretColumns)
 	}
 	file, err := p.Export(p.Name, args...)
-	switch hidesRows := isServed && last["hand-out"] == "true"; {
-	case err == nil && hidesRows:
+	switch hidesRows := fileName(filepath.Base(last["data"])) == "own" && last["hand-out"] == "true" && last["test"] == ""; {
+	case err == nil && hidesRows && p.unsure == nil:
 		s.broken("an exported model has learnt hidden rows", "%s", p.Name)
-	case err != nil && !hidesRows && !p.isEdited:
+	case err != nil && !p.contest.hasKeptATest && !p.isEdited:
 		s.broken("a table is not exported", "%s: %v", p.Name, err)
 	case bytes.Contains(append(unpack(file), file...), []byte(secretOf(p))):
 		s.broken("a dropped column was exported", "%s", p.Name)

@@ -11,20 +11,29 @@ import (
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/groups"
+	"caucus/ml/table"
 	"caucus/node"
 )
 
 // A draft is a node's configuration with the model loaded. assemble completes it.
 type draft struct {
 	node.Config
-	rows    []ml.Row // the training rows, with all columns, if the model comes from a Python notebook
-	notes   []string // notes about --answers and the files of --with; a notebook shows them as warnings
-	notLent error    // why the model cannot be lent, although the user asked for it
+	parent  fromParent // what a notebook has sent, if the model comes from one
+	notes   []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
+	notLent error      // why the model cannot be lent, although the user asked for it
+}
+
+// note adds notes to d, and prints them unless a notebook will.
+func (h *Host) note(d *draft, notes ...string) {
+	d.notes = append(d.notes, notes...)
+	if d.parent.rows == nil {
+		h.Terminal.Notes(notes)
+	}
 }
 
 // openDraft loads or trains a node's model, and opens its hidden test, if any. config.Folder must be set. If the user named
 // no training table or target column, it tries to get them from the team.
-func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
+func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model, parent fromParent) (draft, error) {
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
 			return draft{}, err
@@ -49,7 +58,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 	if err != nil {
 		return draft{}, err
 	}
-	d, err := h.openModelAndTest(ctx, config, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	d, err := h.openModelAndTest(ctx, draft{Config: config, parent: parent}, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
 	if err != nil {
 		return d, err
 	}
@@ -78,12 +87,34 @@ func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 func (d *draft) groups(minRows int) *groups.Set {
 	switch card := d.Model.Card(); {
 	case minRows <= 0:
-	case d.rows != nil:
-		return groups.OfRows(card.Columns, len(d.rows), func(i int) ml.Row { return d.rows[i] }, minRows)
+	case d.parent.rows != nil:
+		return d.groupsOfParent(card.Columns, minRows)
 	case d.Table != nil:
 		return groups.Of(d.Table, minRows, card)
 	}
 	return nil
+}
+
+// groupsOfParent clusters a notebook's rows by the columns that are not dropped.
+func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
+	var kept []int
+	for j, c := range all {
+		if !d.isDropped(c.Name) {
+			kept = append(kept, j)
+		}
+	}
+	columns := table.Pick(all, kept)
+	row := func(i int) (values ml.Row) {
+		for _, j := range kept {
+			values = append(values, d.parent.rows[i].At(j))
+		}
+		return values
+	}
+	set := groups.OfRows(columns, len(d.parent.rows), row, minRows)
+	if set != nil && len(kept) < len(all) {
+		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
+	}
+	return set
 }
 
 // awaitJoin waits for the node's first attempt to join. problem is a failure that the node will retry; err is a fatal one.

@@ -181,6 +181,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		next.Name = *c.to.Name
 	}
 	h.selected.Last, s.model.Yes = last, h.asked // like --yes CODE: the user agrees only to the warning that the page showed last
+	s.model.HasDialog = c.to.Test != nil || c.to.HandOut != nil
 	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
 	if err == nil {
 		p.typed = typed

@@ -23,7 +23,6 @@ import (
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/addon/evaluate/heldout"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/question"
@@ -41,7 +40,12 @@ type fromParent struct {
 	rows    []ml.Row   // the model's training rows
 	answers []ml.Value // the target of each row: a label from the card, or a number
 	file    []byte     // an exported model file that predicts like the parent's model
+
+	lentRows int           // the number of rows whose predictions are lent
+	parts    chan []ml.Row // those rows, in batches
 }
+
+func (p fromParent) lends() bool { return p.file != nil || p.lentRows > 0 }
 
 func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 	line := func(comes bool, to any) error {
@@ -59,11 +63,11 @@ func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 }
 
 // table builds a data set from the rows and answers. It goes through CSV, so unusable columns are dropped as for a file.
-func (p fromParent) table(card ml.Card) (*dataset.Dataset, error) {
+func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error) {
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d answers", len(p.rows), len(p.answers))
 	}
-	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Layout: table.Layout{Clean: true}}
+	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Drop: drop, Layout: table.Layout{Clean: true}}
 	if card.Number != nil {
 		o.As = dataset.AsNumber
 	}
@@ -82,18 +86,19 @@ func (p fromParent) table(card ml.Card) (*dataset.Dataset, error) {
 	return dataset.Read(&file, o)
 }
 
-// addFromParent adds the parent's training data and model file to d.
-func (h *Host) addFromParent(ctx context.Context, p fromParent, d *draft) {
-	d.rows = p.rows
-	if p.answers != nil {
-		var err error
-		if d.Table, err = p.table(d.Model.Card()); err != nil {
-			h.Terminal.Say("Note: the team cannot be measured on your rows: %v", err)
-		}
+// addParentTable makes the parent's training data the table of d, without the dropped columns.
+func (h *Host) addParentTable(d *draft, drop []string) {
+	if d.parent.answers == nil {
+		return
 	}
-	if p.file != nil {
-		if d.notLent = lend.CheckFile(ctx, p.file, d.Model, p.rows); d.notLent == nil {
-			d.LentCopy = p.file
+	var err error
+	if d.Table, err = d.parent.table(d.Model.Card(), d.droppedFeatures(drop)); err != nil {
+		h.Terminal.Say("Note: the team cannot be measured on your rows: %v", err)
+		return
+	}
+	for _, name := range drop { // labelled rows can have columns that the model lacks
+		if ml.FindName(d.Table.Dropped, name) < 0 {
+			d.Table.Dropped = append(d.Table.Dropped, name)
 		}
 	}
 }
@@ -111,29 +116,20 @@ func readParts(stdin *bufio.Reader, parts chan<- []ml.Row) {
 	}
 }
 
-// lendParentAnswers predicts the rows that arrive in batches on parts, and lends these predictions to teammates in place of
-// the model. rows is the total number of rows to expect. If it is 0, nothing happens.
-func (h *Host) lendParentAnswers(ctx context.Context, d *draft, settings configs.Model, rows int, parts <-chan []ml.Row) error {
-	if rows <= 0 {
-		return nil
-	}
-	names, missing := question.NamesOf(d.Model.Card().Columns), rows
-	err := h.lendAnswers(ctx, d, settings, rows, func() (question.Rows, error) {
-		part, ok := <-parts
+// lentBatches returns a function that yields the rows whose predictions are lent, and then io.EOF.
+func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
+	names, missing := question.NamesOf(card.Columns), p.lentRows
+	return func() (question.Rows, error) {
+		part, ok := <-p.parts
 		missing -= len(part)
 		switch {
 		case ok:
 			return question.Rows{Names: names, Values: part}, nil
 		case missing != 0:
-			return question.Rows{}, fmt.Errorf("%d of %d rows have not come", missing, rows)
+			return question.Rows{}, fmt.Errorf("%d of %d rows have not come", missing, p.lentRows)
 		}
 		return question.Rows{}, io.EOF
-	})
-	if err == nil {
-		for range parts { // drain parts: lendAnswers reads nothing if it lacks the user's consent (--allow-guessing)
-		}
 	}
-	return err
 }
 
 // childStarted is the line of JSON that tells the parent process that the node has started.
@@ -218,18 +214,17 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	if sends.heldOut {
 		heldOut = make(chan heldout.ExternalVotes, 1)
 	}
-	var lentRows chan []ml.Row
 	if sends.lentRows > 0 {
-		lentRows = make(chan []ml.Row)
+		sent.lentRows, sent.parts = sends.lentRows, make(chan []ml.Row)
 	}
-	ctx = withStdin(ctx, stdin, lentRows, heldOut)
-	own, err := h.openDraft(ctx, config, model)
+	ctx = withStdin(ctx, stdin, sent.parts, heldOut)
+	own, err := h.openDraft(ctx, config, model, sent)
 	if err != nil {
 		return err
 	}
-	h.addFromParent(ctx, sent, &own)
-	if err := h.lendParentAnswers(ctx, &own, model, sends.lentRows, lentRows); err != nil {
-		return fmt.Errorf("cannot lend your answers: %w", err)
+	if sent.parts != nil {
+		for range sent.parts { // nothing has read them if the export policy refuses the copy
+		}
 	}
 	own.HeldOut = heldOut
 	config = h.assemble(own, model)

@@ -14,7 +14,6 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
-	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/privacy"
 )
@@ -30,8 +29,8 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	if !flags.Changed("model") {
 		s.model.Kind = train.Auto
 	}
-	if err := h.inheritPrivacy(flags); err != nil {
-		return nil, err
+	if taken := new(configs.Last).Inherit(flags, configs.Given(flags), h.savedNodes()); len(taken) > 0 {
+		h.Terminal.Say("As your node with this table:%s", resume.AsTyped(taken))
 	}
 	config, err := h.configure(&s.node)
 	if err != nil {
@@ -41,7 +40,7 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	if err := state.CheckName(config.Name); err != nil {
 		return nil, fmt.Errorf("%w. Choose one with --name", err)
 	}
-	d, err := h.openModelAndTest(ctx, config, s.model, history{}, false)
+	d, err := h.openModelAndTest(ctx, draft{Config: config}, s.model, history{}, false)
 	if err := cmp.Or(err, d.notLent); err != nil {
 		return nil, err
 	}
@@ -50,27 +49,8 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
-	if names := configs.DroppedByAny(h.savedNodes(), ml.Names(d.Model.Card().Columns)); names != nil {
-		h.Terminal.Say("Note: the file has columns that a node of yours drops. To keep them here, don't send it, and export again with%s",
-			resume.AsTyped(configs.Settings{"drop": strings.Join(append(names, config.Drop...), ",")}))
-	}
 	h.Terminal.Say("%s", config.InCopy())
 	return config.Export(identity.Generate())
-}
-
-// inheritPrivacy gives an export the --drop and the privacy switches of the user's nodes that have the same table.
-func (h *Host) inheritPrivacy(flags *pflag.FlagSet) error {
-	nodes, given := h.savedNodes(), configs.Given(flags)
-	for _, l := range nodes {
-		if l.HidesRowsOf(given) {
-			return fmt.Errorf(`your node %s hands out this table, so the model could learn rows of its test. `+
-				`Export the handed-out rows instead: "caucus table" saves them`, l.NameAmong(nodes))
-		}
-	}
-	if taken := new(configs.Last).Inherit(flags, given, nodes); len(taken) > 0 {
-		h.Terminal.Say("As your node with this table:%s", resume.AsTyped(taken))
-	}
-	return nil
 }
 
 // savedNodes returns the user's nodes, the newest first.

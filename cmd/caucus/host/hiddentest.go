@@ -162,16 +162,16 @@ func commitContest(config node.Config, saveSettings func() error) (err error) {
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
 // or about to join one. If the user must first confirm a change to the contest, the error is a *hiddentest.Question.
-func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model configs.Model, past history, joins bool) (d draft, err error) {
+func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Model, past history, joins bool) (_ draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
 	}
-	d.Config = config
+	d.MinRows = model.Groups
 	settings := hiddentest.Settings{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
 	var hasUnits bool
 	if model.HandOut {
-		whole, err := h.openWhole(config, model)
+		whole, err := h.openWhole(d.Config, model)
 		if err != nil {
 			return d, err
 		}
@@ -196,26 +196,36 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 			h.Terminal.Say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
 		}
 	}
-	if err := h.openLending(ctx, &d, model); err != nil {
+	h.addParentTable(&d, model.Drop)
+	if err := h.openMailed(ctx, &d, model); err != nil {
 		return d, err
 	}
+	if err := h.addTest(ctx, &d, model, past.state, settings); err != nil {
+		return d, err
+	}
+	err = h.applyExportPolicy(ctx, &d, model, past)
+	return d, err
+}
+
+// addTest prepares the hidden test of d, if it has one, and updates the contest's state.
+func (h *Host) addTest(ctx context.Context, d *draft, model configs.Model, old hiddentest.State, settings hiddentest.Settings) error {
 	test, err := openTest(ctx, d.HiddenTest, model, d.Model.Card())
 	if err != nil {
-		return d, err
+		return err
 	}
 	if !model.HandOut {
 		settings.Learns = ml.Names(d.Model.Card().Columns)
-		if !config.Here {
+		if !d.Here {
 			settings.Test = test
 		}
-		if d.HiddenTest, err = h.changeContest(past.state, settings, model.Yes); err != nil {
-			return d, err
+		if d.HiddenTest, err = h.changeContest(old, settings, model); err != nil {
+			return err
 		}
 	}
 	if test != nil {
 		d.HiddenTest.Test, d.HiddenTest.State = test, d.HiddenTest.State.WithTest(test, model.NewContest, time.Now())
 	}
-	return d, nil
+	return nil
 }
 
 // openWhole checks that --hand-out fits the other flags, and reads the full table, before any test rows are split off.
@@ -248,23 +258,38 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 		dates, _ := whole.Dates()
 		return dates
 	}
-	return h.changeContest(old, settings, model.Yes)
+	return h.changeContest(old, settings, model)
 }
 
 // changeContest applies settings to the contest. If the user must confirm that first, it returns the question as an error.
-func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings, yes string) (hiddentest.Config, error) {
+func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings, model configs.Model) (hiddentest.Config, error) {
 	outcome, err := hiddentest.Change(old, settings)
 	if err != nil {
 		return hiddentest.Config{}, err
 	}
+	// A test file replaces the hidden rows, so these could be handed out. A command line does not stop to ask: they stay back.
+	if question := outcome.News.Question(); question != nil && model.Test != "" && !model.HasDialog && !isAgreed(question, model.Yes) {
+		settings.KeepsHidden = true
+		if outcome, err = hiddentest.Change(old, settings); err != nil {
+			return hiddentest.Config{}, err
+		}
+		if n := outcome.News.StillHidden; n > 0 && outcome.News.Question() == nil {
+			h.Terminal.Say("Note: members still don't get the %s that you have hidden before. To hand them out, add --yes %s in a terminal", ml.CountRows(n), question.Code)
+		}
+	}
 	if question := outcome.News.Question(); question != nil {
-		if yes != question.Code && yes != configs.YesToAll {
+		if !isAgreed(question, model.Yes) {
 			return hiddentest.Config{}, question
 		}
 		h.Terminal.Say("Note: you have agreed to this: %s", question.Text)
 	}
 	h.Terminal.Notes(outcome.News.Notes())
 	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}, nil
+}
+
+// isAgreed reports whether the value of --yes confirms the question.
+func isAgreed(q *hiddentest.Question, yes string) bool {
+	return yes == q.Code || yes == configs.YesToAll
 }
 
 // openTest returns the prepared test of a node, or nil if it has none.

@@ -216,7 +216,7 @@ func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *sim.T) {
 		}
 		return state.Replace(path, data)
 	}
-	teacher.serve("--hand-out=false", "--lend", "--test", teacher.write("test.csv", plants(500)))
+	teacher.serve("--hand-out=false", "--lend", "--yes=all", "--test", teacher.write("test.csv", plants(500)))
 	if time.Sleep(time.Minute); early != 0 || copies() != 1 {
 		t.Errorf("ana had %d copies before the contest was written, and has %d now. Want 0 and 1", early, copies())
 	}

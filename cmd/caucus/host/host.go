@@ -6,8 +6,9 @@
 //	PATCH /settings ──> flags ───────┘               trains the model
 //
 // serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
-// hiddentest.go open its model and its test, and assemble.go puts them together. screen.go prints what happens
-// meanwhile, and page.go converts settings for the page. child.go runs a notebook's node, and demo.go runs "caucus up".
+// hiddentest.go open its model and its test, and assemble.go puts them together. policy.go decides which copy of
+// the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the page.
+// child.go runs a notebook's node, and demo.go runs "caucus up".
 package host
 
 import (

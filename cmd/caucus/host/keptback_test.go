@@ -88,3 +88,19 @@ func TestTheBoardStaysWhenThePredictedColumnIsRenamed(t *testing.T) {
 		}
 	})
 }
+
+func TestATestFileAfterHandingOutStartsAndKeepsTheHiddenRows(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, _ := lesson(t)
+		first := teacher.handsOut()
+		teacher.serve("--hand-out", "--test", teacher.write("q.csv", plants(500)))
+		teacher.want(200, "", "PATCH /settings", `{"model":"tree"}`)
+		teacher.want(409, "30 rows", "PATCH /settings", `{"hand-out":true}`)
+		if teacher.handsOut() != first || teacher.serve().handsOut() != first {
+			t.Fatal("the class gets other rows")
+		}
+		if all := teacher.serve(yesTo(teacher.Terminal())).handsOut(); strings.Count(all, "\n") != 101 {
+			t.Errorf("after a yes, the class gets %s", all)
+		}
+	})
+}

@@ -50,8 +50,8 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 		return sheet, err
 	}
 	defer os.RemoveAll(dir)
-	s.model.HandOutTyped = true
-	own, err := h.openModelAndTest(ctx, config, s.model, history{dir: dir}, false)
+	s.model.HandOutTyped, s.model.Yes = true, configs.YesToAll // report the most that could leave
+	own, err := h.openModelAndTest(ctx, draft{Config: config}, s.model, history{dir: dir}, false)
 	if err != nil {
 		return sheet, err
 	}

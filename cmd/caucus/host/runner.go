@@ -83,7 +83,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	}
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Effective["model"] == ""
 	resume.KeepOldDefault(&config, flags)
-	own, err := recording.openDraft(ctx, config, s.model)
+	own, err := recording.openDraft(ctx, config, s.model, fromParent{})
 	if err != nil {
 		return nil, err
 	}

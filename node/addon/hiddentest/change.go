@@ -16,6 +16,7 @@ type Settings struct {
 	Source       *Source // the table to hand out, or nil
 	HandOutTyped bool    // the user typed --hand-out at this start, and so agrees to send new rows; false for a saved setting
 	NewContest   bool
+	KeepsHidden  bool // with a test file, the rows that were hidden before are still not handed out
 
 	Dropped []string // columns excluded with --drop, at this start or the previous one
 	Learns  []string // if Source is nil, the columns of this node's training table
@@ -53,6 +54,7 @@ func Change(old State, w Settings) (Outcome, error) {
 		return o, nil
 	}
 	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isOf060: old.terms060 == w.Source.terms()}
+	s.File, s.Sheet = w.Source.absPath, w.Source.sheetName
 	c.matching = s.takeTable(w.Source.cells)
 	c.FindRows(c.answer, w.Source.unused())
 	c.table = c.merged()
@@ -132,16 +134,15 @@ const (
 // (c.keptBack).
 func (c *change) findExposures() {
 	s, rows := c.State, len(c.From)
-	isKeptBack := func(r row) bool { return r.Side != handedOut && !s.wasSent(r) }
 	mayBeOut := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.wasSent(c.old.Rows[i]) }, false)
-	mayBeKept := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return isKeptBack(c.old.Rows[i]) }, true)
+	mayBeKept := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.isKeptBack(c.old.Rows[i]) }, true)
 	inEarlierTest, isLent := c.inEarlierTests(), rowmatch.SharesNames(c.HasLent, c.now.Names)
 	c.exposures, c.keptBack = slices.Repeat([]exposure{isNew}, rows), make([]reason, rows)
 	for i, r := range c.table.Rows[:rows] {
 		switch {
-		case isKeptBack(r) && r.Side == hidden:
+		case s.isKeptBack(r) && r.Side == hidden:
 			c.exposures[i], c.keptBack[i] = wasKeptBack, wasHidden
-		case isKeptBack(r) || c.From[i] < 0 && inEarlierTest[i]:
+		case s.isKeptBack(r) || c.From[i] < 0 && inEarlierTest[i]:
 			c.exposures[i], c.keptBack[i] = wasKeptBack, wasInTest
 		case mayBeKept[i]:
 			c.keptBack[i] = mayBeEdited
@@ -181,9 +182,13 @@ func (c *change) withholdTest() error {
 	c.table.endContest()
 	for i, isInTest := range c.Source.inTest(c.exposures) {
 		r := &c.table.Rows[i]
-		r.Side = handedOut
-		if isInTest {
+		switch {
+		case isInTest:
 			r.Side = withheld
+		case c.KeepsHidden && r.WasHidden && c.State.isKeptBack(*r):
+			c.News.StillHidden++
+		default:
+			r.Side = handedOut
 		}
 		if isInTest && c.State.wasSent(*r) {
 			c.News.KnownInTest++
@@ -268,7 +273,7 @@ func (c *change) makeOffer() {
 	out, hiddenRows, withheldRows := c.table.indexes(row.isHandedOut), c.table.indexes(row.isHidden), c.table.indexes(row.isWithheld)
 	c.orderRows(out)
 	t := &HandOut{Offer: Offer{Target: c.answer, As: asOf(whole.Numbers != nil)}, CSV: shared.pick(out).text(',')}
-	t.Digest, t.Rows, t.Withheld, t.Columns = t.digest(), len(out), len(withheldRows), shared.names
+	t.Digest, t.Rows, t.Withheld, t.Columns = t.digest(), len(out), len(withheldRows)-c.News.StillHidden, shared.names
 	if t.Digest != s.Digest {
 		s.Digest = t.Digest
 		s.Offers++

@@ -27,6 +27,7 @@ type News struct {
 	AreNewest    bool
 
 	Deleted     int  // hidden rows that the file no longer has
+	StillHidden int  // rows that stay back only because of Settings.KeepsHidden
 	KnownInTest int  // rows of the test file that members already got as training data
 	IsLearnt    bool // this node's own model may have been trained on rows of the hidden test
 	EndsHandOut bool
@@ -41,15 +42,11 @@ type Question struct {
 	Text string
 	Code string // the value for --yes that confirms exactly this question
 
-	columns []string // columns that members would receive
+	advice string // how to avoid the question; may be empty
 }
 
 func (q *Question) Error() string {
-	advice := ""
-	if len(q.columns) > 0 {
-		advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+strings.Join(q.columns, ","))
-	}
-	return fmt.Sprintf("%s\nNothing has changed so far. %sTo agree, add --yes %s", q.Text, advice, q.Code)
+	return fmt.Sprintf("%s\nNothing has changed so far. %sTo agree, add --yes %s", q.Text, q.advice, q.Code)
 }
 
 // Question returns the warning that the test's owner must confirm before the change applies, or nil.
@@ -59,7 +56,11 @@ func (n News) Question() *Question {
 		return nil
 	}
 	text := strings.Join(sentences, " ")
-	return &Question{Text: text, Code: digest([]byte(fmt.Sprint(n.tests, n.content, text)))[:6], columns: slices.Concat(n.Columns, n.UnsureColumns, n.Answers)}
+	q := &Question{Text: text, Code: digest([]byte(fmt.Sprint(n.tests, n.content, text)))[:6]}
+	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
+		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+strings.Join(columns, ","))
+	}
+	return q
 }
 
 func (n News) aboutNewContest() (sentences []string) {

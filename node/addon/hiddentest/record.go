@@ -20,12 +20,13 @@ const (
 
 // A row is the saved state of one row of a table.
 type row struct {
-	ID       uint64 // hash of the row's cells when first seen; unchanged by later edits
-	Side     side
-	Offer    int32 // State.Offers when the row was first offered to members, or 0; see State.wasSent
-	Position int32 // the row's position in the handed-out table, from 1; 0 if it has none
-	IsAbsent bool  // the row was deleted from the file
-	IsLearnt bool  // the test's owner trained their own model on the row while --hand-out was off
+	ID        uint64 // hash of the row's cells when first seen; unchanged by later edits
+	Side      side
+	Offer     int32 // State.Offers when the row was first offered to members, or 0; see State.wasSent
+	Position  int32 // the row's position in the handed-out table, from 1; 0 if it has none
+	IsAbsent  bool  // the row was deleted from the file
+	IsLearnt  bool  // the test's owner trained their own model on the row while --hand-out was off
+	WasHidden bool  // the row was kept back for a drawn test that has ended
 }
 
 // A record remembers a table by the hashes of its cells. The rows of the latest file come first, in file order. Deleted
@@ -153,12 +154,15 @@ func (m *matching) merged() *record {
 // endContest retires the hidden test: its rows are no longer asked, but are not handed out either. That includes rows that
 // were deleted from the file, in case they come back.
 func (r *record) endContest() {
-	r.Drawn = nil
 	for i := range r.Rows {
+		if r.Drawn != nil && r.Rows[i].Side != handedOut {
+			r.Rows[i].WasHidden = true
+		}
 		if r.Rows[i].Side == hidden {
 			r.Rows[i].Side = withheld
 		}
 	}
+	r.Drawn = nil
 }
 
 // edited returns a copy of r with change applied to each row.

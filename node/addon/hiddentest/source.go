@@ -2,6 +2,7 @@ package hiddentest
 
 import (
 	"errors"
+	"path/filepath"
 	"slices"
 
 	"caucus/ml"
@@ -16,6 +17,8 @@ type Source struct {
 	whole *dataset.Dataset
 	all   *sheet  // the same rows as s.whole, as text and with every column of the file
 	cells *record // the hashes of the cells in s.all
+
+	absPath, sheetName string
 
 	content string // a digest of the file
 
@@ -35,6 +38,8 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	s := &Source{path: path, whole: whole, all: file.pick(whole.InFile), content: digest(file.text(',')), testPath: testPath}
 	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // the file may leave the target column unnamed
 	s.cells = recordOf(s.all, file.counters())
+	s.sheetName = sheetName
+	s.absPath, _ = filepath.Abs(path) // fails only without a working directory
 	if testPath == "" {
 		return s, nil
 	}

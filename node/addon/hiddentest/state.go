@@ -33,6 +33,9 @@ type State struct {
 	Dropped []string  // the columns that --drop has kept from members
 	Agreed  []string  // identifies each file that the user has agreed to give to members; see Source.terms
 	Tests   []keptTest
+	Copies  []string // the code of each CopyQuestion that the user has agreed to
+
+	File, Sheet string // where the table is that was last handed out
 
 	HandsOut bool
 	Digest   string // hash of the training table that was last offered to members
@@ -60,11 +63,17 @@ type keptTest struct {
 	AnswersLeft bool   // the test's owner has agreed to give members the test's rows, including their answers
 }
 
-// IsEmpty reports whether the node has never had a hidden test, nor given a training table to members.
-func (s State) IsEmpty() bool { return s.Tables == nil && s.Tests == nil && !s.HandsOut }
+// IsEmpty reports whether the node has never had a hidden test, given a training table to members, or agreed to a
+// CopyQuestion.
+func (s State) IsEmpty() bool {
+	return s.Tables == nil && s.Tests == nil && s.Copies == nil && !s.HandsOut
+}
 
 // wasSent reports whether a member has fetched the row with its answer.
 func (s State) wasSent(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
+
+// isKeptBack reports whether members must not learn the row's answer.
+func (s State) isKeptBack(r row) bool { return r.Side != handedOut && !s.wasSent(r) }
 
 // Load reads the State from a node's folder. It needs the content of the node's settings file to decide whether to finish
 // or undo an interrupted Commit.
@@ -82,6 +91,13 @@ func Load(folder *state.Folder, settings []byte) (s State, err error) {
 			return s, state.CannotWrite(path, err)
 		}
 	}
+	return Peek(folder.Path(""))
+}
+
+// Peek reads the last committed State from the folder of a node, which may be running.
+func Peek(folder string) (s State, err error) {
+	dir := filepath.Join(folder, Dir)
+	path := filepath.Join(dir, stateFile)
 	file, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return load060(dir)

@@ -22,6 +22,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/privacy"
 	"caucus/node/server"
 	"caucus/node/team"
 )
@@ -32,7 +33,7 @@ type Config struct {
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
 	HeldOut *heldout.Votes                    // this node's table and held-out votes; may be nil
 	Mailed  []*Parcel                         // the copies loaded from the files given with --with
-	Private []string                          // private columns: a teammate's copy that has one is not passed on
+	Policy  privacy.ExportPolicy              // which copies of teammates may be passed on
 }
 
 // retryDelay is the pause after a failed exchange with a member.

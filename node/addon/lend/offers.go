@@ -51,10 +51,9 @@ type told struct {
 }
 
 // mayPassOn reports whether this node may send a borrowed copy or a withdrawal to other members. It must be complete and up
-// to date, be signed for this team, and have none of the columns in Config.Private.
+// to date, be signed for this team, and pass the export policy.
 func (e *exchange) mayPassOn(l loan) bool {
-	hasColumn := func(name string) bool { return l.newest.Card.Find(name) >= 0 }
-	return l.isComplete() && !slices.ContainsFunc(e.own.Private, hasColumn) &&
+	return l.isComplete() && e.own.Policy.CheckBorrowed(l.newest.Card.Card) == nil &&
 		e.team.Cluster.Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
 }
 

@@ -6,14 +6,15 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/node/api"
+	"caucus/node/privacy"
 	"caucus/node/server"
 )
 
 // Start serves /pack, which bundles the members' shared models into one file. ownCopy is this node's shared model file, or
 // nil.
-func Start(s *server.Server, ownCopy []byte) {
+func Start(s *server.Server, ownCopy []byte, policy privacy.ExportPolicy) {
 	get := func(*gin.Context) (any, error) {
-		packed, err := Write(s.Team.Now(), ownCopy)
+		packed, err := Write(s.Team.Now(), ownCopy, policy)
 		if err != nil {
 			return nil, api.NewProblem(http.StatusConflict, err.Error())
 		}

@@ -22,6 +22,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/privacy"
 	"caucus/node/team"
 )
 
@@ -56,14 +57,14 @@ func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
 
 // Write packs the copies of teammates' models that this node holds, and its own model if that can be exported. The
 // parameter own is the model file that this node already shares with teammates, or nil.
-func Write(v *team.View, own []byte) (*api.Pack, error) {
+func Write(v *team.View, own []byte, policy privacy.ExportPolicy) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
 	minVersion := 3
 	ids := map[identity.ID]identity.ID{}
 	away := slices.DeleteFunc(slices.Clone(v.Away), func(m *team.Member) bool { return v.Member(m.ID) != nil })
 	for _, m := range slices.Concat(v.Members, away) {
-		copied, err := copyOf(v, m, own)
+		copied, err := copyOf(v, m, own, policy)
 		if err != nil {
 			out.Missing = append(out.Missing, m.Name+": "+err.Error())
 			continue
@@ -122,7 +123,7 @@ func (f file) encode() ([]byte, error) {
 }
 
 // copyOf returns the model file to pack for m, or the reason why m is left out.
-func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) {
+func copyOf(v *team.View, m *team.Member, own []byte, policy privacy.ExportPolicy) (c *team.Copy, err error) {
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
@@ -135,10 +136,13 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 	case m.Lent != nil && m.Lent.Mailed:
 		return nil, errors.New("it came as a file, and is not passed on. Name that file with --with where you use the pack")
 	case m.Lent != nil:
-		return m.Lent, nil
+		return m.Lent, policy.CheckBorrowed(m.Lent.Profile.Card.Card)
 	case m != v.Self:
 		return nil, errors.New("it has lent no copy. For that, its owner adds --lend")
 	case own == nil:
+		if err := policy.CheckModel(); err != nil {
+			return nil, err
+		}
 		switch m.Model.(type) {
 		case *onnx.Model:
 			return nil, errors.New("its model file is not lent. Add --lend")

@@ -1,0 +1,95 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"caucus/configs"
+	"caucus/ml/table"
+	"caucus/node/addon/lend/answers"
+	"caucus/node/question"
+)
+
+// copyAnswers returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
+func (h *Host) copyAnswers(ctx context.Context, d *draft, settings configs.Model) ([]byte, error) {
+	if d.parent.lentRows > 0 {
+		file, err := h.predictRows(ctx, d, d.parent.lentRows, d.parent.lentBatches(d.Model.Card()))
+		if err != nil {
+			return nil, fmt.Errorf("cannot lend your answers: %w", err)
+		}
+		return file, nil
+	}
+	file, err := h.predictFile(ctx, d, settings.Answers)
+	if err != nil {
+		return nil, fmt.Errorf("cannot lend your answers to %s: %w", filepath.Base(settings.Answers), err)
+	}
+	return file, nil
+}
+
+// predictRows returns an answers file for the rows that next returns until io.EOF. rows is their total number.
+func (h *Host) predictRows(ctx context.Context, d *draft, rows int, next func() (question.Rows, error)) ([]byte, error) {
+	card := d.RedactedCard()
+	if err := answers.Check(card, rows); err != nil {
+		return nil, err
+	}
+	w := answers.NewWriter(d.Model, card, d.Policy.Dropped)
+	progress := h.Terminal.Progress("answering")
+	for asked, err := next(); err != io.EOF; asked, err = next() {
+		if err == nil {
+			err = w.Add(ctx, asked)
+		}
+		if err != nil {
+			return nil, err
+		}
+		progress(float64(w.Len()) / float64(rows))
+	}
+	if warning := w.Warning(); warning != "" {
+		h.note(d, warning)
+	}
+	w.AddMeans(ctx, d.groups(d.MinRows))
+	return w.File()
+}
+
+// predictFile returns the model's predictions for the file of --answers. It parses the file as "caucus consensus FILE" does,
+// so that a teammate who asks about the same file gets identical rows, and finds their predictions.
+func (h *Host) predictFile(ctx context.Context, d *draft, path string) ([]byte, error) {
+	card := d.RedactedCard()
+	if err := answers.Check(card, 1); err != nil {
+		return nil, err
+	}
+	file, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, errors.New("there is no such file. Name another one with --answers, or stop lending with --lend=false")
+	} else if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	reader, err := table.Open(file, table.Layout{})
+	if err != nil {
+		return nil, err
+	}
+	text, rows, err := reader.Part(answers.MaxRows(card)+1, math.MaxInt)
+	if err := cmp.Or(err, answers.Check(card, rows)); err != nil {
+		return nil, err
+	}
+	asked, err := question.Open(card, text, nil)
+	if err != nil {
+		return nil, err
+	}
+	h.note(d, slices.Concat(reader.Notes(), asked.Notes)...)
+	return h.predictRows(ctx, d, rows, func() (question.Rows, error) {
+		chunk, err := asked.Next()
+		if err != nil {
+			return question.Rows{}, err
+		}
+		return chunk.Rows, nil
+	})
+}

@@ -1,0 +1,233 @@
+package host_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/ml/dataset"
+	"caucus/ml/train"
+	"caucus/sim"
+)
+
+// The notebook as a source is in python/tests/test_export_policy.py.
+
+const droppedMarker = "Quillfeather"
+
+var (
+	rowMarker  = regexp.MustCompile(`marker-\d+-x`)
+	base64Text = regexp.MustCompile(`[A-Za-z0-9+/]{40,}`)
+	yesCode    = regexp.MustCompile(`--yes \w+`)
+)
+
+// yesTo returns the flag that agrees to the question in a text.
+func yesTo(text string) string { return strings.Replace(yesCode.FindString(text), " ", "=", 1) }
+
+// markedPlants returns a table with droppedMarker in the column doctor, and a rowMarker in every eighth row.
+func markedPlants() []string {
+	lines := plants(1)
+	lines[0] = "doctor,soil," + lines[0]
+	for i := 1; i < len(lines); i++ {
+		soil := []string{"clay", "sand", "peat"}[i%3]
+		if i%8 == 0 {
+			soil = fmt.Sprintf("marker-%d-x", i)
+		}
+		lines[i] = []string{droppedMarker, "Smith"}[i%2] + "," + soil + "," + lines[i]
+	}
+	return lines
+}
+
+// decoded returns data, followed by the content of all gzip streams and base64 texts in it, at any depth.
+func decoded(data []byte) []byte {
+	all := slices.Clone(data)
+	for i := range data {
+		if !bytes.HasPrefix(data[i:], []byte("\x1f\x8b\x08")) {
+			continue
+		}
+		if z, err := gzip.NewReader(bytes.NewReader(data[i:])); err == nil {
+			content, _ := io.ReadAll(z) // other data may follow the stream
+			all = append(all, decoded(content)...)
+		}
+	}
+	for _, text := range base64Text.FindAll(data, -1) {
+		content, _ := base64.RawStdEncoding.AppendDecode(nil, text)
+		all = append(all, decoded(content)...)
+	}
+	return all
+}
+
+// trainFile saves what "caucus train" makes of a table.
+func (p *person) trainFile(table string) string {
+	t, err := dataset.Open(table, dataset.Options{})
+	p.check(err)
+	m, err := train.New(p.Context(), t, train.Options{Kind: "tree"})
+	p.check(err)
+	var file bytes.Buffer
+	p.check(m.Save(&file))
+	p.check(os.WriteFile(p.path("m.caucus"), file.Bytes(), 0o600))
+	return p.path("m.caucus")
+}
+
+// waysOut tries every way in which a model leaves, and returns the decoded bytes of each. A refusal has none.
+func (p *person) waysOut(t *sim.T, exportArgs ...string) map[string][]byte {
+	mate := newPerson(t, "mate")
+	mate.serve(mate.garden(2), "--model=tree", "--join", p.link().String())
+	time.Sleep(time.Minute)
+	mate.Stop()
+	out, folder := map[string][]byte{}, os.DirFS(mate.folder())
+	p.check(fs.WalkDir(folder, ".", func(path string, _ fs.DirEntry, err error) error {
+		content, _ := fs.ReadFile(folder, path) // fails for a folder
+		out["lend"] = append(out["lend"], content...)
+		return err
+	}))
+	out["save"] = []byte(p.send("GET /export", ""))
+	out["pack"] = []byte(p.send("GET /pack", ""))
+	out["export"], _ = p.Export("x", exportArgs...)
+	asked := p.write("asked.csv", []string{"height,water", "8000,5"})
+	out["answers"], _ = p.Export("x", append(exportArgs, "--answers", asked)...)
+	for way, data := range out {
+		out[way] = decoded(data)
+	}
+	return out
+}
+
+// forEachSource runs a test with the arguments that name each source of a model. The control must find the marker.
+func forEachSource(t *testing.T, test func(t *sim.T, p *person, args []string, isUpload, isControl bool)) {
+	for _, source := range []string{"table", "upload", "model file", "model file and table"} {
+		for _, isControl := range []bool{false, true} {
+			sim.RunCase(t, fmt.Sprint(source, " control=", isControl), func(t *sim.T) {
+				p := newPerson(t, "ana")
+				table := p.write("t.csv", markedPlants())
+				args := []string{table, "--model=tree"}
+				switch source {
+				case "upload":
+					p.serve().want(200, "", "PUT /files/t.csv", strings.Join(markedPlants(), "\n")+"\n")
+				case "model file":
+					args = []string{p.trainFile(table)}
+				case "model file and table":
+					args = []string{p.trainFile(table), "--data", table}
+				}
+				test(t, p, args, source == "upload", isControl)
+			})
+		}
+	}
+}
+
+func TestADroppedColumnTakesNoWayOut(t *testing.T) {
+	forEachSource(t, func(t *sim.T, p *person, args []string, isUpload, isControl bool) {
+		drop := "doctor"
+		if isControl {
+			drop = "grower"
+		}
+		if isUpload {
+			p.want(200, "", "PATCH /settings", `{"data":"t.csv","model":"tree","lend":true,"drop":["`+drop+`"]}`)
+		} else {
+			p.serve(append(args, "--lend", "--drop", drop)...)
+		}
+		out := p.waysOut(t, args...)
+		out["card"] = []byte(p.send("GET /card?told", ""))
+		out["privacy report"] = []byte(p.send("GET /privacy", ""))
+		for way, data := range out {
+			if found := bytes.Contains(data, []byte(droppedMarker)); found != isControl {
+				t.Errorf("%s has the marker: %v", way, found)
+			}
+		}
+		if out["answers"] == nil {
+			t.Error("the predictions are refused, although they have no dropped value")
+		}
+	})
+}
+
+func TestAHiddenRowTakesNoWayOut(t *testing.T) {
+	forEachSource(t, func(t *sim.T, p *person, args []string, isUpload, isControl bool) {
+		if isUpload {
+			p.want(200, "", "PATCH /settings", `{"data":"t.csv","model":"tree","lend":true,"hand-out":true}`)
+		} else {
+			p.serve(p.path("t.csv"), "--model=tree", "--lend", "--hand-out")
+		}
+		handedOut := []byte(p.handsOut())
+		check := func(want bool, out map[string][]byte) {
+			t.Helper()
+			for way, data := range out {
+				found := slices.ContainsFunc(rowMarker.FindAll(data, -1), func(m []byte) bool { return !bytes.Contains(handedOut, m) })
+				if way == "answers" { // predictions reveal targets, and have no cell to search for
+					found = data != nil
+				}
+				if found != want {
+					t.Errorf("%s has a hidden row: %v", way, found)
+				}
+			}
+		}
+		if !isControl {
+			check(false, p.waysOut(t, args...))
+		}
+		const question = "30 rows matching the hidden test"
+		if isUpload {
+			p.want(409, question, "PATCH /settings", `{"hand-out":false}`)
+			p.want(200, "", fmt.Sprint("PATCH /settings?confirm=", isControl), fmt.Sprintf(`{"hand-out":false,"lend":%v}`, isControl))
+		} else {
+			asked, answer := fmt.Sprint(p.try(append(args, "--hand-out=false")...)), "--lend=false"
+			p.has(asked, question)
+			if isControl {
+				answer = yesTo(asked)
+			}
+			p.serve(append(args, "--hand-out=false", answer)...)
+		}
+		if isControl {
+			args = append(args, "--yes=all")
+		}
+		check(isControl, p.serve().waysOut(t, args...))
+	})
+}
+
+func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, _ := lesson(t)
+		handedOut := teacher.write("out.csv", []string{teacher.handsOut()})
+		teacher.export("a.caucus", handedOut, "--model=tree")
+		teacher.export("a.caucus", teacher.trainFile(handedOut))
+		teacher.start("--name=second", teacher.path("plants.csv"), "--model=tree", "--lend").want(409, "", "GET /export", "")
+		teacher.start("--name=second", yesTo(teacher.Terminal()))
+		teacher.start("--name=second").want(200, "", "GET /export", "")
+	})
+}
+
+func TestAnExportGetsThePrivacySettingsOfAnUpload(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana := newPerson(t, "ana").serve()
+		ana.want(200, "", "PUT /files/t.csv", strings.Join(plants(1), "\n")+"\n")
+		ana.want(200, "", "PATCH /settings", `{"data":"t.csv","model":"tree","members-only":true}`)
+		file, err := ana.Export("x", ana.write("t.csv", plants(1)), "--model=tree")
+		ana.check(err)
+		ana.has(string(decoded(file)), `"members_only":true`)
+	})
+}
+
+func TestACopyWarnsOfAConstantColumnThatAnotherNodeDrops(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana := newPerson(t, "ana")
+		month := func(name string, firstID int) string {
+			return ana.write(name, replaced(replaced(plants(firstID), `grower \d+`, "North"), "grower", "hospital"))
+		}
+		ana.serve(month("may.csv", 1), "--model=tree", "--drop=hospital")
+		ana.start("--name=june", month("june.csv", 500), "--model=tree", "--lend").shows("export again with --drop hospital")
+	})
+}
+
+func TestAPackLacksAStudentsCopyWithAColumnDroppedSince(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		ana.serve("--lend").eventually("GET /lending", "teacher")
+		ana.Stop()
+		teacher.serve("--drop=+water").want(200, "ana: its copy has the column water", "GET /pack", "")
+	})
+}

@@ -1,0 +1,120 @@
+package hiddentest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/rowmatch"
+	"caucus/ml/table"
+	"caucus/node/question"
+)
+
+// TrainingRows are the hashed rows on which a model is trained.
+type TrainingRows struct {
+	cells   *record
+	surplus int // how many of the rows only resemble a training row
+}
+
+// NewTrainingRows hashes n rows with the named columns.
+func NewTrainingRows(names []string, n int, row func(int) ml.Row) TrainingRows {
+	s, cells := newSheet(names, names), make([]string, len(names))
+	for i := range n {
+		values := row(i)
+		for j := range cells {
+			cells[j] = values.At(j).String()
+		}
+		s.add(cells...)
+	}
+	return TrainingRows{cells: recordOf(s, s.counters())}
+}
+
+// ReadTrainingRows hashes all rows of a table file.
+func ReadTrainingRows(path, sheetName string) (TrainingRows, error) {
+	s, err := readSheet(path, table.Layout{Sheet: sheetName})
+	if err != nil {
+		return TrainingRows{}, err
+	}
+	return TrainingRows{cells: recordOf(s, s.counters())}, nil
+}
+
+// FindTrainingRows hashes those rows of a table file that the model recognises as its training rows.
+func FindTrainingRows(ctx context.Context, m ml.Model, path, sheetName string) (TrainingRows, error) {
+	s, err := readSheet(path, table.Layout{Sheet: sheetName})
+	if err != nil {
+		return TrainingRows{}, err
+	}
+	card := m.Card()
+	file, err := question.Open(card, string(s.text(',')), nil)
+	if err != nil {
+		return TrainingRows{}, err
+	}
+	all, err := file.Take(len(s.rows))
+	if err != nil {
+		return TrainingRows{}, err
+	}
+	predictions, err := m.Predict(ctx, all.For(card, question.NamesOf(card.Columns)))
+	var trained []int
+	for i, p := range predictions {
+		if p.Trained {
+			trained = append(trained, i)
+		}
+	}
+	return TrainingRows{recordOf(s.pick(trained), s.counters()), max(0, len(trained)-card.Rows)}, err
+}
+
+// HasTableLike reports whether the node has handed out a table with most of these columns.
+func (s State) HasTableLike(columns []string) bool {
+	return slices.ContainsFunc(s.Tables, func(r *record) bool { return rowmatch.SharesNames(columns, r.Names) })
+}
+
+// CountHidden returns how many of the rows the node keeps back for a test. It compares cells, so it also finds them in a
+// copy of the table that was sorted, cut or edited.
+func (s State) CountHidden(rows TrainingRows) (n int) {
+	for _, known := range s.Tables {
+		n += s.countHiddenIn(known, rows.cells.hashed())
+	}
+	return max(0, n-rows.surplus)
+}
+
+func (s State) countHiddenIn(known *record, now rowmatch.Version) int {
+	old, target := known.hashed(), ""
+	if n := len(known.Targets); n > 0 {
+		target = known.Targets[n-1]
+	}
+	old.Group = func(i int) uint8 { return uint8(known.Rows[i].Side) } // of equal rows, pair the handed-out ones first
+	count := func(from []int) int {
+		return len(slices.DeleteFunc(from, func(i int) bool { return i < 0 || !s.isKeptBack(known.Rows[i]) }))
+	}
+	if n := count(rowmatch.EqualOrEditedRows(old, now, target, nil)); n > 0 {
+		return n
+	}
+	// If rows are often equal by chance, single matches prove nothing. Then only the complete test counts.
+	m := rowmatch.NewMatching(old, now)
+	if m.IsRelated() {
+		m.FindRows(target, nil)
+	}
+	test := known.indexes(func(r row) bool { return s.isKeptBack(r) && !r.IsAbsent })
+	if n := count(m.From); n >= len(test) {
+		return n
+	}
+	return 0
+}
+
+// CopyQuestion returns what the user must confirm before a model leaves that is trained on some hidden rows of the named
+// node. The code stays the same until that node draws a new test.
+func (s State) CopyQuestion(node string, rows int) *Question {
+	const text = "The model is trained on %s matching the hidden test of your node %s. A copy of it could reveal their answers."
+	var drawn []uint64
+	for _, test := range s.Tests {
+		if test.Cells == nil {
+			drawn = append(drawn, test.Key)
+		}
+	}
+	return &Question{
+		Text:   fmt.Sprintf(text, ml.CountRows(rows), node),
+		Code:   digest(fmt.Append(nil, "copy", drawn))[:6],
+		advice: "To keep that here, add --lend=false. ",
+	}
+}

@@ -1,0 +1,61 @@
+package privacy
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/question"
+)
+
+// An ExportPolicy decides which copies may leave a node. Lending, "caucus export", "caucus pack" and Python's node.save all
+// ask it. The zero value allows everything.
+type ExportPolicy struct {
+	Dropped    []string // features of this node's model that are dropped columns; see DroppedFeatures
+	Withdrawn  []string // dropped columns that students may have from a table that was handed out earlier
+	HiddenRows error    // set if the model is trained on rows of a hidden test, and the user has not agreed to share it
+}
+
+// CheckModel returns an error if this node's model must not leave. A column cannot be removed from a trained model.
+func (p ExportPolicy) CheckModel() error {
+	if len(p.Dropped) > 0 {
+		const text = "the model is trained on dropped columns (%s), so no copy of it leaves. Train it again without them"
+		return fmt.Errorf(text, question.ListNames(p.Dropped))
+	}
+	return p.CheckAnswers()
+}
+
+// CheckAnswers returns an error if the model's stored predictions must not leave. They hold no value of a dropped column.
+func (p ExportPolicy) CheckAnswers() error { return p.HiddenRows }
+
+// CheckBorrowed returns an error if the copy of a teammate with this card must not be passed on.
+func (p ExportPolicy) CheckBorrowed(card ml.Card) error {
+	for _, name := range p.Withdrawn {
+		if card.Find(name) >= 0 {
+			return fmt.Errorf("its copy has the column %s, which you have dropped", name)
+		}
+	}
+	return nil
+}
+
+// DroppedFeatures returns the names of the features that drop names, in any spelling, or that are one-hot encodings of such
+// a column. Only a model that was trained elsewhere has any. kept lists the columns that are known not to be dropped.
+func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string) {
+	var candidates []string
+	for i, name := range drop {
+		candidates = append(candidates, strings.Split(name, " and ")...) // as in a list that Caucus has printed
+		for end := i + 1; end <= min(len(drop), i+maxNameParts); end++ {
+			candidates = append(candidates, strings.Join(drop[i:end], ","))
+		}
+	}
+	for _, c := range features {
+		if !slices.Contains(kept, c.Name) && slices.ContainsFunc(candidates, question.NamesOf([]ml.Column{c}).Has) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// maxNameParts is how many values of --drop may be one column name: the flag splits a name at its commas.
+const maxNameParts = 10
