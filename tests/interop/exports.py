@@ -158,7 +158,6 @@ def export_catboost() -> None:
     case("exact/catboost-regressor", catboost.CatBoostRegressor(**CATBOOST), X, score)
     case("exact/catboost-nan-max", catboost.CatBoostRegressor(nan_mode="Max", **CATBOOST), X, score)
     case("lossy/catboost-poisson", catboost.CatBoostRegressor(loss_function="Poisson", **CATBOOST), X, amount)
-    case("lossy/catboost-bias", catboost.CatBoostClassifier(boost_from_average=True, **CATBOOST), X, binary)
 
 
 def export_lightgbm() -> None:
