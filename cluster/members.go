@@ -26,6 +26,8 @@ type Member struct {
 	Since    time.Time // when the member went online or offline
 	Via      string    // name of the relay to this member; "" for a direct session
 	Problem  error     // why the last dial failed; nil if the member is connected or was not dialled yet
+
+	ModelDown bool // the member says that its model server does not respond
 }
 
 // shownOffline is how long Members still lists a member that went offline.
@@ -42,6 +44,7 @@ type roster struct {
 	version       uint32                 // version of this node's model
 	announced     bool                   // peers may have seen the current version, so ModelChanged must increment it
 	news          News                   // summary of this node's labelled rows
+	modelDown     bool
 	observers     []func()
 	woken         time.Time       // when all missing members were last scheduled for dialling; see wake
 	listsReceived int             // number of member lists received from peers; see Cluster.exchange
@@ -108,9 +111,12 @@ func (s *roster) entry(id identity.ID) *peerState {
 // Self returns this node as the others see it.
 func (c *Cluster) Self() Member {
 	c.mu.Lock()
-	version, news := c.version, c.news
+	version, news, modelDown := c.version, c.news, c.modelDown
 	c.mu.Unlock()
-	return Member{ID: c.self, Name: c.config.Folder.Name(), Kind: c.config.Kind, Program: caucus.Version, URL: c.url(), Version: version, News: news, Online: true}
+	return Member{
+		ID: c.self, Name: c.config.Folder.Name(), Kind: c.config.Kind, Program: caucus.Version, URL: c.url(),
+		Version: version, News: news, Online: true, ModelDown: modelDown,
+	}
 }
 
 // others returns the known peers for which test returns true, sorted by name. test may modify m.

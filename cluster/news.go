@@ -44,6 +44,14 @@ func (c *Cluster) SetNews(news News) {
 	c.unlockAndNotify()
 }
 
+// SetModelDown tells the others whether this node's model server is down. The model keeps its version, so nobody validates
+// it again.
+func (c *Cluster) SetModelDown(isDown bool) {
+	c.mu.Lock()
+	c.modelDown = isDown
+	c.unlockAndNotify()
+}
+
 // announceTask returns the background task that broadcasts this node's metadata when it changes. If the local address has
 // changed, the task also checks all sessions and dials missing members.
 func (c *Cluster) announceTask() func() time.Duration {
@@ -71,11 +79,12 @@ type metadata struct {
 	URL     string `json:"url,omitempty"`
 	Version uint32 `json:"version"`
 	News    News   `json:"news,omitzero"`
+	Down    bool   `json:"down,omitempty"` // since 0.8.0
 }
 
 func (c *Cluster) metadata() []byte {
 	self := c.Self()
-	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News})
+	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News, self.ModelDown})
 	if len(b) > memberlist.MetaMaxSize { // memberlist would panic
 		b, _ = json.Marshal(metadata{Version: self.Version})
 	}
@@ -90,7 +99,7 @@ func parseMetadata(n *memberlist.Node) Member {
 	if err != nil || len(link.URL) > 250 {
 		link.URL = ""
 	}
-	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News}
+	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News, ModelDown: data.Down}
 }
 
 func printable(s string) string { return reach.Printable(s, 64) }
@@ -102,6 +111,7 @@ func (c *Cluster) onNews(from identity.ID, metadata []byte) {
 	defer c.unlockAndNotify()
 	if k := c.known[m.ID]; k != nil {
 		m.Since, k.sentMetadata = k.Since, true
+		k.ModelDown = m.ModelDown // not taken from gossip, which may be stale or forged
 		k.applyMetadata(m)
 	}
 }

@@ -92,6 +92,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		if err := n.startAddOns(c, s); err != nil {
 			return nil, err
 		}
+		monitorModelServer(n.team)
 	}
 	if err := n.serve(c, s); err != nil {
 		return nil, err

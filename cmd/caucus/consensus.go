@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -68,7 +69,8 @@ A model file or a packed team answers without a running node.`,
 			if err != nil {
 				return err
 			}
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Consensus, error) {
+			var reply api.Consensus
+			err = ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Consensus, error) {
 				if err := checkOptions(ctx, c, o); err != nil {
 					return api.Consensus{}, err
 				}
@@ -77,9 +79,10 @@ A model file or a packed team answers without a running node.`,
 					return api.Consensus{}, err
 				}
 				o.Show = !a.json
-				reply, err := c.Consensus(ctx, row, o)
+				reply, err = c.Consensus(ctx, row, o)
 				return reply, quorumError(err, o)
 			}, showConsensus)
+			return cmp.Or(err, noVotesError(reply))
 		},
 	}
 	fileFlags(cmd, &file)
@@ -87,7 +90,7 @@ A model file or a packed team answers without a running node.`,
 	cmd.Flags().BoolVar(&o.Here, "here", false, "keep the question on this machine: only your model votes, and those that teammates have lent")
 	cmd.Flags().BoolVar(&o.Why, "why", false, "also say which values decide the answer")
 	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "fail if fewer than `N` members vote")
-	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "how long to wait for votes, such as `2s`")
+	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "how long to wait for votes, such as `2s` (default for a file: until all members have voted)")
 	return cmd
 }
 
@@ -149,6 +152,8 @@ func showConsensus(c api.Consensus) {
 		switch {
 		case v.Needed != nil:
 			rows[i][1] = "not needed"
+		case v.Down:
+			rows[i][1] = "down: " + v.Reason
 		case v.Outcome != api.OK:
 			rows[i][1] = v.Outcome + " " + v.Reason
 		case c.Method != api.Majority && c.Counted > 1:
@@ -225,8 +230,19 @@ func showAnyone(c api.Consensus) {
 	}
 }
 
+// noVotesError returns an error if every member failed. If a model abstains, "unsure" is a valid answer.
+func noVotesError(c api.Consensus) error {
+	if slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return api.Responded(v.Outcome, v.Down) }) {
+		return nil
+	}
+	return terminal.WithCode(terminal.ExitNoQuorum, batch.ErrNoVotes)
+}
+
 // quorumError gives the error its exit code if too few members voted.
 func quorumError(err error, o api.Options) error {
+	if errors.Is(err, batch.ErrNoVotes) {
+		return terminal.WithCode(terminal.ExitNoQuorum, err)
+	}
 	if p, ok := errors.AsType[*api.Problem](err); ok && o.Quorum > 0 && p.Status == http.StatusServiceUnavailable {
 		return terminal.WithCode(terminal.ExitNoQuorum, err)
 	}
@@ -245,7 +261,8 @@ func predictCommand(a *asker) *cobra.Command {
 				return err
 			}
 			var card api.Card
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
+			var reply api.Prediction
+			err = ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
 				if stdoutIsTerminal() {
 					card, _ = c.Card(ctx) // ignore the error: the card only supplies the target's name
 				}
@@ -253,7 +270,8 @@ func predictCommand(a *asker) *cobra.Command {
 				if err != nil {
 					return api.Prediction{}, err
 				}
-				return c.Predict(ctx, row)
+				reply, err = c.Predict(ctx, row)
+				return reply, err
 			}, func(p api.Prediction) {
 				showAnswer(card.Target, withInterval(p.Label, p.Interval))
 				if p.Abstain != "" {
@@ -261,6 +279,10 @@ func predictCommand(a *asker) *cobra.Command {
 				}
 				showNotes(p.Notes)
 			})
+			if reply.Down {
+				return fmt.Errorf("the model server of %s is down: start it, and ask again", reply.Name)
+			}
+			return err
 		},
 	}
 }

@@ -68,6 +68,18 @@ type Options struct {
 	Show bool `json:"show,omitempty"`
 
 	Unlisted bool `json:"unlisted,omitempty"` // since 0.6.0: keep the question out of all lists of recent questions
+
+	// Since 0.8.0.
+	Patient    bool `json:"patient,omitempty"`     // without Timeout, wait for slow models: up to MaxWait, or a minute without the password
+	NoExternal bool `json:"no_external,omitempty"` // POST /consensus fails with status 409 rather than ask an external model
+}
+
+// MaxWait is the longest time that a request waits for votes.
+const MaxWait = time.Hour
+
+// Responded reports whether a member's model ran, given the Outcome and Down of its vote. It may have abstained.
+func Responded(outcome string, isDown bool) bool {
+	return outcome == OK || outcome == Abstain && !isDown
 }
 
 // Prediction is the answer of one model for one row.
@@ -79,6 +91,7 @@ type Prediction struct {
 	Model         string             `json:"model"`
 	Name          string             `json:"name"`
 	Abstain       string             `json:"abstain,omitempty"` // why there is no answer
+	Down          bool               `json:"down,omitempty"`    // since 0.8.0: there is no prediction because the model server is down
 	Notes         []string           `json:"notes,omitempty"`   // warnings about the row, such as an unknown category or column
 }
 
@@ -140,6 +153,7 @@ type Vote struct {
 	Model         string             `json:"model"`
 	Outcome       string             `json:"outcome"`
 	Reason        string             `json:"reason,omitempty"`
+	Down          bool               `json:"down,omitempty"`       // since 0.8.0: there is no prediction because the model server is down
 	Prediction    *float64           `json:"prediction,omitempty"` // set only for regression
 	Label         string             `json:"label,omitempty"`
 	Probabilities map[string]float64 `json:"probabilities,omitempty"`
@@ -190,6 +204,7 @@ type BatchVote struct {
 	Model   string  `json:"model"`
 	Outcome string  `json:"outcome"`
 	Reason  string  `json:"reason,omitempty"`
+	Down    bool    `json:"down,omitempty"`   // since 0.8.0: there is no prediction because the model server is down
 	Labels  []int   `json:"labels,omitempty"` // for each row, an index into Batch.Classes; -1 if the member abstained
 	Weight  float64 `json:"weight,omitempty"`
 	MS      float64 `json:"ms,omitempty"`

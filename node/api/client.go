@@ -53,7 +53,7 @@ func (c *Client) Predict(ctx context.Context, row Features) (Prediction, error) 
 
 // Consensus asks all members about one row.
 func (c *Client) Consensus(ctx context.Context, row Features, o Options) (Consensus, error) {
-	return call[Consensus](ctx, c, http.MethodPost, "/consensus", Question{Features: &row, Options: o})
+	return call[Consensus](ctx, c.waiting(o), http.MethodPost, "/consensus", Question{Features: &row, Options: o})
 }
 
 // PredictAll asks the node's own model about many rows.
@@ -63,12 +63,23 @@ func (c *Client) PredictAll(ctx context.Context, rows []Features) (Predictions, 
 
 // Batch asks all members about many rows.
 func (c *Client) Batch(ctx context.Context, rows []Features, o Options) (Batch, error) {
-	return call[Batch](ctx, c, http.MethodPost, "/consensus", Question{Instances: rows, Options: o})
+	return call[Batch](ctx, c.waiting(o), http.MethodPost, "/consensus", Question{Instances: rows, Options: o})
 }
 
 // PredictTable asks all members about each row of a table.
 func (c *Client) PredictTable(ctx context.Context, t Table) (ScoredTable, error) {
-	return call[ScoredTable](ctx, c, http.MethodPost, "/consensus/table", t)
+	return call[ScoredTable](ctx, c.waiting(t.Options), http.MethodPost, "/consensus/table", t)
+}
+
+// waiting returns a client whose timeout leaves the node as much time for votes as o does.
+func (c *Client) waiting(o Options) *Client {
+	longer := *c
+	if timeout, err := time.ParseDuration(o.Timeout); err == nil {
+		longer.http.Timeout += timeout
+	} else if o.Patient {
+		longer.http.Timeout += MaxWait
+	}
+	return &longer
 }
 
 // Ready returns nil if the node is ready to answer.

@@ -11,6 +11,7 @@ import (
 // States of a member.
 const (
 	Online    = "online"
+	Down      = "down"       // since 0.8.0: the node is online, but its model server does not respond
 	OtherTask = "other task" // the member predicts something else, so it does not vote here
 )
 
@@ -39,7 +40,7 @@ type Member struct {
 	Program  string    `json:"program,omitempty"` // the member's Caucus version, such as 0.2.0
 	URL      string    `json:"url"`               // where outsiders can ask it
 	Via      string    `json:"via,omitempty"`     // the member that relays messages to it, if there is no direct connection
-	State    string    `json:"state"`             // online, offline or other task
+	State    string    `json:"state"`             // online, down, offline or other task
 	Reason   string    `json:"reason,omitempty"`
 	Since    time.Time `json:"since"`
 	Accuracy float64   `json:"accuracy,omitempty"`
@@ -68,6 +69,8 @@ type Card struct {
 	Here    bool   `json:"here,omitempty"`   // no question leaves the machine of this node
 	Choice  bool   `json:"choice,omitempty"` // answers depend on Options.For, so clients should offer the choice
 	Role    string `json:"role,omitempty"`   // since 0.7.0: Teacher or Student, if a member hands out a table
+	// External says that a voter is a model server or language model, for which each row may cost a request. Since 0.8.0.
+	External bool `json:"external,omitempty"`
 	ml.Card
 	Classes []string `json:"classes"` // all members' labels; the "prediction" of a joint answer is an index into this list
 	// Others lists the columns that only teammates' models use. Those that are constant in this node's table come first. The

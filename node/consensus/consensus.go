@@ -29,17 +29,18 @@ const (
 
 // Options control how a round asks the members and counts their votes.
 type Options struct {
-	Method   string        // counting method, such as api.Majority; empty means api.Auto
-	For      string        // whether this node's vote gets extra weight: api.ForMe or api.ForAnyone; empty means View.For
-	Timeout  time.Duration // limit for the whole round; 0 means each member's default
-	WaitAll  bool          // wait for every vote, even if the label is already decided
-	Show     bool          // the votes are displayed, so wait a little longer for late ones
-	Explain  bool          // also explain which values decide the answer; only for a single row
-	Internal bool          // Caucus made up the rows, as for --why: skip members with MaxRows set, and leave Round.Consensus nil
-	Here     bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
-	Exam     bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
-	Unlisted bool          // don't list the round among the recent ones, and don't announce it
-	OnVote   func(api.Vote)
+	Method     string        // counting method, such as api.Majority; empty means api.Auto
+	For        string        // whether this node's vote gets extra weight: api.ForMe or api.ForAnyone; empty means View.For
+	Timeout    time.Duration // limit for the whole round; 0 means each member's default
+	MinTimeout time.Duration // raises that default, except for members that are down
+	WaitAll    bool          // wait for every vote, even if the label is already decided
+	Show       bool          // the votes are displayed, so wait a little longer for late ones
+	Explain    bool          // also explain which values decide the answer; only for a single row
+	Internal   bool          // Caucus made up the rows, as for --why: skip members with MaxRows set, and leave Round.Consensus nil
+	Here       bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
+	Exam       bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
+	Unlisted   bool          // don't list the round among the recent ones, and don't announce it
+	OnVote     func(api.Vote)
 
 	NotJoined bool // the node has failed to join its team; the reply's first note then warns of that
 }
@@ -67,6 +68,7 @@ type voter struct {
 	*team.Member
 	outcome        string // api.OK, api.Timeout and so on; empty while the answer is pending
 	reason         string
+	down           bool          // it did not vote, and its model server is down
 	notNeeded      bool          // the round ended early, since this vote could not change the label
 	ballots        []vote.Ballot // one for each row, if the outcome is api.OK
 	took           time.Duration
@@ -91,7 +93,10 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
 	r.combiner = weight.Combiner{Formula: view.Formula(), Method: o.Method, For: o.For}
-	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Timeout(len(asked.Values))))
+	if !slices.ContainsFunc(view.Voters[1:], (*team.Member).CanVote) {
+		r.options.MinTimeout = max(o.MinTimeout, ownModelTimeout)
+	}
+	limited, cancel := context.WithTimeout(ctx, r.timeout())
 	defer cancel()
 	arrivals, usual := make(chan *arrival, len(r.voters)), view.IsUsual(asked)
 	for i, m := range view.Voters {
@@ -125,6 +130,19 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 		}
 	}
 	return r
+}
+
+// timeout returns the time limit of the whole round.
+func (r *Round) timeout() time.Duration {
+	return cmp.Or(r.options.Timeout, max(r.options.MinTimeout, r.View.Timeout(len(r.Rows.Values))))
+}
+
+// timeoutFor returns how long to wait for m, or 0 for its default.
+func (r *Round) timeoutFor(m *team.Member) time.Duration {
+	if r.options.MinTimeout == 0 || m.IsDown() {
+		return r.options.Timeout
+	}
+	return r.timeout()
 }
 
 // awaitVotes waits for the votes. Whenever none arrives for a while, it stops early if the label is already decided.
@@ -191,7 +209,7 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 		limited = ctx
 	}
 	start := time.Now()
-	ballots, err := m.Vote(limited, given, r.options.Timeout)
+	ballots, err := m.Vote(limited, given, r.timeoutFor(m))
 	switch v.ballots, v.took = ballots, time.Since(start); {
 	case errors.Is(err, context.DeadlineExceeded) || err != nil && limited.Err() != nil:
 		v.outcome, v.reason = api.Timeout, "no answer within "+v.took.Round(100*time.Millisecond).String()
@@ -207,6 +225,7 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 			ballots[k].MissingLoss = loss
 		}
 	}
+	v.down = v.outcome != api.OK && m.IsDown()
 }
 
 // prepare chooses who answers for v's member, and reports whether to ask. If not, v says why.

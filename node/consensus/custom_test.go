@@ -152,3 +152,28 @@ func TestACustomModelKeepsItsNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestHowLongASlowModelIsAwaited(t *testing.T) {
+	quick, slow, patient := tuned{}, tuned{delay: 10 * time.Minute}, consensus.Options{MinTimeout: time.Hour}
+	for name, c := range map[string]struct {
+		models  []tuned
+		options consensus.Options
+		down    bool
+		votes   int
+	}{
+		"alone":                 {models: []tuned{{delay: 3 * time.Second}}, votes: 1},
+		"in a team":             {models: []tuned{quick, {delay: 3 * time.Second}}, votes: 1},
+		"patient":               {models: []tuned{quick, slow}, options: patient, votes: 2},
+		"patient, but down":     {models: []tuned{quick, slow}, options: patient, down: true, votes: 1},
+		"alone, with a timeout": {models: []tuned{{delay: 3 * time.Second}}, options: consensus.Options{Timeout: time.Second}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			v := viewOf(0, c.models...)
+			v.Voters[len(v.Voters)-1].ModelDown = c.down
+			c.options.WaitAll = true
+			if got := answer(t, v, 10, c.options); got.Counted != c.votes {
+				t.Errorf("%s: %s", name, got.Summary)
+			}
+		})
+	}
+}

@@ -30,6 +30,8 @@ func (r *Recent) Members(view *team.View) []api.Member {
 			out.State = api.Offline
 		case m.OtherTask != "":
 			out.State, out.Reason = api.OtherTask, m.OtherTask
+		case m.ModelDown:
+			out.State, out.Reason = api.Down, "its model server does not respond"
 		}
 		if i > 0 && m.SharesTask() {
 			out.Notes = team.UpdateNotes(all[0].Profile, m.Profile)

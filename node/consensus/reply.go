@@ -111,7 +111,7 @@ func (r *Round) votes(t tally) []api.Vote {
 	for i, v := range r.voters {
 		out := &votes[i]
 		*out = api.Vote{
-			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason,
+			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason, Down: v.down,
 			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime,
 		}
 		if v.notNeeded {
@@ -238,7 +238,7 @@ func (r *Round) batchVotes(earlier []api.BatchVote, tallies []tally) []api.Batch
 	}
 	for i, v := range r.voters {
 		votes[i] = api.BatchVote{
-			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason,
+			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason, Down: v.down,
 			MS: milliseconds(v.took), Copy: v.CopyTime,
 		}
 		if v.outcome == api.OK {
@@ -246,7 +246,7 @@ func (r *Round) batchVotes(earlier []api.BatchVote, tallies []tally) []api.Batch
 		}
 		for _, e := range earlier {
 			if e.Node == string(v.ID) && e.Outcome != api.OK {
-				votes[i].Outcome, votes[i].Reason = e.Outcome, e.Reason
+				votes[i].Outcome, votes[i].Reason, votes[i].Down = e.Outcome, e.Reason, e.Down
 			}
 		}
 	}

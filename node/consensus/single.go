@@ -21,6 +21,7 @@ type SingleAnswer struct {
 	Model       string
 	Labels      []string
 	Ballots     []vote.Ballot
+	down        bool
 	notes       []string
 	targetRange *ml.NumberCard
 }
@@ -60,11 +61,11 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 		_, answer = formatAnswer(m.Classes, ballots[0].Label, ballots[0].Predicted(), ballots[0].Margin)
 	}
 	notes = append(notes, missedRareCases([]*team.Member{m}, answer)...)
-	return &SingleAnswer{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, targetRange: m.Number}, nil
+	return &SingleAnswer{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, down: m.IsDown(), notes: notes, targetRange: m.Number}, nil
 }
 
-// ownModelTimeout is the minimum timeout for this node's model in /predict. /consensus waits less, because it can answer
-// without a slow voter.
+// ownModelTimeout is the minimum timeout for this node's model when it answers alone. With other voters, /consensus waits
+// less, because it can answer without a slow one.
 const ownModelTimeout = 30 * time.Second
 
 // voteAlone returns m's votes, or an error that names m.
@@ -87,6 +88,7 @@ func voteAlone(ctx context.Context, view *team.View, m *team.Member, rows []ml.R
 func (o *SingleAnswer) Prediction() api.Prediction {
 	b := o.Ballots[0]
 	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
+	p.Down = o.down && b.Abstain != ""
 	if b.Abstain == "" {
 		p.Prediction, p.Label = formatAnswer(o.Labels, b.Label, b.Predicted(), b.Margin)
 		if p.Interval = interval(b.Predicted(), b.Margin, b.ExtraMargin, o.targetRange); !b.LabelOnly {

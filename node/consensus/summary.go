@@ -190,6 +190,8 @@ func nonVotersText(silent []api.Vote) string {
 		why := cmp.Or(outcomeInWords[v.Outcome], "failed")
 		if v.Needed != nil {
 			why = "was not needed"
+		} else if v.Down {
+			why = "is down"
 		}
 		parts = append(parts, v.Name+" "+why)
 	}

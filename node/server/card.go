@@ -28,6 +28,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
 	reply.Role = v.Role
+	reply.External = v.Asked.HasExternalVoter()
 	reply.Here, reply.Choice = s.Here, v.Asked.OwnExam.Choice != ""
 	if isOwner && !card.IsPictures() { // clients without the password must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)

@@ -21,18 +21,21 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.ParseOptions(&q.Options, nil) // questionRows has merged the URL's options already
+	o, err := s.ParseOptions(c, &q.Options, nil) // questionRows has merged the URL's options already
 	switch {
 	case err != nil:
 		return nil, err
 	case q.Features == nil:
 		v = s.AwaitWeights(c, &o)
-	case c.GetHeader("Accept") == "text/event-stream":
-		v = s.awaitStudentsExam(c, v, &o)
-		s.stream(c, v, rows, o, q.Quorum)
-		return nil, nil
 	default:
 		v = s.awaitStudentsExam(c, v, &o)
+	}
+	if q.NoExternal && v.HasExternalVoter() {
+		return nil, problem(http.StatusConflict, "a member has an external model: leave out no_external to ask it")
+	}
+	if q.Features != nil && c.GetHeader("Accept") == "text/event-stream" {
+		s.stream(c, v, rows, o, q.Quorum)
+		return nil, nil
 	}
 	r := consensus.Ask(c.Request.Context(), v, rows, o)
 	if err := s.finishRound(c, r, q.Quorum); err != nil {
@@ -104,7 +107,7 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 			return nil, tooManyRows(rows, maxPublicRows)
 		}
 	}
-	o, err := s.ParseOptions(&table.Options, c.Request.URL.Query())
+	o, err := s.ParseOptions(c, &table.Options, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}

@@ -208,7 +208,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 }
 
 func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked question.Rows, given api.Options) ([]output, error) {
-	o, err := s.ParseOptions(&given, nil)
+	o, err := s.ParseOptions(c, &given, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gin-gonic/gin"
+
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/team"
@@ -22,7 +24,7 @@ var (
 )
 
 // ParseOptions merges the options of the body and the URL, and validates them.
-func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.Options, error) {
+func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Values) (consensus.Options, error) {
 	if err := s.MergeOptions(given, query); err != nil {
 		return consensus.Options{}, err
 	}
@@ -39,13 +41,30 @@ func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.O
 	if given.Wait != "" && given.Wait != "all" {
 		return o, fmt.Errorf("wait=%s is unknown: leave it out, or use wait=all", given.Wait)
 	}
-	if given.Timeout != "" {
-		var err error
-		if o.Timeout, err = time.ParseDuration(given.Timeout); err != nil || o.Timeout <= 0 || o.Timeout > time.Minute {
-			return o, fmt.Errorf("timeout=%s is not a time up to a minute, such as 2s or 500ms", given.Timeout)
-		}
+	err := s.setTimeouts(c, given, &o)
+	return o, err
+}
+
+// setTimeouts sets how long a round waits. Clients without the password get less, since they share a few request slots.
+func (s *Server) setTimeouts(c *gin.Context, given *api.Options, o *consensus.Options) error {
+	if given.Timeout == "" && !given.Patient {
+		return nil
 	}
-	return o, nil
+	limit, inWords := time.Minute, "a minute"
+	if s.HasPassword(c.Request) {
+		limit, inWords = api.MaxWait, "an hour"
+		ClearReplyTimeout(c)
+	}
+	if given.Timeout == "" {
+		o.MinTimeout = limit
+		return nil
+	}
+	timeout, err := time.ParseDuration(given.Timeout)
+	if err != nil || timeout <= 0 || timeout > limit {
+		return fmt.Errorf("timeout=%s is not a time up to %s, such as 2s or 500ms", given.Timeout, inWords)
+	}
+	o.Timeout = timeout
+	return nil
 }
 
 // MergeOptions adds the URL's options to o, and sets o.Here if the node runs with --here. Every route that takes rows must

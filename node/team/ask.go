@@ -62,8 +62,11 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	}
 	predict := m.Model.Predict
 	if len(m.Columns) == 1 && m.Columns[0].Picture { // like TakesFile, but without copying the large card onto the stack
+		requested := timeout
 		timeout = cmp.Or(timeout, max(m.timeout, pictureTimeout(len(rows))))
-		predict = m.predictFiles
+		predict = func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+			return m.predictFiles(ctx, rows, requested)
+		}
 	}
 	timeout = cmp.Or(timeout, m.timeout, baseTimeout+time.Duration(len(rows))*timeoutPerRow)
 	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > timeout) { // no new timer if ctx ends soon enough

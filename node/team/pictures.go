@@ -40,7 +40,7 @@ func pictureTimeout(pictures int) time.Duration {
 }
 
 // predictFiles sends pictures to a model in small batches. It sends each picture's content, never its local path.
-func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Prediction, error) {
+func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout time.Duration) ([]ml.Prediction, error) {
 	const messageBytes = 1 << 20 // a message may exceed this by one picture
 	ctx = WithContentKind(ctx, api.SentPictures)
 	predictions := abstain(len(asked), "it takes the file of a picture, and that is not here")
@@ -55,7 +55,7 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Predict
 		if files == nil {
 			break
 		}
-		limited, cancel := context.WithTimeout(ctx, pictureTimeout(len(files)))
+		limited, cancel := context.WithTimeout(ctx, max(minTimeout, pictureTimeout(len(files))))
 		answers, err := m.Model.Predict(limited, files)
 		cancel()
 		if err != nil {

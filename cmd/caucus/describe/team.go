@@ -36,7 +36,7 @@ func misfitNotes(members []api.Member) (notes []string) {
 	for _, m := range members {
 		if m.State == api.OtherTask {
 			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
-		} else if m.State == api.Online {
+		} else if m.State != api.Offline {
 			online++
 		}
 	}

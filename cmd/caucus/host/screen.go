@@ -36,6 +36,7 @@ type screen struct {
 	link   string
 	last   string // the status line printed last; empty forces a reprint
 	notes  map[string]bool
+	down   map[string]bool // the members last reported as down
 	online map[string]bool // the members online at the last status line; nil before the first line
 }
 
@@ -49,6 +50,7 @@ const discoveryTimeout = 10 * time.Second
 
 // begin initializes the screen and prints commands to try next.
 func (s *screen) begin() *screen {
+	s.down = map[string]bool{}
 	s.notes, s.alone = map[string]bool{}, time.After(discoveryTimeout)
 	s.Terminal.Printf("\nTo see what leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
 	s.Terminal.Printf("How to ask, measure, and let in phones or other networks: %s hints%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
@@ -100,7 +102,7 @@ func (s *screen) show(ctx context.Context, line string) {
 		s.tunnel, s.last = note, ""
 	}
 	s.showInvitation(ctx)
-	notes := s.newNotes(ctx)
+	notes := append(s.newNotes(ctx), s.outageNotes(ctx)...)
 	if news := s.newWorth(s.Worth()); news != nil && s.before != nil {
 		s.Terminal.Println()
 		for _, line := range news {
@@ -115,6 +117,20 @@ func (s *screen) show(ctx context.Context, line string) {
 	s.Terminal.Notes(notes)
 	s.Terminal.Println(terminal.Clean(s.whoCame(ctx)+line), "Page:", s.PageLink())
 	s.last = line
+}
+
+// outageNotes names the model servers that went down or came back since the last call.
+func (s *screen) outageNotes(ctx context.Context) (notes []string) {
+	for _, m := range s.Members(ctx).Members {
+		switch {
+		case m.State == api.Down && !s.down[m.ID]:
+			notes = append(notes, "the model server of "+m.Name+" is down")
+		case m.State == api.Online && s.down[m.ID]:
+			notes = append(notes, "the model server of "+m.Name+" is up again")
+		}
+		s.down[m.ID] = m.State == api.Down
+	}
+	return notes
 }
 
 // whoCame names the members that came online since the last call. The first call returns "".

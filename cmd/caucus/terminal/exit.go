@@ -5,7 +5,7 @@ import "fmt"
 // Exit codes. 1 is any other failure.
 const (
 	ExitUsage       = 2
-	ExitNoQuorum    = 3 // fewer votes than --quorum asked for
+	ExitNoQuorum    = 3 // no votes, or fewer than --quorum asked for
 	ExitNotJoined   = 4
 	ExitInterrupted = 130
 )

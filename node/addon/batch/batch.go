@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"caucus/ml"
 	"caucus/ml/picture"
@@ -58,6 +59,8 @@ type job struct {
 	journal *journal     // nil without --check, or when resuming a run that did not use --check
 	summary summary
 
+	waitShown time.Time // when showWaiting last printed
+
 	pictures []picture.File // one picture per input row, if the team predicts from pictures
 	progress func(part float64)
 }
@@ -65,6 +68,7 @@ type job struct {
 // Predict sends every row of f.Data to the node that connect returns, and writes the predictions.
 func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), o api.Options) (err error) {
 	j := job{File: f, options: o}
+	j.options.Patient = true
 	if f.Like != "" {
 		if j.sample, err = readSample(f.Like); err != nil {
 			return err
@@ -128,7 +132,7 @@ func (j *job) run(ctx context.Context) error {
 		}
 	}
 	j.removeJournal()
-	return nil
+	return j.summary.checkPredicted()
 }
 
 // openInput sets j.in. Unless the input is a pipe, it first scans the whole file to detect each column's format, so that
@@ -244,7 +248,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 			}()
 		}
 		if last != nil {
-			if err := j.writeReply(<-last); err != nil {
+			if err := j.writeReply(j.await(ctx, last)); err != nil {
 				return err
 			}
 		}
@@ -255,7 +259,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 			return nil
 		}
 		if last = next; question.Members == nil { // wait for the first reply, which decides which members get a vote column
-			if err := j.writeReply(<-last); err != nil {
+			if err := j.writeReply(j.await(ctx, last)); err != nil {
 				return err
 			}
 			last = nil

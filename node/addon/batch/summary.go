@@ -2,6 +2,7 @@ package batch
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -18,6 +19,7 @@ type summary struct {
 	notes   []string
 	number  bool // the team predicts a number
 
+	predicted   bool // at least one row has a prediction
 	rows, clear int
 	resumed     int            // rows that an earlier run wrote to the submission file (--like); not counted in rows
 	guessed     int            // rows counted as certain only because the votes agree; their confidence is unknown
@@ -36,9 +38,11 @@ type doubt struct {
 // maxDoubts limits the uncertain rows that are kept for --check.
 const maxDoubts = 100_000
 
-// add counts an output row, whose last cells are the members' votes. d is nil unless the prediction is uncertain.
+// add counts an output row, which ends with the prediction, the agreement and the votes. d is nil unless the prediction is
+// uncertain.
 func (s *summary) add(cells []string, d *api.Doubt) {
 	s.rows++
+	s.predicted = s.predicted || cells[len(cells)-len(s.members)-2] != ""
 	for i, vote := range cells[len(cells)-len(s.members):] {
 		if vote == "" {
 			s.silent[s.members[i]]++
@@ -80,6 +84,14 @@ func (s *summary) guessDoubt(cells []string) *api.Doubt {
 func (s *summary) leastCertain() []doubt {
 	slices.SortStableFunc(s.doubts, func(x, y doubt) int { return cmp.Compare(x.sure, y.sure) })
 	return s.doubts[:min(len(s.doubts), maxDoubts)]
+}
+
+// checkPredicted returns ErrNoVotes if all rows are left without a prediction.
+func (s *summary) checkPredicted() error {
+	if s.predicted || s.resumed > 0 {
+		return nil
+	}
+	return fmt.Errorf("%w on any row of %s", ErrNoVotes, s.Data)
 }
 
 func (s *summary) show() {

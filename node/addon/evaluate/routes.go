@@ -48,7 +48,7 @@ func (s routes) add() {
 func (s routes) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
 
 func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
-	o, err := s.ParseOptions(&api.Options{}, c.Request.URL.Query())
+	o, err := s.ParseOptions(c, &api.Options{}, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +122,7 @@ func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 }
 
 func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluation, error) {
-	o, err := s.ParseOptions(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
+	o, err := s.ParseOptions(c, &api.Options{Method: table.Method, For: table.For, Here: table.Here, Patient: true}, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/groups"
+	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
 	"caucus/node/team"
@@ -40,7 +41,7 @@ func (m model) Predict(ctx context.Context, values []ml.Row) ([]ml.Prediction, e
 		return nil, nil
 	}
 	asked := question.Rows{Names: question.NewNames(ml.Names(m.Card().Columns)), Values: values}
-	batch := consensus.Ask(ctx, m.view, asked, consensus.Options{WaitAll: true}).Batch()
+	batch := consensus.Ask(ctx, m.view, asked, consensus.Options{WaitAll: true, MinTimeout: api.MaxWait}).Batch()
 	predictions := make([]ml.Prediction, len(values))
 	for i, r := range batch.Results {
 		switch {

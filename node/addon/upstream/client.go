@@ -23,6 +23,7 @@ const maxAnswer = 1 << 20 // bytes
 // A Client sends HTTP requests to one model server.
 type Client struct {
 	http    *http.Client
+	health  *health
 	secrets []*regexp.Regexp // hidden in every reply; see secretsIn
 }
 
@@ -43,7 +44,8 @@ func NewClient(m *machine.Machine, server *url.URL) Client {
 		return m.Dial(ctx, dialer, address)
 	}
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return Client{&http.Client{Transport: transport, CheckRedirect: stay}, secretsIn(server)}
+	h := &health{transport: transport, machine: m}
+	return Client{&http.Client{Transport: h, CheckRedirect: stay}, h, secretsIn(server)}
 }
 
 // An endpoint is a model server's URL together with the client that calls it.

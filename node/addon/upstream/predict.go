@@ -45,9 +45,11 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	// Put rows with missing values last: many servers refuse a whole batch because of one missing value.
 	order := append(complete, incomplete...)
 	sorted, answers := batch{converter.inputs, table.Pick(values, order)}, make([]ml.Prediction, len(order))
+	responsive, stop := s.base.WhileResponsive(ctx)
+	defer stop()
 	err = InBatches(answers, format.batchSize(), func(start, end int) error {
 		budget := bisectBudget
-		return s.ask(ctx, format, sorted.slice(start, end), answers[start:end], &budget)
+		return s.ask(responsive, format, sorted.slice(start, end), answers[start:end], &budget)
 	})
 	for i, index := range order {
 		predictions[index] = answers[i]

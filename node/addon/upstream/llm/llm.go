@@ -137,6 +137,8 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	if err := m.reserve(len(rows)); err != nil {
 		return nil, err
 	}
+	ctx, stop := m.client.WhileResponsive(ctx)
+	defer stop()
 	answers := make([]ml.Prediction, len(rows))
 	err := upstream.InBatches(answers, 1, func(i, _ int) error {
 		question := m.encode(rows[i])

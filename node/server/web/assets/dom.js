@@ -59,7 +59,7 @@ export const task = {};
 /** knowTask takes the card of the node. */
 export function knowTask(card) {
   addLabels(card.classes ?? []); // a number has none
-  Object.assign(task, { role: card.role, target: card.target, isNumber: Boolean(card.number), partly: card.labels?.length < card.classes?.length });
+  Object.assign(task, { role: card.role, external: card.external, target: card.target, isNumber: Boolean(card.number), partly: card.labels?.length < card.classes?.length });
 }
 
 /** colour is the class of a label's colour; labels of another task have none. */

@@ -10,6 +10,7 @@ import { telling } from "./telling.js";
 
 const finest = 48; // points in each direction
 const coarse = 12; // the same, to try two columns
+const budgeted = 10; // the same, with an external model: a remote one takes at most 100 rows at once
 const mostMembers = 12; // with a map of their own
 const selects = [byId("map-x"), byId("map-y")], rest = byId("map-rest");
 
@@ -19,6 +20,7 @@ let chosenFor = ""; // the team for which the page has chosen
 let drawn = {}; // the map that is shown, and what it was asked for
 let isDrawing = false;
 let isOutdated = false; // a question or news have come since the last drawing began
+let isSlow = false; // a member has missed the timeout of a map
 const known = {}; // what else the answers depend on
 
 for (const field of [...selects, rest]) {
@@ -34,14 +36,31 @@ byId("map-draw").onclick = drawMap;
 /**
  * showMap marks a row on the map. It draws a new one if the row, or news of the team, make that necessary.
  * In a class it does not: all pages would ask all students about thousands of rows, whenever one of them tries a model.
+ * Nor does it with an external or slow model.
  */
 export function showMap(news = {}, row = asked) {
   Object.assign(known, news);
   asked = row && columns.map((_, i) => row[i] ?? null); // who comes may use more columns
   if (!asked || !offer()) return;
-  byId("map-offer").hidden = !task.role;
-  if (!task.role) drawMap();
+  showCost();
+  if (!cost()) drawMap();
   else if (drawn.axes) mark(...drawn.axes.map((axis) => axis.place(asked[axis.column])));
+}
+
+/**
+ * cost says why the map is drawn only on request.
+ * @returns {string} empty if it is drawn automatically
+ */
+function cost() {
+  if (task.external) return `Each map sends ${budgeted ** 2} rows to the external models, so it is drawn only on request.`;
+  if (task.role) return "It asks the whole class, so it is drawn only when you click.";
+  return isSlow ? "A member is slow, so the map is drawn only on request." : "";
+}
+
+/** @returns {void} */
+function showCost() {
+  byId("map-offer").hidden = !cost();
+  fill("map-cost", cost());
 }
 
 /** drawMap asks for only one map at a time: on a busy machine, news come faster than maps. */
@@ -51,31 +70,35 @@ async function drawMap() {
   if (isDrawing) return;
   isDrawing = true;
   byId("map-area").ariaBusy = true;
+  const budget = Boolean(task.external); // a map that began automatically must not reach an external model that joins
   while (isOutdated) {
     isOutdated = false;
-    await update().catch((problem) => {
-      if (isOutdated) return;
+    await update(budget).catch((problem) => {
+      if (problem.status === 409) task.external = true;
+      if (isOutdated || problem.status === 409) return;
       drawn = {};
       fill("map-area");
       fill("map-line", `There is no map: ${problem.message}`);
     });
   }
+  showCost();
   isDrawing = false;
   byId("map-area").ariaBusy = false;
 }
 
 /** update chooses the columns if nobody has, asks for their map, and draws it. */
-async function update() {
+async function update(budget) {
   const team = JSON.stringify([known.online, columns]);
   if (!chosen && team !== chosenFor) {
-    const { best, keep } = await choose();
+    const { best, keep } = budget ? chooseFromCard() : await choose();
     if (!chosen) { // people may have chosen meanwhile
       selects.forEach((select, k) => { select.value = best[k]; });
       [rest.checked, chosenFor] = [keep, team];
     }
   }
   const choice = () => [selects.map((select) => Number(select.value)), rest.checked];
-  const before = choice(), map = await askAll(...before);
+  const before = choice(), map = await askAll(...before, budget ? budgeted : finest, budget);
+  isSlow = isLate(map.reply);
   if (String(before) !== String(choice())) return;
   if (map !== drawn) draw(drawn = map);
   mark(...map.axes.map((axis) => axis.place(asked[axis.column])));
@@ -121,16 +144,26 @@ async function choose() {
   return tried.sort((a, b) => (task.partly && b.found - a.found) || b.variety - a.variety)[0];
 }
 
+/**
+ * chooseFromCard is like choose, but sends no request.
+ * @returns {{best: number[], keep: boolean}}
+ */
+function chooseFromCard() {
+  const usable = [...columns.keys()].filter((i) => canBeAxis(columns[i]));
+  return { best: usable.sort((a, b) => (columns[b].tells ?? 0) - (columns[a].tells ?? 0)), keep: true };
+}
+
 const isLate = ({ votes }) => votes.some((vote) => vote.outcome === "timeout");
 
-async function askAll([x, y], keep, most = finest) {
+async function askAll([x, y], keep, most, budget = false) {
   const axes = [x, y].map((i) => ({ column: i, ...makeAxis(columns[i], asked[i]) }));
   const at = (across, up) => asked.map((value) => (keep ? value : null)).with(x, axes[0].at(across)).with(y, axes[1].at(up));
   const n = Math.min(most, Math.floor(Math.sqrt(rowsThatFit(at(1, 1)))));
   const key = JSON.stringify([known, byId("for").value, n, axes, at(0, 0)]);
-  if (key === drawn.key && !isLate(drawn.reply)) return drawn;
+  if (key === drawn.key && !isLate(drawn.reply) && !drawn.reply.votes.some((vote) => vote.down)) return drawn;
   const rows = Array.from({ length: n * n }, (_, i) => at((i % n) / (n - 1), 1 - Math.floor(i / n) / (n - 1)));
-  return { key, n, axes, rows, reply: await call("/consensus", { instances: rows.map(question), show: true, for: byId("for").value }) };
+  const limits = budget ? { timeout: "60s" } : { no_external: true };
+  return { key, n, axes, rows, reply: await call("/consensus", { instances: rows.map(question), show: true, for: byId("for").value, ...limits }) };
 }
 
 /** inLabels returns the kinds of a map of labels, the layer of the joint answer, and a function for that of a vote. */
@@ -174,7 +207,7 @@ function draw(map) {
       large("who", plot("Who has most weight", heaviest, team, even), leaderNames, map, tell)));
   byId("each").hidden = !varies;
   fill("each-area", varies && each);
-  const missing = votes.filter((vote) => vote.outcome !== "ok").map((vote) => `${vote.name} (${vote.outcome})`);
+  const missing = votes.filter((vote) => vote.outcome !== "ok").map((vote) => `${vote.name} (${vote.down ? "down" : vote.outcome})`);
   fill("map-line", missing.length > 0 && `Not on the map: ${missing.length > 3 ? `${missing.length} members` : missing.join(", ")}.`,
     joint.points.includes(-1) && " Where it is empty, nobody answers.");
 }

@@ -14,7 +14,7 @@ export async function telling(row) {
   const next = () => (seed = (seed * 48271) % 2147483647) / 2147483647;
   const vary = (chances) => row.map((value, i) => (canBeAxis(columns[i]) && !columns[i].empty ? random(columns[i], chances[i]) : value));
   const chances = Array.from({ length: Math.min(mostRows, rowsThatFit(vary(row.map(next)))) }, () => row.map(next));
-  const { results } = await call("/consensus", { instances: chances.map((each) => question(vary(each))), show: true, for: "anyone" });
+  const { results } = await call("/consensus", { instances: chances.map((each) => question(vary(each))), show: true, no_external: true, for: "anyone" });
   const answered = results.flatMap(({ prediction, shares }, k) => (prediction === null ? [] : { chances: chances[k], says: shares?.length ? shares : [prediction] }));
 
   // Random rows overrate what real rows do not need. A table that has all labels knows what each column tells.

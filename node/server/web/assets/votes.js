@@ -40,10 +40,10 @@ function foldButton(count) {
 
 const below = (text) => el("small", { class: "muted whole", title: text }, text);
 
-function says({ outcome, needed, label, prediction, probabilities }) {
+function says({ outcome, needed, down, label, prediction, probabilities }) {
   if (!outcome) return el("span", { class: "muted" }, "waiting\u2026");
   if (needed === false) return el("span", { class: "muted", title: "It cannot change the answer." }, "not needed");
-  if (outcome !== "ok") return el("span", { class: "bad-text" }, outcome);
+  if (outcome !== "ok") return el("span", { class: "bad-text" }, down ? "down" : outcome);
   if (prediction !== undefined) return grouped(label);
   return [tag(label), probabilities && below(`${percent(probabilities[label])} sure`)];
 }

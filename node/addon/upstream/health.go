@@ -1,0 +1,180 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"net/netip"
+	"strings"
+	"sync"
+	"time"
+
+	"caucus/cluster/machine"
+	"caucus/cluster/reach"
+	"caucus/node/api"
+)
+
+const (
+	localCheckInterval  = 2 * time.Second
+	remoteCheckInterval = 30 * time.Minute // 1,440 requests in 30 days, of the 20,000 that free ngrok allows
+	minRemoteRetry      = 10 * time.Second
+	checkTimeout        = time.Minute     // long, since a single-threaded server may be busy
+	stallTimeout        = 5 * time.Minute // a prediction fails if the server replies to nothing for this long
+)
+
+// health is an http.RoundTripper that infers from ordinary requests whether a server is up.
+type health struct {
+	transport *http.Transport
+	machine   *machine.Machine
+
+	mu     sync.Mutex
+	status healthStatus
+}
+
+type healthStatus struct {
+	observed  time.Time // when a request last showed the server to be up or down
+	replied   time.Time // when the server last replied
+	downSince time.Time // zero while the server is up
+	abandoned bool      // a caller has stopped waiting since the last observation, so the server may hang
+}
+
+func (h *health) RoundTrip(req *http.Request) (*http.Response, error) {
+	resp, err := h.transport.RoundTrip(req)
+	if err != nil && req.Context().Err() != nil {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		h.status.abandoned = true
+		return nil, err
+	}
+	h.observe(err == nil && !isGatewayError(resp))
+	return resp, err
+}
+
+// isGatewayError reports whether a proxy or tunnel replies in place of a server that it cannot reach.
+func isGatewayError(resp *http.Response) bool {
+	const cloudflareTunnelDown = 530
+	switch resp.StatusCode {
+	case http.StatusBadGateway, cloudflareTunnelDown:
+		return true
+	case http.StatusServiceUnavailable:
+		return retryAfter(resp.Header) == 0
+	}
+	return reach.TunnelProblem(resp.Header, nil) != ""
+}
+
+func (h *health) observe(isUp bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	now := time.Now()
+	if isUp {
+		h.status = healthStatus{observed: now, replied: now}
+		return
+	}
+	h.status = healthStatus{observed: now, replied: h.status.replied, downSince: cmp.Or(h.status.downSince, now)}
+}
+
+func (h *health) current() healthStatus {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.status
+}
+
+// WhileResponsive returns a context for one prediction, which may take many slow requests. It is cancelled if the server hangs.
+func (c Client) WhileResponsive(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, stop := context.WithTimeout(ctx, api.MaxWait)
+	ctx, fail := context.WithCancelCause(ctx)
+	go func() {
+		for wait := stallTimeout; wait > 0; wait = stallTimeout - time.Since(c.health.current().replied) {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(wait):
+			}
+		}
+		c.health.observe(false)
+		fail(fmt.Errorf("no reply for %.0f minutes", stallTimeout.Minutes()))
+	}()
+	return ctx, stop
+}
+
+// IsDown reports whether the server was unreachable at the last request. A server that rejects a request is up.
+func (s *Server) IsDown() bool { return !s.base.health.current().downSince.IsZero() }
+
+// Monitor calls onChange whenever the server goes down or comes back, until ctx ends. It sends no rows.
+func (s *Server) Monitor(ctx context.Context, onChange func(isDown bool)) {
+	wasDown := false
+	report := func() {
+		if s.IsDown() != wasDown {
+			wasDown = !wasDown
+			onChange(wasDown)
+		}
+	}
+	for {
+		report()
+		if s.needsCheck() {
+			s.check(ctx)
+			report()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(localCheckInterval):
+		}
+	}
+}
+
+// needsCheck reports whether to spend a request on a health check. A local server that accepts connections gets none.
+func (s *Server) needsCheck() bool {
+	h := s.base.health
+	status := h.current()
+	age := time.Since(status.observed)
+	switch {
+	case status.abandoned && age >= checkTimeout:
+		return true
+	case s.isLocal():
+		address := net.JoinHostPort(s.base.Hostname(), cmp.Or(s.base.Port(), "80"))
+		return age >= localCheckInterval && (s.IsDown() || !h.machine.Listens(address, time.Second))
+	case s.IsDown():
+		return age >= min(max(time.Since(status.downSince)/4, minRemoteRetry), remoteCheckInterval)
+	}
+	return age >= remoteCheckInterval
+}
+
+// isLocal reports whether the server is reached directly on this machine or its network, where requests cost nothing.
+func (s *Server) isLocal() bool {
+	if proxy := s.base.health.transport.Proxy; proxy != nil {
+		if via, _ := proxy(&http.Request{URL: s.base.URL}); via != nil {
+			return false
+		}
+	}
+	host := s.base.Hostname()
+	ip, _ := netip.ParseAddr(host) // a name gives the zero address
+	isLocalName := !strings.ContainsAny(host, ".:") || strings.HasSuffix(host, ".local")
+	return s.base.Scheme == "http" && (ip.IsLoopback() || ip.IsPrivate() || isLocalName)
+}
+
+// check sends an OPTIONS request, which web frameworks answer without running the model. RoundTrip records the result.
+func (s *Server) check(ctx context.Context) {
+	limited, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	req, err := request(limited, s.Origin()+s.base.EscapedPath(), "", nil)
+	if err != nil {
+		return
+	}
+	req.Method = http.MethodOptions
+	resp, err := s.base.http.Do(req)
+	if err == nil {
+		resp.Body.Close()
+	} else if ctx.Err() == nil && time.Since(s.base.health.current().replied) >= checkTimeout {
+		s.base.health.observe(false)
+	}
+}
+
+// ForgetOutage removes the last request's error from Notes, once a server that worked before is up again.
+func (s *Server) ForgetOutage() {
+	if s.format.Load() != nil {
+		s.problem.Store("")
+	}
+}

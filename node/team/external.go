@@ -1,0 +1,24 @@
+package team
+
+import "slices"
+
+// IsDown reports whether the member's votes come from a model server that does not respond.
+func (m *Member) IsDown() bool {
+	if server, ok := m.Model.(interface{ IsDown() bool }); ok { // this node's own server; the view may be older
+		return server.IsDown()
+	}
+	return m.ModelDown && m.Copy == nil
+}
+
+// HasExternalVoter reports whether some votes come from a model server or a language model.
+func (v *View) HasExternalVoter() bool { return slices.ContainsFunc(v.Voters, (*Member).isExternal) }
+
+// isExternal works with the cards of all releases: built-in models and notebooks state their number of training rows, and
+// model files have known kinds.
+func (m *Member) isExternal() bool {
+	if !m.CanVote() || m.Copy != nil && !m.Copy.IsAnswers() {
+		return false
+	}
+	isFile := m.Kind == "onnx" || m.Kind == "xgboost" || m.Kind == "team"
+	return m.Online && (m.Asks != "" || m.Rows == 0 && !isFile && !m.builtIn)
+}
