@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ._cells import word
+from ._frames import column_names, library_of
 
 CLEARLY = 2  # standard errors
 
@@ -35,8 +36,8 @@ def label_orders_of(held_out: Any, labels: list[str], values: list[Any]) -> list
 
     A single column such as model_0 may be about the label 0, or just be the first of several. Then there are two ways.
     """
-    names = list(getattr(held_out, "columns", [getattr(held_out, "name", None)]))
-    if hasattr(held_out, "to_numpy"):
+    names = column_names(held_out) or [getattr(held_out, "name", None)]
+    if library_of(held_out):
         held_out = _as_array(held_out)
     if names == list(range(len(names))):  # pandas has numbered them
         return [held_out]
@@ -55,10 +56,10 @@ def label_orders_of(held_out: Any, labels: list[str], values: list[Any]) -> list
 
 
 def _as_array(table: Any) -> Any:
-    """Return a table or column of pandas or polars as an array, in which a missing value is NaN."""
+    """Return a table or column of a data frame library as an array, in which a missing value is NaN."""
     if hasattr(table, "iloc"):  # pandas.NA cannot even be compared
         table = table.astype(object).where(table.notna(), math.nan).infer_objects()
-    return table.to_numpy()
+    return table.__array__()
 
 
 def loss(voter: Any, vote: Vote, right: Any) -> float:

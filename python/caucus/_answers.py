@@ -2,9 +2,15 @@
 
 from typing import Any
 
+from ._frames import column_names, is_frame, library_of, series_of, to_list
+
 
 def as_list(values: Any) -> list[Any]:
-    """Return plain Python values, such as 1 for numpy.int64(1)."""
+    """Return plain Python values, such as 1 for numpy.int64(1). A data frame gives a list for each row."""
+    if is_frame(values):
+        return [list(row) for row in zip(*map(to_list, series_of(values)))]
+    if library_of(values):
+        return to_list(values)
     if hasattr(values, "__array__") and not hasattr(values, "__iter__"):
         values = values.__array__()
     return list(values.tolist() if hasattr(values, "tolist") else values)
@@ -12,8 +18,8 @@ def as_list(values: Any) -> list[Any]:
 
 def answers_of(y: Any) -> tuple[list[Any], list[Any]]:
     """Return one answer for each row. If y is one-hot, also return the label of each of its columns."""
-    names = list(getattr(y, "columns", []))
-    rows = [row.tolist() if hasattr(row, "tolist") else row for row in as_list(y.to_numpy() if names else y)]
+    names = column_names(y)
+    rows = [row.tolist() if hasattr(row, "tolist") else row for row in as_list(y)]
     if not rows or not isinstance(rows[0], (list, tuple)):
         return rows, []
     width = len(rows[0])
@@ -22,4 +28,9 @@ def answers_of(y: Any) -> tuple[list[Any], list[Any]]:
         return [labels[row.index(1)] for row in rows], labels
     if width != 1 and not names:
         raise ValueError(f"y has {width} columns, and is not one-hot. Caucus predicts one column: choose it")
-    return (as_list(y[names[0]]) if names else [row[0] for row in rows]), []
+    return [row[0] for row in rows], []
+
+
+def target_name(y: Any) -> Any:
+    """Return the name of y, or of its first column. It is None for an array."""
+    return column_names(y)[0] if is_frame(y) else getattr(y, "name", None)

@@ -1,10 +1,15 @@
 """Reads any kind of table as arrays of numpy, for the search for leaks."""
 
+import datetime
 import math
+import sys
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 import numpy
+
+from ._folds import take
+from ._frames import column_names, is_frame, is_nullable, library_of, reset_index, series_of, to_list, with_columns
 
 COMMON_MULTIPLE = 277_200  # of 2 to 12, 24, 60 and 100
 
@@ -29,10 +34,8 @@ def _filled_columns(sparse: Any) -> Any:
 
 
 def _each_column(table: Any) -> Iterator[tuple[str, Any]]:
-    if hasattr(table, "iloc") and table.ndim == 2:
-        yield from ((str(name), column.to_numpy()) for name, column in table.items())
-    elif hasattr(table, "get_columns"):  # polars
-        yield from ((column.name, column.to_numpy()) for column in table.get_columns())
+    if is_frame(table):
+        yield from zip(map(str, column_names(table)), map(numpy.asarray, series_of(table)))
     elif hasattr(table, "toarray"):
         places = _filled_columns(table)
         yield from zip((f"feature{place}" for place in places), table.tocsr()[:, places].toarray().T)
@@ -84,11 +87,12 @@ def keys_of(table: Any) -> list[Any]:
 def with_column_shuffled(table: Any, name: str) -> Any:
     """Return a copy of a DataFrame or an array in which one column has another order."""
     place = [its_name for its_name, _ in _each_column(table)].index(name)
-    order, changed = numpy.random.default_rng(0).permutation(len(table)), table.copy()
-    if hasattr(table, "iloc"):
-        changed[table.columns[place]] = table.iloc[order, place].set_axis(table.index, axis=0)
-    else:
-        changed[:, place] = table[order, place]
+    order = numpy.random.default_rng(0).permutation(len(table)).tolist()
+    if is_frame(table):
+        shuffled = reset_index(take(series_of(table)[place], order))
+        return with_columns(table, {column_names(table)[place]: shuffled})
+    changed = table.copy()
+    changed[:, place] = table[order, place]
     return changed
 
 
@@ -98,17 +102,25 @@ def nudged(frame: Any) -> Iterator[Any]:
     A look-up finds its rows in none of them. The first keeps rules about the size of a number and the start of a text,
     and the second those about a remainder, such as a weekday, and about the end of a text.
     """
-    names = [name for name, column in frame.items() if column.astype(str).nunique() > 20]
+    names = [name for name in column_names(frame) if len(set(map(str, to_list(frame[name])))) > 20]
     for step, pattern in (1, "{}x"), (COMMON_MULTIPLE, "x{}"):
-        changed = frame.copy()
-        for name in names:
-            column = frame[name]
-            if column.dtype.kind in "iu":
-                changed[name] = column + numpy.full(len(column), step)  # an array, so that a small type gets wider
-            elif column.dtype.kind == "f":
-                changed[name] = column + 1e-4 * column.std()
-            elif column.dtype.kind in "Mm":
-                changed[name] = column + numpy.timedelta64(step, "s")
-            elif column.dtype.kind == "O":
-                changed[name] = [pattern.format(cell) if isinstance(cell, str) else cell for cell in column]
-        yield changed
+        yield with_columns(frame, {name: _nudged_column(frame[name], step, pattern) for name in names})
+
+
+def _nudged_column(column: Any, step: int, pattern: str) -> Any:
+    cells = to_list(column)
+    floats = [cell for cell in cells if isinstance(cell, float) and math.isfinite(cell)]
+    shift = 1e-4 * float(numpy.std(floats or [0]))
+
+    def nudge(cell: Any) -> Any:
+        if isinstance(cell, (int, float)):
+            return cell + (shift if floats else step)
+        if isinstance(cell, (datetime.datetime, datetime.timedelta)):
+            return cell + datetime.timedelta(seconds=step)
+        return pattern.format(cell) if isinstance(cell, str) else cell
+
+    # The library infers the type anew, so that a small integer type gets wider, and new categories are kept.
+    name = library_of(column)
+    make = sys.modules[name].array if name == "pyarrow" else sys.modules[name].Series
+    changed = make([nudge(cell) for cell in cells])
+    return changed.convert_dtypes() if name == "pandas" and is_nullable(column) else changed

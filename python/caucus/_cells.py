@@ -14,27 +14,28 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ._answers import as_list
+from ._frames import column_names, is_frame, library_of
 
 DAY_FIRST = re.compile(r"^(\d\d?)\. ?(0?[1-9]|1[0-2])\. ?(\d{4})")  # pandas would take 11.05.2023 for November
+UTC_OFFSET = re.compile(r"(:\d\d(?:\.\d+)?[+-]\d\d)(\d\d)$")  # Python 3.10 needs a colon in it
 MISSING = {"", "?", "na", "n/a", "nan", "null", "#n/a"}  # the common ones of ml/table
 TRUTH = {"true": 1, "false": 0}
 
 
 def names_of(X: Any) -> list[Any] | None:
     """Return the names of the columns, or None if X has none."""
-    names = [getattr(X, "name", None)] if hasattr(X, "to_frame") else list(getattr(X, "columns", []))
-    return names if names and all(isinstance(name, str) for name in names) else None
+    names = [getattr(X, "name", None)] if hasattr(X, "to_frame") else column_names(X)
+    return names if names and all(isinstance(name, str) for name in names) and names != [""] else None
 
 
 def cells_of(X: Any) -> list[Sequence[Any]]:
     """Return the rows of a table, with each cell as it is there."""
-    if hasattr(X, "iloc"):  # pandas
-        columns = [X.tolist()] if X.ndim == 1 else [column.tolist() for _, column in X.items()]
-        return list(zip(*columns)) if columns else [[]] * len(X)
+    if is_frame(X):
+        return as_list(X) or [[]] * len(X)
     if hasattr(X, "toarray"):  # SciPy's sparse tables
         X = X.toarray()
-    elif hasattr(X, "rows"):  # polars
-        X = X.rows()
+    elif library_of(X):  # a single column
+        return [[cell] for cell in as_list(X)]
     elif getattr(getattr(X, "dtype", None), "kind", "") in ("m", "M"):  # tolist would make numbers of numpy's dates
         return [list(row) for row in X.reshape(len(X), -1)]
     return [row if isinstance(row, (list, tuple)) else [row] for row in as_list(X)]
@@ -76,7 +77,8 @@ def word(value: Any) -> str:
 class Column:
     """One feature, as it was in the training data."""
 
-    def __init__(self, name: str, cells: Sequence[Any]) -> None:
+    def __init__(self, name: str, cells: Sequence[Any], null: Any = math.nan) -> None:
+        """null is the missing value of the table's library, in case the cells have none."""
         values = [plain(cell) for cell in cells]
         known = [v for v in values if v is not None]
         self.names: list[str] = []  # some values, if nearly each row has its own text: teammates may not see them
@@ -85,12 +87,12 @@ class Column:
         self.card: dict[str, Any] = {"name": name, "text": self.is_text or self.is_bool}
         self.card["empty"] = 2 * len(known) < len(values)
         self.typical = self._describe(known)
-        # Many models fail if a value is missing where none was before. To Caucus, a text such as ? is missing, too.
+        self.has_missing = len(known) < len(values)
+        # For a model that rejects missing values. It may know them by a text such as ?.
         marks = (v for v in known if isinstance(v, str) and v.strip().lower() in MISSING)
-        mark = next(marks, self.typical)
-        self.missing = math.nan if len(known) < len(values) else mark
+        self.fill_value = math.nan if self.has_missing else next(marks, self.typical)
         gaps = (cell for cell, value in zip(cells, values) if value is None and not _is_infinite(cell))
-        self._gap = next(gaps, math.nan)  # None, nan, pandas.NA or NaT
+        self._gap = next(gaps, null)  # None, nan, pandas.NA or NaT
 
         # What read returns for a cell of X, and that cell. Texts and floats need no entry, unless they are mixed.
         filled = [cell for cell, value in zip(cells, values) if value is not None]
@@ -98,10 +100,10 @@ class Column:
         self._example = next((cell for cell in filled if type(cell) is kinds.most_common(1)[0][0]), 0.0)
         self._cells = {}
         if set(kinds) not in ({float}, {str}, {int}):
-            self._cells = {word(v) if self.is_text else float(v): cell for v, cell in zip(known, filled)}
+            self._cells = {word(v) if self.is_text else _exact(v): cell for v, cell in zip(known, filled)}
         # A file gives 7 for the text 007, and has no spaces around a word.
         words = dict.fromkeys(v for v in known if isinstance(v, str))
-        self._spellings = {word(other): w for w in words for other in _in_a_file(w) if word(other) not in words}
+        self._spellings = {word(other): w for w in words for other in _in_a_file(w)} | {w: w for w in words}
 
     def _describe(self, known: list[Any]) -> Any:
         """Write on the card what values there are, and return a typical one."""
@@ -120,13 +122,17 @@ class Column:
         return common[0] if self.is_text else float(common[0] == "True")
 
     def read(self, value: Any) -> Any:
-        """Return a value of a question as a text or a float. Values that are the same to the model are equal."""
-        if value is None or value == "":
-            return self.missing
+        """Return a value of a question as a text or a number. Values that are the same to the model are equal."""
+        if value is None:  # a file cannot tell an empty text from a missing one
+            return math.nan if self.has_missing else self._spellings.get("", math.nan)
+        if self.is_text and word(value) in self._spellings:
+            return self._spellings[word(value)]
+        if isinstance(value, str) and value.strip().lower() in MISSING:
+            return math.nan
         if self.is_text:
-            return self._spellings.get(word(value)) or word(value)
+            return word(value)
         try:
-            return float(TRUTH.get(value.lower(), value) if isinstance(value, str) else value)
+            return _exact(TRUTH.get(value.lower(), value) if isinstance(value, str) else value)
         except ValueError:
             kind = "True or False" if self.is_bool else "a number"
             raise ValueError(f"{self.card['name']} must be {kind}, not '{value:.40}'") from None
@@ -140,9 +146,11 @@ class Column:
         example = self._example
         if self.is_text:
             return value if isinstance(example, (str, int, float)) else self._like_example(value)
+        if self.is_bool and value in (0, 1):
+            return bool(value)
         if isinstance(example, decimal.Decimal):
             return decimal.Decimal(word(value))
-        return int(value) if isinstance(plain(example), int) and value.is_integer() else value
+        return int(value) if isinstance(plain(example), int) and value % 1 == 0 else float(value)
 
     def _like_example(self, text: str) -> Any:
         """Read a date or the like that X does not have. What cannot be made of a text stays one."""
@@ -160,10 +168,33 @@ class Column:
             if kind is datetime.timedelta and "pandas" in sys.modules:
                 return sys.modules["pandas"].Timedelta(text).to_pytimedelta()
             if kind is datetime.date:
-                return datetime.datetime.fromisoformat(iso).date()
-            return kind.fromisoformat(iso) if kind in (datetime.datetime, datetime.time) else text
+                return _parse_datetime(iso).date()
+            if kind is datetime.datetime:
+                return _in_time_zone(_parse_datetime(iso), example.tzinfo)
+            return kind.fromisoformat(iso) if kind is datetime.time else text
         except ValueError:
             raise ValueError(f"{self.card['name']} must be a {kind.__name__}, not '{text:.40}'") from None
+
+
+def _exact(value: Any) -> int | float:
+    """Return a number or its text as a float, or as an int if a float would lose digits."""
+    number = float(value)
+    if abs(number) >= 2**53 and str(value).lstrip("-").isdigit():
+        return int(value)
+    return number
+
+
+def _parse_datetime(text: str) -> datetime.datetime:
+    return datetime.datetime.fromisoformat(UTC_OFFSET.sub(r"\1:\2", text.replace("Z", "+00:00")))
+
+
+def _in_time_zone(time: datetime.datetime, zone: Any) -> Any:
+    """Convert a time to the zone of its column. A time without an offset is local time in that zone."""
+    if zone is None:
+        return time
+    if time.tzinfo:
+        return time.astimezone(zone)
+    return zone.localize(time) if hasattr(zone, "localize") else time.replace(tzinfo=zone)  # pytz needs localize
 
 
 def _is_infinite(cell: Any) -> bool:

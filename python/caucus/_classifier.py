@@ -4,7 +4,7 @@ from typing import Any
 
 from ._answers import answers_of
 from ._labels import values_of
-from ._team import Team, array
+from ._team import Team, array, weights_of
 
 
 class Classifier(Team):
@@ -15,6 +15,8 @@ class Classifier(Team):
     for_: whose rows these are, "me" or "anyone". By default as the node was told; else a row counts
     as mine as far as it is like mine. The own vote counts more where the team is worse for my rows.
     here: ask only the models on the machine of the node, so that no row leaves it.
+    timeout: seconds to wait for the votes on each batch of up to 1,000 rows. Later votes are left out,
+    with a warning. By default it waits for each member that is online, and prints its progress.
     """
 
     _estimator_type = "classifier"
@@ -35,10 +37,12 @@ class Classifier(Team):
         """Return the share of each label for each row, in the order of classes_."""
         return array(self._ask(X)[1])
 
-    def score(self, X, y):
+    def score(self, X, y, sample_weight=None):
         """Return how often the joint label is right, from 0 to 1."""
-        labels = Classifier(self.node, for_=self.for_, here=self.here).fit(X, y)._ask(X)[0]
-        return sum(a == b for a, b in zip(labels, answers_of(y)[0])) / len(labels)
+        labels = Classifier(self.node, for_=self.for_, here=self.here, timeout=self.timeout).fit(X, y)._ask(X)[0]
+        truth = answers_of(y)[0]
+        weights = weights_of(sample_weight, len(labels), len(truth))
+        return sum(weight for a, b, weight in zip(labels, truth, weights) if a == b) / sum(weights)
 
     @property
     def classes_(self):
@@ -56,7 +60,9 @@ class Classifier(Team):
                 labels.append(None if row["prediction"] is None else values[row["prediction"]])
                 of = dict(zip(values, row["shares"]))
                 known = [of.get(value, 0) for value in columns]
-                shares.append([share / (sum(known) or 1) for share in known])
+                is_complete = abs(sum(known) - 1) < 1e-6  # else y lacks a class, or an older node has rounded
+                total = 1 if is_complete else sum(known) or 1
+                shares.append([share / total for share in known])
         return labels, shares
 
     def _values(self, node: Any, classes: list[str]) -> list[Any]:
@@ -66,8 +72,8 @@ class Classifier(Team):
         return values_of(classes, self.labels_ or list(node.labels.values()), node.labels)
 
     def __sklearn_tags__(self):  # for scikit-learn's tools from version 1.6 on
-        from sklearn.utils import ClassifierTags, Tags, TargetTags
+        from sklearn.utils import ClassifierTags
 
-        tags = Tags("classifier", TargetTags(required=False), classifier_tags=ClassifierTags(), requires_fit=False)
-        tags.input_tags.allow_nan = tags.input_tags.string = True
+        tags = super().__sklearn_tags__()
+        tags.estimator_type, tags.classifier_tags = "classifier", ClassifierTags()
         return tags

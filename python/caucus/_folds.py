@@ -48,6 +48,8 @@ def take(table: Any, places: list[int]) -> Any:
     """Return some rows of any kind of table."""
     if hasattr(table, "iloc"):
         return table.iloc[places]
+    if hasattr(table, "to_pylist"):  # pyarrow
+        return table.take(places)
     if isinstance(table, (list, tuple)):
         return [table[place] for place in places]
     return (table.tocsr() if hasattr(table, "tocsr") else table)[places]
@@ -186,7 +188,8 @@ def fit() -> None:
     try:
         sys.path[:] = pickle.load(sys.stdin.buffer)
         (config, fresh, X, y), folds = pickle.load(sys.stdin.buffer), pickle.load(sys.stdin.buffer)
-        importlib.import_module("sklearn").set_config(**config)
+        if config:  # CatBoost works without scikit-learn
+            importlib.import_module("sklearn").set_config(**config)
         pickle.dump(None, out)
         for fold in folds:
             model = None  # so that only one is in memory

@@ -16,6 +16,7 @@ from typing import Any
 from . import _folds
 from ._agreement import Trial, Vote, label_orders_of, loss, orders_of, why_too_good, why_unrelated
 from ._answers import as_list
+from ._clone import clone_model, is_catboost
 from ._leak_check import LeakCheck
 from ._rare import facts_if_missed
 
@@ -89,7 +90,7 @@ class HeldOut:
         except Exception as e:  # models raise what they like
             why = f"one fold takes over {FIRST_FOLD:.0f} s" if self.too_slow else f"a clone fails ({e!s:.200})"
         if not self.closed:
-            print(f"The model votes, but cannot be tested on its own rows: {why}. {ADVICE}")
+            _report_untested(why)
         return {"leak": self.check.leak}
 
     def _message(self, votes: list[Vote]) -> dict[str, Any]:
@@ -132,6 +133,8 @@ class HeldOut:
         timer.start()
         try:
             said = pickle.load(self.process.stdout)
+        except EOFError:
+            said = "its process has crashed, or has run out of memory"
         finally:
             timer.cancel()
         if isinstance(said, str) or self.closed:
@@ -141,7 +144,8 @@ class HeldOut:
 
 def _pack(voter: Any, X: Any, y: Any, clone_any: bool) -> bytes:
     """Return a clone of the model with its rows as they are now, or nothing if it has none."""
-    if not voter.sample_answers or "sklearn.base" not in sys.modules or not hasattr(voter.model, "fit"):
+    can_clone = bool(voter.sample_answers) and ("sklearn.base" in sys.modules or is_catboost(voter.model))
+    if not can_clone or not hasattr(voter.model, "fit"):
         return b""
     model = getattr(voter.model, "best_estimator_", voter.model)
     try:
@@ -159,17 +163,28 @@ def _pack(voter: Any, X: Any, y: Any, clone_any: bool) -> bytes:
     for prefix, part in [("", model), *((f"{name}__", value) for name, value in params.items())]:
         changes.update({prefix + name: value for name, value in _in_place_of_early_stopping(part).items()})
     places = list(range(0, voter.card["rows"], voter.every))
-    for pickler in "cloudpickle", "joblib.externals.cloudpickle", "pickle":  # the last one fails on a lambda
-        try:
-            fresh = sys.modules["sklearn.base"].clone(model)
-            if changes:
-                fresh.set_params(**changes)
-            rows = _folds.take(voter.prepare.made if voter.prepare else X, places)
-            task = sys.modules["sklearn"].get_config(), fresh, rows, _folds.take(y, places)
+    try:
+        fresh = clone_model(model)
+        if changes:
+            fresh.set_params(**changes)
+        rows = _folds.take(voter.prepare.made if voter.prepare else X, places)
+        config = sys.modules["sklearn"].get_config() if "sklearn" in sys.modules else {}
+        return _dumps((config, fresh, rows, _folds.take(y, places)))
+    except Exception as e:  # models raise what they like
+        _report_untested(f"cloning it fails ({type(e).__name__}: {e!s:.300})")
+        return b""
+
+
+def _dumps(task: Any) -> bytes:
+    """Pickle with cloudpickle if it is installed, because pickle fails on a lambda."""
+    for pickler in "cloudpickle", "joblib.externals.cloudpickle":
+        with contextlib.suppress(ImportError):
             return bytes(importlib.import_module(pickler).dumps(task))
-        except Exception:  # the pickler is not installed, or the model cannot be cloned
-            continue
-    return b""
+    return pickle.dumps(task)
+
+
+def _report_untested(why: str) -> None:
+    print(f"The model votes, but cannot be tested on its own rows: {why}. {ADVICE}")
 
 
 def _in_place_of_early_stopping(part: Any) -> dict[str, Any]:
@@ -223,7 +238,7 @@ def _as_vote(voter: Any, said: dict[str, Any], labels: list[str]) -> Vote:
     shares = dict(zip(labels, said["probabilities"]))
     if not all(map(math.isfinite, shares.values())):
         return NO_VOTE
-    probabilities = [shares.get(label, 0) for label in voter.labels] if shares else []
+    probabilities = [round(shares.get(label, 0), 6) for label in voter.labels] if shares else []
     return {"label": voter.labels.index(said["label"]), "probabilities": probabilities}
 
 

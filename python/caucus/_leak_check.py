@@ -1,13 +1,13 @@
 """Checks whether the answers of held-out rows can reach a notebook's model, and tells its owner how to mend that."""
 
 import contextlib
-import functools
 import sys
 from collections.abc import Callable
 from typing import Any
 
 from ._answers import answers_of
 from ._folds import take
+from ._frames import reset_index, select
 from ._proof import is_same_vote
 
 COLUMN, FROZEN = "column", "frozen"  # as in node/team/heldout.go
@@ -34,11 +34,10 @@ class LeakCheck:
             return
         self.voter, self.is_done = voter, True
         prepare, truth = voter.prepare, answers_of(y)[0]
-        self.raw = X.drop(columns=prepare.answer).reset_index(drop=True) if prepare else X
+        self.raw = reset_index(select(X, prepare.features)) if prepare else X
         self.answers = truth if voter.number else voter.named(truth)
         self.made = prepare.made if prepare else X
-        answer = {name: X[name].iloc[0] for name in prepare.answer} if prepare else {}  # no question has the right one
-        make = functools.partial(prepare.of, constants=answer) if prepare else None
+        make = prepare.of if prepare else None
         self._search("prepare" if prepare else "X", self._is_used, self.made, self.raw, self.answers, make)
 
     def add_probe(self, probe: dict[str, Any]) -> None:

@@ -3,16 +3,20 @@
 import functools
 import math
 import statistics
+import sys
 from typing import Any
 
-from ._answers import answers_of, as_list
+from ._agreement import label_orders_of
+from ._answers import answers_of, as_list, target_name
 from ._cells import Column, cells_of, names_of, plain, rows_of, word
+from ._frames import is_frame, select
 from ._lend import NotLentError, make_copy
+from ._missing import Imputer
 from ._number import classes_of, errors_of, is_number, number_card, says_places
 from ._prepare import Prepare
 from ._proof import doubt
 from ._scores import Scores
-from ._table import Tables, count_of, step_of
+from ._table import Tables, count_of, null_of, step_of
 
 SAMPLE_CELLS = 1_000_000
 
@@ -24,11 +28,9 @@ class Model:
         self.model = model
         self.prepare = None if prepare is None else Prepare(prepare, X, y)
         if self.prepare:
-            X = X.drop(columns=self.prepare.answer)
-            test = test and (test[0][X.columns], test[1])
-        self.label_of, self.shares_of = getattr(model, "predict", model), getattr(model, "predict_proba", None)
-        if "keras" in type(model).__module__:
-            self.label_of = functools.partial(self.label_of, verbose=0)  # else each vote prints a line
+            X = select(X, self.prepare.features)
+        self.label_of, self.shares_of = _predict_method(model), getattr(model, "predict_proba", None)
+        self.values = {}  # the classes are known after the first predictions
         X = X.tocsr() if hasattr(X, "tocsr") else X  # other sparse tables have no slices
         count, every = count_of(X), step_of(X)
         cells = cells_of(X[::every])
@@ -37,13 +39,14 @@ class Model:
         names = names or [f"feature{i}" for i in range(len(rows[0]))]
         if len(names) != len(rows[0]):
             raise ValueError(f"X has {len(rows[0])} columns, but there are {len(names)} names for them")
-        self.columns = [Column(name, values) for name, values in zip(names, zip(*cells))]
+        self.columns = [Column(name, values, null_of(X)) for name, values in zip(names, zip(*cells))]
         self.tables = Tables(X, self.columns)
         # The node gets all rows if that is quick: then it finds the members with the same table, in any order.
         self.every, self.sample_step = every, 1 + len(rows) // max(10_000, SAMPLE_CELLS // len(names))
         self.sample = rows[:: self.sample_step]
         self.trial_rows = rows[:: 1 + len(rows) // 10]
-        self.trained = {hash(tuple(self.read(row))) for row in rows}
+        self.imputer = Imputer(self.columns, self.read(rows[0]), self.vote)
+        self.trained = {self.row_hash(self.read(row)) for row in rows}
 
         truth, one_hot = answers_of([] if y is None else y)
         right = truth[::every] if len(truth) == count else []  # else y only tells the labels
@@ -69,7 +72,7 @@ class Model:
         self.meant = {**dict(enumerate(self.labels)), **{x: x for x in self.labels}, **dict(zip(classes, self.labels))}
         self.says = dict(enumerate(self.labels)) if says_places(tried, classes) else {}  # 1 may be a label, too
 
-        target = y.columns[0] if hasattr(y, "columns") and not one_hot else getattr(y, "name", None)
+        target = None if one_hot else target_name(y)
         target = target if isinstance(target, str) and target not in ("target", "y") else ""  # these say nothing
         columns = [column.card for column in self.columns]
         model = getattr(model, "best_estimator_", model)
@@ -92,7 +95,7 @@ class Model:
         self.own_votes = []
         self.doubt = doubt(X[:: every * self.own_step], self.tables, self.try_on)
         if test is not None:
-            self.measure(self.predict(rows_of(test[0])), answers_of(test[1])[0])
+            self.measure(self.predict(rows_of(_with_columns_of(X, test[0]))), answers_of(test[1])[0])
 
     def try_on(self, table: Any) -> list[dict[str, Any]]:
         """Return the votes for each own_step-th row of X, and keep them to compare held-out votes with."""
@@ -114,19 +117,33 @@ class Model:
     def read(self, row):
         return [column.read(value) for column, value in zip(self.columns, row)]
 
+    def row_hash(self, row: list[Any]) -> int:
+        """Identify a training row, also if a node has sent a text such as ? as a missing value."""
+        return hash(tuple(self.imputer.fill_all([row])[0]))
+
     def predict(self, rows):
         """Return the vote for each row, or an error if the model cannot judge it."""
+        votes = self.votes_or_errors(rows, self.imputer.fill)
+        # A model may accept a missing value in some rows only.
+        failed = [place for place, vote in enumerate(votes) if "error" in vote and None in rows[place]]
+        again = self.votes_or_errors([rows[place] for place in failed], self.imputer.fill_all)
+        for place, vote in zip(failed, again):
+            votes[place] = vote
+        return votes
+
+    def votes_or_errors(self, rows: list[Any], fill: Any) -> list[dict[str, Any]]:
         try:
-            return self.vote([self.read(row) for row in rows])
+            return self.vote(fill([self.read(row) for row in rows]))
         except Exception as e:  # models raise what they like
-            return [self.predict([row])[0] for row in rows] if len(rows) > 1 else [{"error": str(e)}]
+            return [self.votes_or_errors([row], fill)[0] for row in rows] if len(rows) > 1 else [{"error": str(e)}]
 
     def make_copy(self) -> bytes:
         """Return a file that says the same as the model, or raise NotLentError."""
         if self.prepare:
             raise NotLentError("prepare is Python, and runs only in this notebook. Lend its answers: lend=test")
         example = self.table([[column.typical for column in self.columns]])
-        missing = [None if c.names or c.missing != c.missing else c.missing for c in self.columns]
+        fills = self.imputer.fill_values(range(len(self.columns)))
+        missing = [None if column.names else fills.get(index) for index, column in enumerate(self.columns)]
         copy = make_copy(self.model, example, missing)
         for column in self.columns:
             if column.names and all(name.encode() in copy for name in column.names):
@@ -136,8 +153,14 @@ class Model:
 
     def answers(self, table: Any) -> list[Any]:
         """Return what the model says of each row: a label, a number, or a list of them."""
-        answers = as_list(self.label_of(table))
+        answers = self.read_output(self.label_of(table))
         return [x[0] if isinstance(x, list) and len(x) == 1 else x for x in answers]
+
+    def read_output(self, output: Any) -> list[Any]:
+        """Return the model's output as a list. The columns of a data frame are matched to the classes by name."""
+        if is_frame(output) and output.shape[1] == len(self.values) > 1:
+            output = label_orders_of(output, self.labels, list(self.values.values()))[0]
+        return as_list(output)
 
     def find_scores(self, answers: list[Any], y: list[Any]) -> Scores | None:
         """Return how to read the model's numbers, or None if it names its labels."""
@@ -153,7 +176,7 @@ class Model:
         votes = [None] * len(rows)
         for places in self.tables.batches(rows):
             for place, vote in zip(places, self.votes_on(self.table([rows[place] for place in places]))):
-                votes[place] = {**vote, "trained": hash(tuple(rows[place])) in self.trained}
+                votes[place] = {**_if_finite(vote), "trained": self.row_hash(rows[place]) in self.trained}
         return votes
 
     def votes_on(self, table: Any) -> list[dict[str, Any]]:
@@ -161,7 +184,7 @@ class Model:
         answers, votes = self.answers(table), []
         if self.number:
             return [{"prediction": float(x)} for x in answers]
-        shares = as_list(self.shares_of(table)) if self.shares_of else [None] * len(answers)
+        shares = self.read_output(self.shares_of(table)) if self.shares_of else [None] * len(answers)
         for answer, p in zip(answers, shares):
             if self.scores:
                 p = self.scores.probabilities(answer if isinstance(answer, list) else [answer])
@@ -169,7 +192,7 @@ class Model:
             if answer not in self.meant:
                 raise ValueError(f"the model says {answer!r}, which is none of its labels: {self.labels[:20]}")
             label = self.says.get(answer, self.meant[answer])
-            votes.append({"label": label, "probabilities": [round(x, 6) for x in p or []]})
+            votes.append({"label": label, "probabilities": [float(x) for x in p or []]})
         return votes
 
     def table(self, rows):
@@ -178,4 +201,30 @@ class Model:
 
     def prepared(self, table: Any) -> Any:
         """Return a table like X as the model takes it."""
-        return self.prepare(table.reset_index(drop=True)) if self.prepare else table
+        return self.prepare(table) if self.prepare else table
+
+
+def _predict_method(model: Any) -> Any:
+    """Return the function that predicts a table like X."""
+    predict = getattr(model, "predict", model)
+    if isinstance(model, getattr(sys.modules.get("xgboost"), "Booster", ())):
+        return lambda table: predict(sys.modules["xgboost"].DMatrix(table, enable_categorical=True))
+    if "keras" in type(model).__module__:
+        return functools.partial(predict, verbose=0)  # else each vote prints a line
+    return predict
+
+
+def _with_columns_of(X: Any, table: Any) -> Any:
+    """Select the columns of X by name, if the table has them all."""
+    names = names_of(X)
+    if names and is_frame(table) and names != names_of(table) and set(names) <= set(names_of(table) or []):
+        return select(table, names)
+    return table
+
+
+def _if_finite(vote: dict[str, Any]) -> dict[str, Any]:
+    """Return the vote, or an error if it has NaN or infinity, which JSON cannot carry."""
+    for x in vote.get("prediction", 0), *vote.get("probabilities", []):
+        if not math.isfinite(x):
+            return {"error": f"the model predicts {x} for this row"}
+    return vote

@@ -5,6 +5,7 @@ import contextlib
 import http.server
 import json
 import os
+import re
 import socketserver
 import threading
 import urllib.error
@@ -227,7 +228,7 @@ class Node(contextlib.AbstractContextManager):
         request = urllib.request.Request(self.url + path, question and json.dumps(question).encode(), headers)
         proxies = urllib.request.ProxyHandler({} if self.url.startswith(LOCAL) else None)
         try:
-            with urllib.request.build_opener(proxies).open(request, timeout=120) as reply:
+            with urllib.request.build_opener(proxies).open(request, timeout=_socket_timeout(question)) as reply:
                 return json.load(reply)
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
@@ -243,7 +244,20 @@ class Node(contextlib.AbstractContextManager):
         return f"<caucus node {self.name} at {self.url}>"
 
     def _repr_html_(self):
-        return escape(repr(self)) + self.members._repr_html_() + escape(self.worth["text"])
+        try:
+            return escape(repr(self)) + self.members._repr_html_() + escape(self.worth["text"])
+        except RuntimeError as e:
+            is_closed = self._child and self not in shared
+            return escape(f"{self!r} is closed." if is_closed else f"{self!r}: {e}")
+
+
+def _socket_timeout(question: Any) -> float | None:
+    """Return how many seconds a reply may take: those that the node waits for votes, and two minutes."""
+    options = question if isinstance(question, dict) else {}
+    if options.get("patient"):
+        return None
+    seconds = re.fullmatch(r"(\d+\.?\d*)s", str(options.get("timeout")))
+    return 120 + (float(seconds[1]) if seconds else 0)
 
 
 class Members(list):

@@ -6,12 +6,12 @@ itself. So asked rows stand behind a fixed sample of the training rows, and only
 
 import collections
 import math
-import sys
 from collections.abc import Callable
 from typing import Any
 
-from ._answers import answers_of
-from ._table import as_category
+from . import _frames as frames
+from ._answers import answers_of, target_name
+from ._folds import take
 
 SAMPLE = 1000  # rows. A smaller table is taken whole, so that its medians are those that the model has learnt with
 CATEGORIES = 100  # in a column with at most so many values, the sample has each of them
@@ -23,19 +23,19 @@ class Prepare:
     def __init__(self, function: Callable[[Any], Any], train: Any, y: Any) -> None:
         if not callable(function):
             raise ValueError("prepare is the function that makes the model's columns: write its name, without (...)")
-        if not hasattr(train, "iloc") or not hasattr(train, "columns"):
+        if not frames.is_frame(train):
             raise ValueError(f"with prepare, X is the DataFrame of the raw rows, not a {type(train).__name__}")
-        self.function, self.pandas = function, sys.modules["pandas"]
-        train = train.reset_index(drop=True)
-        name = y.columns[0] if hasattr(y, "columns") else getattr(y, "name", None)
+        self.function = function
         right = [] if y is None else answers_of(y)[0]
         # train.csv has the column with the answers, and no question does.
-        self.answer = [c for c in train.columns if c == name or train[c].notna().all() and train[c].tolist() == right]
+        names = frames.column_names(train)
+        self.answer = [c for c in names if c == target_name(y) or frames.to_objects(train[c])[:, 0].tolist() == right]
+        self.features = [name for name in names if name not in self.answer]
         made = self.made = self._call(train)
-        self.like = made[:1]  # for its columns, and the kind of table that the model takes
         self.is_sparse = hasattr(made, "toarray")  # then a fitted encoder made it, which takes each row by itself
-        self.sample = train.iloc[_telling([train] if self.is_sparse else [train, self.pandas.DataFrame(made)])]
+        self.sample = take(train, _telling([train] if self.is_sparse else [train, made]))
         self.prepared_sample = None if self.is_sparse else self._behind_sample(self.sample, [])
+        self._takes_floats: dict[Any, bool] = {}  # by the name of a column of integers
 
     def __call__(self, rows: Any) -> Any:
         """Return for each row what it gets when it stands behind the sample alone."""
@@ -43,14 +43,13 @@ class Prepare:
         if self.is_sparse:
             return self._call(table)[start:]
         parts = self._parts(table, list(range(start, len(table))))
-        return self._as_made(self.pandas.concat(parts).sort_index())
+        places = [place for its_places, _ in parts for place in its_places]
+        made = frames.concat([part for _, part in parts])
+        return self._with_known_categories(take(made, sorted(range(len(places)), key=places.__getitem__)))
 
-    def of(self, rows: Any, constants: dict[Any, Any]) -> Any:
-        """Return what the function makes of a whole table, to which some columns with one value each are added."""
-        rows = rows.copy()
-        for name, value in constants.items():
-            rows[name] = value
-        return self._call(rows[self.sample.columns])
+    def of(self, rows: Any) -> Any:
+        """Return what the function makes of a whole table that lacks the target."""
+        return self._call(self._with_target(rows))
 
     def goes_row_by_row(self) -> bool:
         """Return whether most rows depend on all others, as with a scaler that is fitted inside the function."""
@@ -59,23 +58,46 @@ class Prepare:
         more = self._behind_sample(self.sample, list(range(0, len(self.sample), 3)))
         return bool(_differ(more[: len(self.sample)], self.prepared_sample).any(axis=1).mean() > 0.9)
 
-    def _stack(self, rows: Any) -> Any:
-        """Return the sample and the rows, with the types of the sample. Else get_dummies makes Pclass_1.0."""
-        columns = {}
-        for name, known in self.sample.items():
-            asked = known.iloc[[0] * len(rows)] if name in self.answer else rows[name]
-            if known.dtype.kind in "iub" and asked.dtype != known.dtype:
-                asked = asked.round().astype(known.dtype)
-            columns[name] = self.pandas.concat([known, asked], ignore_index=True)
-        return self.pandas.DataFrame(columns)
+    def _with_target(self, rows: Any) -> Any:
+        """Add the target as a constant column, because the function may expect it."""
+        targets = {name: frames.reset_index(take(self.sample[name], [0] * len(rows))) for name in self.answer}
+        return frames.select(frames.with_columns(rows, targets), frames.column_names(self.sample))
 
-    def _parts(self, table: Any, places: list[int]) -> list[Any]:
-        """Prepare some rows of a table in as few calls as give each of them what it gets alone."""
+    def _stack(self, rows: Any) -> Any:
+        """Return the sample followed by the rows. A column of integers may have got fractions or NaN in the rows."""
+        sample = self.sample
+        for name in self.features:
+            if not frames.whole_number_range(sample[name]) or frames.whole_number_range(rows[name]):
+                continue
+            if name not in self._takes_floats:
+                self._takes_floats[name] = self._is_same_with_floats(name)
+            if self._takes_floats[name]:
+                sample = _with_floats(sample, name)
+            else:  # round raises for NaN, which then counts as rejected, and is filled in
+                rounded = [round(x) for x in frames.to_list(rows[name])]
+                rows = frames.with_columns(rows, {name: frames.series_like(sample[name], rounded)})
+        return frames.concat([sample, self._with_target(rows)])
+
+    def _is_same_with_floats(self, name: Any) -> bool:
+        """Return whether the function treats 1.0 like 1 in a column. get_dummies does not: it makes Pclass_1.0."""
+        try:
+            before, after = self._call(self.sample), self._call(_with_floats(self.sample, name))
+            if self.is_sparse:
+                return not (before != after).nnz
+            return frames.column_names(before) == frames.column_names(after) and not _differ(before, after).any()
+        except Exception:  # the function needs integers
+            return False
+
+    def _parts(self, table: Any, places: list[int]) -> list[tuple[list[int], Any]]:
+        """Prepare some rows of a table in as few calls as give each of them what it gets alone.
+
+        Each part comes with the places of its rows.
+        """
         start = len(self.sample)
         once = self._behind_sample(table, places)
-        made = once[start:].set_axis(places, axis=0)
+        made = once[start:]
         if len(places) == 1:
-            return [made]
+            return [(places, made)]
         # With each row twice, means and counts move. A cell that stays does not depend on them.
         moves = _differ(once, self._behind_sample(table, places * 2)[: len(once)])
         # But one row with a new category or maximum changes the others, however often it is there.
@@ -86,28 +108,29 @@ class Prepare:
         groups = collections.defaultdict(list)
         for place, cells in zip(places, moves[start:]):
             groups[tuple(cells.nonzero()[0])].append(place)
-        parts = [made.loc[groups.pop(())]] if () in groups else []
+        unmoved = [index for index, cells in enumerate(moves[start:]) if not cells.any()]
+        parts = [(groups.pop(()), take(made, unmoved))] if unmoved else []
         for group in groups.values():
             for some in [group] if len(group) < len(places) else [[place] for place in group]:
                 parts += self._parts(table, some)
         return parts
 
     def _behind_sample(self, table: Any, places: list[int]) -> Any:
-        """Return the sample and some rows of a table that begins with it, as a DataFrame with the model's columns."""
-        made = self._call(table.iloc[[*range(len(self.sample)), *places]])
-        if not hasattr(made, "columns"):
-            return self.pandas.DataFrame(made).reset_index(drop=True)
-        wanted, made = self.like.columns, made.reset_index(drop=True)
-        if made.columns.equals(wanted):
+        """Return the sample and some rows of a table that begins with it, with the model's columns."""
+        made = frames.reset_index(self._call(take(table, [*range(len(self.sample)), *places])))
+        wanted, names = frames.column_names(self.made), frames.column_names(made)
+        if names == wanted:
             return made
-        if wanted.isin(made.columns).all():  # a new category has made a column that the model does not know
-            return made[wanted]
-        if len(made.columns) == len(wanted):  # such as the names of pandas.qcut, which have its limits
-            return made.set_axis(wanted, axis=1)
-        raise ValueError(f"prepare makes no column {wanted.difference(made.columns)[0]} for these rows")
+        absent = set(wanted) - set(names)
+        if not absent:  # a new category has made a column that the model does not know
+            return frames.select(made, wanted)
+        if len(names) == len(wanted):  # such as the names of pandas.qcut, which have its limits
+            return frames.frame_like(made, wanted, frames.series_of(made))
+        raise ValueError(f"prepare makes no column {min(absent, key=str)} for these rows")
 
     def _call(self, table: Any) -> Any:
-        made = self.function(table.reset_index(drop=True))  # a copy, which it may change
+        copy = table.clone() if frames.library_of(table) == "polars" else frames.reset_index(table)
+        made = self.function(copy)  # it may change what it gets
         if made is None:
             raise ValueError("prepare returns nothing: end it with return, and the table that the model takes")
         made = made.tocsr() if hasattr(made, "tocsr") else made
@@ -118,34 +141,48 @@ class Prepare:
             return made.sort_index()  # it may have sorted them
         return made
 
-    def _as_made(self, made: Any) -> Any:
-        """Return a DataFrame as the kind of table that the function gives."""
-        if hasattr(self.like, "columns"):
-            for name, kind in self.like.dtypes.items():
+    def _with_known_categories(self, made: Any) -> Any:
+        """Give pandas' categorical columns the codes that the model was trained on."""
+        made = frames.reset_index(made)
+        if frames.library_of(made) == "pandas" and frames.is_frame(made):
+            for name, kind in self.made.dtypes.items():
                 if kind.name == "category":
-                    made[name] = as_category(made[name], kind)
-            return made
-        if hasattr(self.like, "iloc"):  # one column, such as texts
-            return made.iloc[:, 0]
-        if hasattr(self.like, "new_tensor"):  # PyTorch
-            return self.like.new_tensor(made.to_numpy())
-        values = made.to_numpy().reshape(-1, *sys.modules["numpy"].shape(self.like)[1:])
-        return values.tolist() if isinstance(self.like, list) else values
+                    made[name] = frames.series_like(self.made[name], made[name].tolist())
+        return made
+
+
+def _with_floats(frame: Any, name: Any) -> Any:
+    values = [x if x is None else float(x) for x in frames.to_objects(frame[name])[:, 0]]
+    return frames.with_columns(frame, {name: frames.series_like(frame[name], values, as_float=True)})
 
 
 def _telling(tables: list[Any]) -> list[int]:
     """Return the places of the sample: rows from all over, and one for each category, gap and extreme."""
     places = set(range(0, len(tables[0]), math.ceil(len(tables[0]) / SAMPLE)))
     for table in tables:
-        for _, column in table.reset_index(drop=True).items():
-            places.update(column.isna().drop_duplicates().index)
-            if column.nunique() <= CATEGORIES:
-                places.update(column.drop_duplicates().index)
-            elif column.dtype.kind in "iuf":
-                places.update([column.idxmin(), column.idxmax()])
+        for column in _columns_of(table):
+            places.update(_telling_cells(column))
     return sorted(places)
 
 
+def _columns_of(table: Any) -> Any:
+    if frames.library_of(table):
+        return frames.series_of(table)
+    array = table if hasattr(table, "reshape") else frames.to_objects(table)
+    return array.reshape(len(array), -1).T
+
+
+def _telling_cells(column: Any) -> list[int]:
+    cells = frames.to_objects(column)[:, 0].tolist()
+    first = dict(zip(reversed(cells), reversed(range(len(cells)))))  # the first place of each value
+    gap = [first.pop(None)] if None in first else []
+    if len(first) <= CATEGORIES:
+        return [*gap, *first.values()]
+    if set(map(type, first)) <= {int, float}:
+        return [*gap, first[min(first)], first[max(first)]]
+    return [*gap, min(first.values())]
+
+
 def _differ(a: Any, b: Any) -> Any:
-    """Return for each cell of two DataFrames whether it differs. Two gaps are the same."""
-    return a.to_numpy(object, na_value=None) != b.to_numpy(object, na_value=None)
+    """Return for each cell of two tables whether it differs. Two gaps are the same."""
+    return frames.to_objects(a) != frames.to_objects(b)

@@ -1,6 +1,8 @@
 """Asks the team about tables."""
 
 import inspect
+import math
+import numbers
 import re
 import subprocess
 import sys
@@ -9,13 +11,14 @@ from collections.abc import Iterator
 from typing import Any
 
 from ._advice import in_python, warn_about, warn_each_time
-from ._answers import answers_of
+from ._answers import answers_of, as_list
 from ._cells import names_of, rows_of
 from ._child import program, sentence
 from ._node import Node, shared
 from ._pictures import questions_of
+from ._progress import Progress
 
-SETTINGS = ["node", "for_", "here"]
+SETTINGS = ["node", "for_", "here", "timeout"]
 TOO_GOOD = (
     "The members have learnt from these rows, and fit does not change that. So a score on them is too good. "
     "For a true one: !caucus evaluate"
@@ -27,9 +30,12 @@ class Team:
 
     for_: str | None = None  # a subclass, or a pickle of an earlier release, may have only the node
     here = False
+    timeout: float | None = None
 
-    def __init__(self, node: Any = None, *, for_: str | None = None, here: bool = False) -> None:
-        self.node, self.for_, self.here = node, for_, here
+    def __init__(
+        self, node: Any = None, *, for_: str | None = None, here: bool = False, timeout: float | None = None
+    ) -> None:
+        self.node, self.for_, self.here, self.timeout = node, for_, here, timeout
 
     def _see(self, X: Any, y: Any) -> list[Any]:
         """Note the columns of X, as scikit-learn's tools expect it of fit, and return the right answers."""
@@ -57,15 +63,30 @@ class Team:
             raise RuntimeError(f'{too_old} for_="me": it always answers for anyone. Update caucus there')
         return {name: value for name, value in [("for", self.for_), ("here", bool(self.here))] if value}
 
+    def _wait_options(self) -> dict[str, Any]:
+        """Return how long the node waits for votes."""
+        if self.timeout is None:
+            return {"patient": True}
+        if not isinstance(self.timeout, numbers.Real) or not 0 < self.timeout < math.inf:
+            raise ValueError(f"timeout is {self.timeout!r}: pass a positive number of seconds, or None to wait")
+        return {"timeout": f"{self.timeout:f}".rstrip("0").rstrip(".") + "s"}
+
+    def _requests(self, node: Node, X: Any) -> Iterator[tuple[int, dict[str, Any]]]:
+        """Send the rows in batches, and yield the size of each with its reply."""
+        card = node.ask("/card")
+        options = self._options(card) | self._wait_options()
+        of_pictures = any(column.get("picture") for column in card["columns"])
+        batches = questions_of(X, bool(node.password)) if of_pictures else _questions_of_table(X, card)
+        with Progress(None if of_pictures else sum(map(len, batches))) as progress:
+            for rows in batches:
+                yield len(rows), node.ask("/consensus", {"instances": rows, **options})
+                progress.done += len(rows)
+
     def _replies(self, X: Any) -> Iterator[tuple[Node, dict[str, Any]]]:
         """Yield the node, and what it answers for some rows at a time."""
         node = self._find()
-        card = node.ask("/card")
-        options = self._options(card)
-        of_pictures = any(column.get("picture") for column in card["columns"])
         has_warned = False
-        for rows in questions_of(X, bool(node.password)) if of_pictures else _questions_of_table(X, card):
-            reply = node.ask("/consensus", {"instances": rows, **options})
+        for count, reply in self._requests(node, X):
             if reply.get("not_joined"):
                 note = reply["notes"].pop(0)
                 if not has_warned:
@@ -76,7 +97,7 @@ class Team:
                 raise RuntimeError("nobody voted: " + in_python(reasons))
             warn_about(node.url, reply)
             is_fitted = hasattr(self, "n_features_in_")  # as by cross_val_score and score
-            if is_fitted and len(rows) >= 5 and reply.get("trained", 0) >= 0.95 * len(rows):
+            if is_fitted and count >= 5 and reply.get("trained", 0) >= 0.95 * count:
                 warnings.warn(TOO_GOOD)
             yield node, reply
 
@@ -105,6 +126,12 @@ class Team:
     def __sklearn_is_fitted__(self) -> bool:
         return True
 
+    def __sklearn_tags__(self) -> Any:  # from version 1.6 on
+        from sklearn.utils import InputTags, Tags, TargetTags
+
+        inputs = InputTags(allow_nan=True, string=True, sparse=True)
+        return Tags(None, TargetTags(required=False), input_tags=inputs, requires_fit=False)
+
     def _more_tags(self) -> dict[str, Any]:  # until version 1.5
         return {"requires_fit": False, "allow_nan": True, "X_types": ["2darray", "string"]}
 
@@ -124,6 +151,18 @@ def _questions_of_table(X: Any, card: dict[str, Any]) -> list[list[Any]]:
 
 def _infinite(value: float) -> None:
     warnings.warn(f"X has the value {value}, which counts as unknown")
+
+
+def weights_of(sample_weight: Any, predictions: int, targets: int) -> list[float]:
+    """Return the weight of each row in a score, after checking that X, y and sample_weight have one length."""
+    if predictions != targets:
+        raise ValueError(f"X has {predictions} rows, but y has {targets}")
+    weights = [1.0] * targets if sample_weight is None else [float(x) for x in as_list(sample_weight)]
+    if len(weights) != targets:
+        raise ValueError(f"sample_weight has {len(weights)} values, but y has {targets}")
+    if not 0 < sum(weights) < math.inf:
+        raise ValueError(f"the sum of sample_weight is {sum(weights)}: it must be positive and finite")
+    return weights
 
 
 def array(values: list[Any]) -> Any:
