@@ -1,0 +1,114 @@
+"""Classifier and Regressor behave like estimators of scikit-learn."""
+
+import threading
+import time
+from typing import Any
+
+import numpy as np
+import pytest
+from customers import CHURN, NEW, NEW_CHURN, NEW_PRICE, NUMBERS, PRICE, X
+from sklearn.base import clone
+from sklearn.linear_model import LinearRegression, LogisticRegression
+from sklearn.utils import estimator_checks
+
+import caucus
+
+# The checks that do not apply to a model that was fitted elsewhere.
+NOT_APPLICABLE = {
+    "check_classifiers_train": "fit learns nothing, so the team is not accurate on the check's table",
+    "check_regressors_train": "the same",
+    "check_classifiers_classes": "the classes are those of the team, not any that y has",
+    "check_fit_check_is_fitted": "it is fitted before fit",
+    "check_supervised_y_no_nan": "fit learns nothing from y, so missing values in it do no harm",
+    "check_supervised_y_2d": "y as a column works, and needs no warning",
+    "check_n_features_in_after_fitting": "the node checks the features, against those of the team",
+    "check_fit1d": "a list is one column, as for a model that reads texts",
+    "check_fit2d_predict1d": "the same",
+}
+
+
+class FirstColumn(caucus.Node):
+    """Asks a real node about the first column, because the checks make up tables of any width."""
+
+    def ask(self, path: str, question: Any = None) -> Any:
+        if question:
+            rows = [list(row.values()) if isinstance(row, dict) else row for row in question["instances"]]
+            question = {**question, "instances": [row[:1] for row in rows]}
+        return super().ask(path, question)
+
+    def __reduce__(self) -> Any:
+        return FirstColumn, (self.url,)
+
+
+def checks_for(estimator: Any) -> Any:
+    if hasattr(estimator_checks, "estimator_checks_generator"):  # from version 1.6 on
+        return estimator_checks.estimator_checks_generator(estimator)
+    return estimator_checks.check_estimator(estimator, generate_only=True)
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("kind, model", [(caucus.Classifier, LogisticRegression), (caucus.Regressor, LinearRegression)])
+def test_the_estimator_checks_of_scikit_learn(share: Any, monkeypatch: Any, kind: Any, model: Any) -> None:
+    monkeypatch.setenv("SCIPY_ARRAY_API", "1")  # else one check skips
+    rows = np.linspace(-6, 6, 240).reshape(-1, 1)
+    y = np.digitize(rows[:, 0], [-1, 1])
+    node = share(model().fit(rows, y), rows, y)
+    failures = []
+    for estimator, check in checks_for(kind(FirstColumn(node.url))):
+        if check.func.__name__ not in NOT_APPLICABLE:
+            try:
+                check(estimator)
+            except Exception as e:  # also SkipTest
+                failures.append(f"{check.func.__name__}: {e!r}")
+    assert not failures, "\n".join(failures)
+
+
+@pytest.mark.parametrize("kind, model, y, new_y", [
+    (caucus.Classifier, LogisticRegression(), CHURN, NEW_CHURN),
+    (caucus.Regressor, LinearRegression(), PRICE, NEW_PRICE),
+    (caucus.Regressor, LinearRegression(), PRICE, 0 * NEW_PRICE),
+], ids=["accuracy", "r2", "constant target"])
+def test_score_takes_sample_weight(share: Any, kind: Any, model: Any, y: Any, new_y: Any) -> None:
+    team, rows = kind(share(model.fit(X[NUMBERS], y), X[NUMBERS], y)), NEW[NUMBERS]
+    for weights in None, 1 + 4 * NEW_CHURN:
+        assert team.score(rows, new_y, sample_weight=weights) == pytest.approx(model.score(rows, new_y, weights))
+    with pytest.raises(ValueError, match="sample_weight has 2 values, but y has 100"):
+        team.score(rows, new_y, sample_weight=[1, 2])
+    with pytest.raises(ValueError, match="X has 100 rows, but y has 50"):
+        team.score(rows, new_y[:50])
+
+
+def test_it_waits_for_a_slow_model_with_progress(share: Any, monkeypatch: Any, capsys: Any) -> None:
+    model, seconds = LogisticRegression().fit(X[NUMBERS], CHURN), 0
+
+    def slow(rows: Any) -> Any:
+        time.sleep(seconds)
+        return model.predict(rows)
+
+    node = share(slow, X[NUMBERS], CHURN)
+    seconds = 3  # longer than a node waits by default
+    monkeypatch.setattr("caucus._progress.INTERVAL", 0.1)
+    np.testing.assert_array_equal(caucus.Classifier(node).predict(NEW[NUMBERS]), model.predict(NEW[NUMBERS]))
+    assert "Waiting for votes: 0 of 100 rows" in capsys.readouterr().err
+
+
+def test_timeout_ends_the_wait(share: Any) -> None:
+    busy = threading.Lock()
+
+    def model(rows: Any) -> Any:
+        with busy:
+            return (rows.age > 50).astype(int)
+
+    team = clone(caucus.Classifier(share(model, X, CHURN), timeout=0.2))
+    with busy, pytest.raises(RuntimeError, match="nobody voted.*no answer within"):
+        team.score(NEW, NEW_CHURN)
+    for wrong in 0, -1, "5s", np.nan:
+        with pytest.raises(ValueError, match="positive number of seconds"):
+            team.set_params(timeout=wrong).predict(NEW)
+
+
+def test_a_closed_node_displays_without_an_error(share: Any) -> None:
+    node = share(lambda rows: rows.age, X, PRICE)
+    node.close()
+    assert "is closed" in node._repr_html_()
+    assert "no node answers" in caucus.Node(node.url)._repr_html_()

@@ -1,0 +1,57 @@
+"""A missing value reaches the model. Caucus fills it in only where the model rejects it."""
+
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+from customers import NEW, NUMBERS, PRICE, X
+from sklearn.compose import make_column_transformer
+from sklearn.impute import SimpleImputer
+from sklearn.linear_model import LinearRegression
+from sklearn.pipeline import make_pipeline
+
+import caucus
+
+ROWS = pd.DataFrame({"age": [30, np.nan, 50, np.nan], "kids": [1, 4, np.nan, np.nan]})
+MEDIANS = X[NUMBERS].quantile(interpolation="lower")
+
+
+@pytest.mark.parametrize("imputed", [[], ["kids"], ["age"], NUMBERS], ids=str)
+def test_only_columns_without_an_imputer_are_filled(share: Any, imputed: list[str]) -> None:
+    imputer = make_column_transformer((SimpleImputer(strategy="constant"), imputed), remainder="passthrough")
+    model = make_pipeline(imputer, LinearRegression()).fit(X[NUMBERS], PRICE)
+    team = caucus.Regressor(share(model, X[NUMBERS], PRICE))
+    expected = model.predict(ROWS.fillna(MEDIANS.drop(imputed)))
+    np.testing.assert_allclose(team.predict(ROWS[-1:]), expected[-1:])
+    np.testing.assert_allclose(team.predict(ROWS), expected)
+
+
+def test_predicting_nan_counts_as_a_rejection(share: Any) -> None:
+    team = caucus.Regressor(share(lambda rows: rows.age + rows.kids, X[NUMBERS], PRICE))
+    np.testing.assert_allclose(team.predict(ROWS), ROWS.fillna(MEDIANS).sum(axis=1))
+
+
+def test_a_model_may_need_a_column_for_some_rows_only(share: Any) -> None:
+    def model(rows: pd.DataFrame) -> Any:
+        return np.where(rows.age == 50, rows.kids, rows.age)
+
+    team = caucus.Regressor(share(model, X[NUMBERS], PRICE))
+    np.testing.assert_allclose(team.predict([[50, None], [31.5, None]]), [MEDIANS.kids, 31.5])
+
+
+def test_a_row_without_a_prediction_does_not_affect_the_others(share: Any) -> None:
+    team = caucus.Regressor(share(lambda rows: rows.age.where(rows.kids < 9), X[NUMBERS], PRICE))
+    np.testing.assert_allclose(team.predict([[30.5, 1], [40, 9]]), [30.5, np.nan])
+
+
+def test_prepare_gets_missing_values_unless_they_would_rename_its_columns(share: Any) -> None:
+    def prepare(rows: pd.DataFrame) -> pd.DataFrame:
+        return pd.get_dummies(rows.fillna({"age": 0}), columns=["kids"])
+
+    train = X[NUMBERS].astype(int)
+    model = LinearRegression().fit(prepare(train), PRICE)
+    rows = NEW[NUMBERS].astype(int).mask(np.eye(len(NEW), 2, dtype=bool))
+    filled = rows.fillna({"kids": MEDIANS.kids}).astype({"kids": int})
+    team = caucus.Regressor(share(model, train, PRICE, prepare=prepare))
+    np.testing.assert_allclose(team.predict(rows), model.predict(prepare(filled)))
