@@ -93,7 +93,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
 	r.combiner = weight.Combiner{Formula: view.Formula(), Method: o.Method, For: o.For}
-	if !slices.ContainsFunc(view.Voters[1:], (*team.Member).CanVote) {
+	if !slices.ContainsFunc(view.Voters[1:], r.canAsk) {
 		r.options.MinTimeout = max(o.MinTimeout, ownModelTimeout)
 	}
 	limited, cancel := context.WithTimeout(ctx, r.timeout())
@@ -130,6 +130,11 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 		}
 	}
 	return r
+}
+
+func (r *Round) canAsk(m *team.Member) bool {
+	m, whyNot := r.answerer(m)
+	return whyNot == "" && m.CanVote()
 }
 
 // timeout returns the time limit of the whole round.

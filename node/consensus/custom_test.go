@@ -162,6 +162,7 @@ func TestHowLongASlowModelIsAwaited(t *testing.T) {
 		votes   int
 	}{
 		"alone":                 {models: []tuned{{delay: 3 * time.Second}}, votes: 1},
+		"alone on this machine": {models: []tuned{{delay: 3 * time.Second}, quick}, options: consensus.Options{Here: true}, votes: 1},
 		"in a team":             {models: []tuned{quick, {delay: 3 * time.Second}}, votes: 1},
 		"patient":               {models: []tuned{quick, slow}, options: patient, votes: 2},
 		"patient, but down":     {models: []tuned{quick, slow}, options: patient, down: true, votes: 1},

@@ -38,7 +38,7 @@ func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
 		case t.isNumber && b.Abstain != "":
 			p.Said[id] = strconv.FormatFloat(v.Self.Number.Typical, 'g', -1, 64)
 		case t.isNumber:
-			p.Said[id] = strconv.FormatFloat(b.Number, 'g', -1, 64)
+			p.Said[id] = strconv.FormatFloat(b.Predicted(), 'g', -1, 64)
 		case b.Abstain != "":
 			p.Said[id] = ""
 		case b.Label == v.LabelOf(t.answers[i]):

@@ -26,7 +26,7 @@ func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots
 	s.Card, _ = json.Marshal(m.Card) // cannot fail: cards are sent as JSON
 	for i, id := range distinct(t.ids) {
 		if p := predictions[i]; p.Abstain == "" {
-			s.Predictions[id] = ml.Prediction{Label: p.Label, Probabilities: p.Probabilities, Number: ballots[i].Number}
+			s.Predictions[id] = ml.Prediction{Label: p.Label, Probabilities: p.Probabilities, Number: ballots[i].Predicted()}
 		} else {
 			s.Predictions[id] = ml.Prediction{Abstain: judge.NoVote.Abstain}
 		}
