@@ -39,6 +39,11 @@ func LabelKey(label string) string {
 	return cmp.Or(canonicalNumber(bare), key)
 }
 
+// FoldCategory returns a category in lower case, without spaces around it and without the apostrophe of '+ve.
+func FoldCategory(category string) string {
+	return strings.ToLower(table.UnescapeFormula(strings.TrimSpace(category)))
+}
+
 // MatchLabel returns the index of label in labels, or -1. An exact match wins. A different spelling matches only if it is
 // unambiguous.
 func MatchLabel(labels []string, label string) int {

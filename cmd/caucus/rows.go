@@ -44,9 +44,9 @@ func readRow(args []string) (row api.Features, err error) {
 			if row.ByName == nil {
 				row.ByName = map[string]ml.Value{}
 			}
-			row.ByName[strings.TrimSpace(name)] = ml.Parse(value)
+			row.ByName[strings.TrimSpace(name)] = ml.ParseCell(value)
 		} else {
-			row.List = append(row.List, ml.Parse(arg))
+			row.List = append(row.List, ml.ParseCell(arg))
 		}
 	}
 	switch {

@@ -121,7 +121,7 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error
 	named.card.Columns = columns
 	rows := make([]ml.Row, t.Len())
 	for i := range rows {
-		rows[i] = table.Pick(t.Row(i), indexes)
+		rows[i] = table.Pick(t.Cells(i), indexes)
 	}
 	answers, err := m.Predict(ctx, rows)
 	if err != nil {

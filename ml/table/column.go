@@ -24,12 +24,8 @@ type Column struct {
 	unsure   bool            // Form is a guess: the decimal mark or the order of day and month is ambiguous
 	pages    []string        // the raw cells, each terminated by a zero byte
 	raw      strings.Builder // the raw cells not yet moved to pages
-	padded   bool            // some raw cell has spaces around it
 
-	// The original cells, where the parsed values do not tell them; see Cell.
-	originals    []int32 // for each row, an index into spellings
-	spellings    []string
-	fewSpellings map[float64]string // replaces both if there are few numbers, each with one spelling
+	originals originals
 }
 
 // Known returns how many cells have a value.
@@ -78,9 +74,9 @@ func (c *Column) Count(limit int) map[string]int {
 // add appends a raw cell, and counts it as evidence.
 func (c *Column) add(cell string) {
 	const page = 64 << 10
-	trimmed := strings.TrimSpace(cell)
-	c.evidence.see(trimmed)
-	c.padded = c.padded || len(trimmed) < len(cell)
+	normal := normalize(cell, c.originals.areTimestamps)
+	c.evidence.see(normal)
+	c.originals.differ = c.originals.differ || len(normal) != len(cell)
 	if c.raw.Len() > page {
 		c.pages = append(c.pages, c.raw.String())
 		c.raw = strings.Builder{}
@@ -94,19 +90,19 @@ func (c *Column) add(cell string) {
 	c.rows++
 }
 
-// RawCells returns the cells as the file has them, without spaces around them. Call it before Read.
-func (c *Column) RawCells() iter.Seq[string] { return c.cells(c.padded) }
+// RawCells returns the cells unparsed, as Reader.Normalize spells them. Call it before Read.
+func (c *Column) RawCells() iter.Seq[string] { return c.cells(c.originals.differ) }
 
-func (c *Column) untrimmedCells() iter.Seq[string] { return c.cells(false) }
+func (c *Column) originalCells() iter.Seq[string] { return c.cells(false) }
 
-func (c *Column) cells(trim bool) iter.Seq[string] {
+func (c *Column) cells(normalized bool) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, page := range append(c.pages, c.raw.String()) {
 			for len(page) > 0 {
 				end := strings.IndexByte(page, 0)
 				cell := page[:end]
-				if trim {
-					cell = strings.TrimSpace(cell)
+				if normalized {
+					cell = normalize(cell, c.originals.areTimestamps)
 				}
 				if !yield(cell) {
 					return
@@ -137,7 +133,7 @@ func (c *Column) Read(f Form) {
 
 func (c *Column) readTexts() {
 	indexes := map[string]int32{"": 0}
-	changed := c.padded
+	changed := c.originals.differ
 	c.Texts = make([]int32, 0, c.rows)
 	for cell := range c.RawCells() {
 		index, known := indexes[cell]

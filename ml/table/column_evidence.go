@@ -32,7 +32,8 @@ type evidence struct {
 	notations  [len(notations)]int // number of cells in each multi-part format, such as 1h 30m or 5'11"
 	fewNotated []string            // the first few distinct cells in such a multi-part format
 
-	hasCodes bool // see Column.HasCodes
+	hasCodes   bool // see Column.HasCodes
+	hasSymbols bool // some number has a unit, a currency or the like
 
 	anAmbiguous, aDate, aBound, anInfinite, aUnit string // example cells, for messages
 }
@@ -115,6 +116,7 @@ func (e *evidence) seeOther(cell string) {
 		e.commas++
 	}
 	e.seeNumber(cell)
+	e.hasSymbols = e.hasSymbols || n.digits != strings.TrimPrefix(cell, "-")
 	if n.unit != "" && len(e.units) < fewNumbers {
 		if e.units == nil {
 			e.units, e.aUnit = map[string]int{}, strings.Clone(cell)

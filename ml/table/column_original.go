@@ -2,16 +2,40 @@ package table
 
 import "strings"
 
+// originals has a column's cells as the file has them, where the parsed values do not tell.
+type originals struct {
+	text     string             // the spellings, each terminated by a zero byte
+	starts   []uint32           // for each row, where its spelling starts in text; nil if not needed
+	byNumber map[float64]string // replaces both if there are few numbers, each with one spelling
+
+	areTimestamps bool // the cells are Parquet timestamps
+	differ        bool // normalize changes some cell
+}
+
+// Normalize returns a cell of the given column in the spelling that row hashes are made from: without spaces around it, and
+// a Parquet timestamp in UTC.
+func (t *Reader) Normalize(column int, cell string) string {
+	return normalize(cell, t.isTimestamp(column))
+}
+
+func normalize(cell string, isTimestamp bool) string {
+	if isTimestamp {
+		return utcSeconds(cell)
+	}
+	return strings.TrimSpace(cell)
+}
+
 // Cell returns the value of a row with its original text.
 func (c *Column) Cell(row int) Value {
 	v := c.Value(row)
 	switch {
-	case c.originals != nil:
-		return v.WithOriginal(c.spellings[c.originals[row]])
+	case c.originals.starts != nil:
+		cell, _, _ := strings.Cut(c.originals.text[c.originals.starts[row]:], "\x00")
+		return v.WithOriginal(cell)
 	case c.Form.Text:
 		return v.WithOriginal(v.text)
 	}
-	if cell, ok := c.fewSpellings[c.Numbers[row]]; ok {
+	if cell, ok := c.originals.byNumber[c.Numbers[row]]; ok {
 		return v.WithOriginal(cell)
 	}
 	return v
@@ -27,45 +51,47 @@ func (c *Column) HasCodes() bool { return c.evidence.hasCodes }
 func (c *Column) KeepRows(keep []bool) {
 	c.Numbers = Filter(c.Numbers, keep)
 	c.Texts = Filter(c.Texts, keep)
-	c.originals = Filter(c.originals, keep)
+	c.originals.starts = Filter(c.originals.starts, keep)
 }
 
 // keepOriginals stores the original text of each row.
 func (c *Column) keepOriginals() {
 	const maxShared = 10_000 // more spellings than this rarely repeat
-	indexes := map[string]int32{}
-	c.originals = make([]int32, 0, c.rows)
-	for cell := range c.untrimmedCells() {
-		index, known := indexes[cell]
+	var text strings.Builder
+	shared, starts := map[string]uint32{}, make([]uint32, 0, c.rows)
+	for cell := range c.originalCells() {
+		start, known := shared[cell]
 		if !known {
-			index = int32(len(c.spellings))
-			c.spellings = append(c.spellings, strings.Clone(cell))
-			if len(indexes) < maxShared {
-				indexes[cell] = index
+			start = uint32(text.Len())
+			text.WriteString(cell)
+			text.WriteByte(0)
+			if len(shared) < maxShared {
+				shared[cell] = start
 			}
 		}
-		c.originals = append(c.originals, index)
+		starts = append(starts, start)
 	}
+	c.originals.text, c.originals.starts = text.String(), starts
 }
 
 // keepNumberOriginals stores the originals of a numeric column that a model may take as strings: dates, codes, numbers with
 // units, and possible categories. A column of plain numbers takes no memory per row.
 func (c *Column) keepNumberOriginals() {
 	e := &c.evidence
-	isFormatted := c.Form.Date != "" || c.Form.Unit != "" || c.Form.Notation != "" || c.Form.Percent
-	if isFormatted || e.hasCodes || e.odd+e.marks > 0 || len(e.units) > 0 {
+	isFormatted := c.Form.Date != "" || c.Form.Notation != "" || e.hasSymbols || e.hasCodes
+	if isFormatted || c.HasFewNumbers() && e.odd+e.marks+e.dates > 0 {
 		c.keepOriginals()
 		return
 	}
 	if !c.HasFewNumbers() {
 		return
 	}
-	c.fewSpellings = map[float64]string{}
+	c.originals.byNumber = map[float64]string{}
 	for _, cell := range e.few {
 		x, _ := c.Form.Number(cell)
-		c.fewSpellings[x] = cell
+		c.originals.byNumber[x] = cell
 	}
-	if len(c.fewSpellings) < len(e.few) { // such as the versions 1.1 and 1.10
+	if len(c.originals.byNumber) < len(e.few) { // such as the versions 1.1 and 1.10
 		c.keepOriginals()
 	}
 }

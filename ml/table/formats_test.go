@@ -76,7 +76,7 @@ func TestOtherFormats(t *testing.T) {
 	type fruit struct {
 		Grams float64   `parquet:"grams"`
 		Ripe  bool      `parquet:"ripe"`
-		Day   time.Time `parquet:"day,timestamp(microsecond)"`
+		Day   time.Time `parquet:"day,timestamp(microsecond:local)"`
 		Kind  *string   `parquet:"kind,optional"`
 	}
 	const csv = "grams,ripe,day,kind\n1.1250,True,2024-03-01,\n70,False,2024-03-02,plum\n"

@@ -22,7 +22,8 @@ func (t *Reader) Part(maxRows, bytes int) (text string, rows int, err error) {
 			return "", rows, err
 		}
 		if len(cells) == 1 && cells[0] == "" {
-			cells[0] = "?" // an empty line would be skipped; "?" also means missing
+			w.Flush()
+			b.WriteString(`""`) // an empty line would be skipped
 		}
 		w.Write(cells)
 	}
@@ -30,9 +31,12 @@ func (t *Reader) Part(maxRows, bytes int) (text string, rows int, err error) {
 	return b.String(), rows, nil
 }
 
+// LooksLikeFormula reports whether s begins like a spreadsheet formula.
+func LooksLikeFormula(s string) bool { return len(s) > 1 && strings.ContainsRune("=+-@", rune(s[0])) }
+
 // EscapeFormula keeps a spreadsheet from reading a name or a label as a formula.
 func EscapeFormula(s string) string {
-	if len(s) > 1 && strings.ContainsRune("=+-@", rune(s[0])) {
+	if LooksLikeFormula(s) {
 		if _, err := strconv.ParseFloat(s, 64); err != nil {
 			return "'" + s
 		}
@@ -42,7 +46,7 @@ func EscapeFormula(s string) string {
 
 // UnescapeFormula removes the ' that EscapeFormula, or another program, has put before a cell that looks like a formula.
 func UnescapeFormula(cell string) string {
-	if len(cell) > 2 && cell[0] == '\'' && strings.ContainsRune("=+-@", rune(cell[1])) {
+	if strings.HasPrefix(cell, "'") && LooksLikeFormula(cell[1:]) {
 		return cell[1:]
 	}
 	return cell

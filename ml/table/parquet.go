@@ -2,6 +2,7 @@ package table
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
@@ -36,6 +37,8 @@ type parquetRows struct {
 	row     [1]parquet.Row
 	line    int
 	bytes   int // total size of the cells read so far
+
+	timestamps map[int]bool // the cells of a row that are timestamps
 
 	packed, unpacked int64 // size of the files, and the uncompressed size that they declare
 }
@@ -105,8 +108,8 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 }
 
 func (t *Reader) takeParquetColumns(f *parquet.File) {
-	rows, names := &parquetRows{columns: map[int]parquetColumn{}}, []string{}
-	durations := arrowDurations(f)
+	rows, names := &parquetRows{columns: map[int]parquetColumn{}, timestamps: map[int]bool{}}, []string{}
+	types := arrowTypes(f)
 	for index, c := range indexFirst(f) {
 		name := c.Name()
 		if strings.HasPrefix(name, "__index_level_") { // an unnamed pandas index
@@ -114,7 +117,10 @@ func (t *Reader) takeParquetColumns(f *parquet.File) {
 		}
 		names = append(names, name)
 		if c.Leaf() && !c.Repeated() {
-			rows.columns[c.Index()] = parquetColumn{index, c.Type(), durations[name]}
+			rows.columns[c.Index()] = parquetColumn{index, c.Type(), types[name]}
+			if logical := c.Type().LogicalType(); logical != nil {
+				_, rows.timestamps[index] = logical.Value.(*format.TimestampType)
+			}
 		} else { // keep a nested column as an empty one, so that --drop can still name it
 			t.note("Left out (several values in a cell): %.60s.", name)
 		}
@@ -141,11 +147,17 @@ func indexFirst(f *parquet.File) []*parquet.Column {
 	return append(index, others...)
 }
 
-// arrowDurations returns the unit of each column of durations, by column name. Parquet stores durations as plain integers.
-// Their unit is only in the schema that Apache Arrow adds as metadata, a FlatBuffer defined in Arrow's Message.fbs and Schema.fbs.
-func arrowDurations(f *parquet.File) map[string]time.Duration {
-	const header, fields, name, kind, details, unit = 8, 6, 4, 8, 10, 4 // FlatBuffers vtable offsets
-	const duration, millisecond = 18, 1
+// An arrowType is what Parquet's own schema does not say about a column.
+type arrowType struct {
+	duration time.Duration  // the unit, if its numbers are durations
+	zone     *time.Location // the time zone of its timestamps, or nil
+}
+
+// arrowTypes returns the types of durations and timestamps, by column name. They are in the schema that Apache Arrow adds as
+// metadata, a FlatBuffer defined in Arrow's Message.fbs and Schema.fbs.
+func arrowTypes(f *parquet.File) map[string]arrowType {
+	const header, fields, name, kind, details, unit, zone = 8, 6, 4, 8, 10, 4, 6 // FlatBuffers vtable offsets
+	const timestamp, duration, millisecond = 10, 18, 1
 	text, _ := f.Lookup("ARROW:schema")
 	b, _ := base64.StdEncoding.DecodeString(text)
 	b, found := bytes.CutPrefix(b, []byte("\xff\xff\xff\xff"))
@@ -155,17 +167,25 @@ func arrowDurations(f *parquet.File) map[string]time.Duration {
 	follow := func(at flatbuffers.UOffsetT) *flatbuffers.Table {
 		return &flatbuffers.Table{Bytes: b, Pos: at + flatbuffers.GetUOffsetT(b[at:])}
 	}
-	message, units := follow(4), map[string]time.Duration{} // skip the 4-byte length prefix
+	message, types := follow(4), map[string]arrowType{} // skip the 4-byte length prefix
 	schema := follow(message.Pos + flatbuffers.UOffsetT(message.Offset(header)))
 	list := flatbuffers.UOffsetT(schema.Offset(fields))
 	for i := range flatbuffers.UOffsetT(schema.VectorLen(list)) {
-		if field := follow(schema.Vector(list) + 4*i); field.GetByteSlot(kind, 0) == duration {
-			k := follow(field.Pos+flatbuffers.UOffsetT(field.Offset(details))).GetInt16Slot(unit, millisecond)
-			column := field.String(field.Pos + flatbuffers.UOffsetT(field.Offset(name)))
-			units[column] = []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}[k]
+		field := follow(schema.Vector(list) + 4*i)
+		id := field.GetByteSlot(kind, 0)
+		if id != duration && id != timestamp {
+			continue
+		}
+		column := field.String(field.Pos + flatbuffers.UOffsetT(field.Offset(name)))
+		params := follow(field.Pos + flatbuffers.UOffsetT(field.Offset(details)))
+		if id == duration {
+			units := []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
+			types[column] = arrowType{duration: units[params.GetInt16Slot(unit, millisecond)]}
+		} else if at := params.Offset(zone); at != 0 {
+			types[column] = arrowType{zone: timeZone(params.String(params.Pos + flatbuffers.UOffsetT(at)))}
 		}
 	}
-	return units
+	return types
 }
 
 func damagedParquet(err *error) {
@@ -200,9 +220,9 @@ func (p *parquetRows) next() (r row) {
 }
 
 type parquetColumn struct {
-	index    int // index of the column's cell in a row
-	kind     parquet.Type
-	duration time.Duration // the unit, if its numbers are durations
+	index int // index of the column's cell in a row
+	kind  parquet.Type
+	arrowType
 }
 
 // cell writes a value as pandas writes it into a CSV file. Durations are minutes.
@@ -233,7 +253,10 @@ func (c parquetColumn) cell(v parquet.Value) string {
 	case *format.DateType:
 		return isoDate(Date(float64(v.Int32())), false)
 	case *format.TimestampType:
-		return isoDate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), false)
+		if !kind.IsAdjustedToUTC {
+			return timestamp(v.Int64(), kind.Unit.Value.Duration(), nil)
+		}
+		return timestamp(v.Int64(), kind.Unit.Value.Duration(), cmp.Or(c.zone, time.UTC))
 	case *format.TimeType:
 		return isoDate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), true)
 	case *format.DecimalType:

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	_ "time/tzdata"
 
 	"github.com/parquet-go/parquet-go"
 
@@ -52,8 +54,8 @@ func TestTypesOfParquet(t *testing.T) {
 		{parquet.Date(), int32s(-7246), "1950-03-01"},
 		{parquet.Time(parquet.Millisecond), int32s(3_723_000), "01:02:03"},
 		{parquet.Time(parquet.Nanosecond), int64s(3723e9), "01:02:03"},
-		{parquet.Timestamp(parquet.Millisecond), int64s(-3600e3), "1969-12-31 23:00:00"},
-		{parquet.Timestamp(parquet.Nanosecond), int64s(86400e9), "1970-01-02"},
+		{parquet.Timestamp(parquet.Millisecond), int64s(-3600e3), "1969-12-31 23:00:00+00:00"},
+		{parquet.TimestampAdjusted(parquet.Nanosecond, false), int64s(86400e9), "1970-01-02"},
 		{parquet.IntervalNode(), fixed("\x00\x00\x00\x00\x01\x00\x00\x00\x60\xea\x00\x00"), "1441 minutes"},
 	} {
 		if got := asCSV(t, oneCell(t, c.kind, c.value)); got != "a\n"+c.want+"\n[]" {
@@ -114,6 +116,38 @@ func TestAFolderOfParts(t *testing.T) {
 		}
 		if got := pathAsCSV(t, folder); (table.Parts(folder) == nil) != (c.want == "") || !strings.HasPrefix(got, c.want) {
 			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+// pandas has written this file, with two made-up times in three zones.
+func TestParquetKeepsTimeZonesAndRowHashes(t *testing.T) {
+	const path = "testdata/zones.parquet"
+	const first = "2024-12-31 19:00:00-05:00,2025-01-01 05:30:00+05:30,2025-01-01"
+	const second = "2025-07-01 08:30:00.25-04:00,2025-07-01 18:00:00.25+05:30,2025-07-01 12:30:00.25"
+	if got := pathAsCSV(t, path); got != "named,fixed,naive\n"+first+"\n"+second+"\n[]" {
+		t.Error(got)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	reader, err := table.Open(file, table.Layout{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	whole, err := table.Read(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for j, c := range whole.Columns {
+		if hashed := slices.Collect(c.RawCells()); !slices.Equal(hashed, []string{"2025-01-01", "2025-07-01 12:30:00"}) {
+			t.Errorf("%s is hashed as %q, unlike in 0.7.0", c.Name, hashed)
+		}
+		c.Read(c.Form)
+		if got := c.Cell(1).Original(); got != strings.Split(second, ",")[j] {
+			t.Errorf("%s has the original %q", c.Name, got)
 		}
 	}
 }

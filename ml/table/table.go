@@ -93,6 +93,7 @@ func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
 func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 	for i, name := range r.Names() {
 		t.Columns = append(t.Columns, &Column{Name: name, Unnamed: r.Header()[i] == ""})
+		t.Columns[i].originals.areTimestamps = r.isTimestamp(i)
 	}
 	bytes := 0
 	for len(problems) < maxProblems {

@@ -20,7 +20,8 @@ func (t *Table) dropTotals() (first []string, n int) {
 	}
 	for j, old := range t.Columns {
 		c, row := &Column{Name: old.Name, Unnamed: old.Unnamed}, 0
-		for cell := range old.untrimmedCells() {
+		c.originals = old.originals
+		for cell := range old.originalCells() {
 			if !isTotal[row] {
 				c.add(cell)
 			} else if len(first) == j {

@@ -1,6 +1,9 @@
 package table
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // Bool returns the text True or False, as Python writes it into a CSV file, marked as a Boolean.
 func Bool(b bool) Value {
@@ -26,6 +29,9 @@ func (v Value) Original() string {
 // HasOriginal reports whether v holds more than its parsed value. If so, v.Parsed().WithOriginal(v.Original()) restores it.
 func (v Value) HasOriginal() bool { return v.originalLen > 0 || v.kind == boolean }
 
+// TextSize returns how many bytes of text v holds, its original included.
+func (v Value) TextSize() int { return len(v.text) }
+
 // Parsed returns v without its original.
 func (v Value) Parsed() Value {
 	s, _ := v.Text()
@@ -42,6 +48,22 @@ func (v Value) WithOriginal(cell string) Value {
 	if !v.isSpelled(cell) {
 		v.text += cell
 		v.originalLen = uint32(len(cell))
+	}
+	return v
+}
+
+// Cell is like Read, but the value keeps cell as its original.
+func (f Form) Cell(cell string) Value {
+	whole, behind, ok := isPlain(cell, '.')
+	if !ok || f != (Form{}) || whole > exactDigits {
+		return f.Read(cell).WithOriginal(cell)
+	}
+	// A plain number shows whether it has spare digits. Formatting it, as WithOriginal does, takes longer than parsing it.
+	x, _ := strconv.ParseFloat(cell, 64)
+	v := Number(x)
+	isPadded := whole > 1 && strings.TrimPrefix(cell, "-")[0] == '0' || behind > 0 && strings.HasSuffix(cell, "0")
+	if isPadded || whole == 0 || behind == 0 {
+		v.text, v.originalLen = cell, uint32(len(cell))
 	}
 	return v
 }

@@ -52,6 +52,7 @@ const (
 type Question struct {
 	Features  *Features  `json:"features,omitempty"`  // one row
 	Instances []Features `json:"instances,omitempty"` // many rows, instead of Features
+	Originals *Features  `json:"originals,omitempty"` // the text that values of Features were parsed from (since 0.8.0)
 	Options
 }
 

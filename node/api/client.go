@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -48,12 +49,12 @@ func (c *Client) On(m *machine.Machine) *Client {
 
 // Predict asks the node's own model about one row.
 func (c *Client) Predict(ctx context.Context, row Features) (Prediction, error) {
-	return call[Prediction](ctx, c, http.MethodPost, "/predict", Question{Features: &row})
+	return call[Prediction](ctx, c, http.MethodPost, "/predict", Question{Features: &row, Originals: row.originals()})
 }
 
 // Consensus asks all members about one row.
 func (c *Client) Consensus(ctx context.Context, row Features, o Options) (Consensus, error) {
-	return call[Consensus](ctx, c.waiting(o), http.MethodPost, "/consensus", Question{Features: &row, Options: o})
+	return call[Consensus](ctx, c.waiting(o), http.MethodPost, "/consensus", Question{Features: &row, Originals: row.originals(), Options: o})
 }
 
 // PredictAll asks the node's own model about many rows.
@@ -110,6 +111,12 @@ func (c *Client) Remove(ctx context.Context, nameOrID string) (Removed, error) {
 
 // AddLabels gives the node rows with their right answers.
 func (c *Client) AddLabels(ctx context.Context, rows []Labelled) (Labels, error) {
+	rows = slices.Clone(rows)
+	for i, row := range rows {
+		if row.Features != nil {
+			rows[i].Originals = row.Features.originals()
+		}
+	}
 	return call[Labels](ctx, c, http.MethodPost, "/labels", rows)
 }
 

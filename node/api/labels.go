@@ -5,6 +5,8 @@ type Labelled struct {
 	Features *Features `json:"features,omitempty"`
 	Round    string    `json:"round,omitempty"` // instead of Features: the ID of a recent /consensus reply, whose row is meant
 	Label    string    `json:"label"`
+
+	Originals *Features `json:"originals,omitempty"` // as in Question
 }
 
 // Labels is the reply of GET /labels and POST /labels.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -153,7 +154,9 @@ func (r *Recent) List(view *team.View) []api.Round {
 		}
 		list[i] = api.Round{ID: k.ID, Time: k.time, Asked: k.Asked, Label: k.Label, Status: k.Status, Summary: k.Text, Votes: votes, Mine: k.row.Len() > 0}
 		if list[i].Mine {
-			if row := k.row.Known(0); len(row) <= maxListedColumns {
+			row := k.row.Known(0)
+			maps.DeleteFunc(row, func(_ string, v ml.Value) bool { return v.IsUnknown() })
+			if len(row) <= maxListedColumns {
 				list[i].Row = row
 			}
 		}

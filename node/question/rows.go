@@ -182,7 +182,7 @@ func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	case len(r.cells) != len(r.Values) || index == r.target:
 	case c.Text && r.forms[index].Text:
 	case c.Text:
-		return table.Form{Text: true}.Read(r.cells[row][index]).WithOriginal(r.cells[row][index])
+		return table.Form{Text: true}.Cell(r.cells[row][index])
 	case isText:
 		return ml.Parse(text).WithOriginal(v.Original())
 	}
@@ -209,17 +209,16 @@ func (r Rows) Filled() Names {
 func (r Rows) Size(i int) int {
 	n := 0
 	for j, value := range r.Values[i] {
-		text, _ := value.Text()
-		n += 16 + len(r.List[j]) + len(text)
+		n += 16 + len(r.List[j]) + value.TextSize()
 	}
 	return n
 }
 
-// Known returns the values of row i by column name, without missing values and without a picture's pixels.
+// Known returns the values of row i by column name, without empty cells and without a picture's pixels.
 func (r Rows) Known(i int) map[string]ml.Value {
 	known := make(map[string]ml.Value, len(r.List))
 	for j, value := range (Rows{Names: r.Names, Values: r.Values[i : i+1]}).WithoutPixels().Values[0] {
-		if !value.IsUnknown() {
+		if !value.IsUnknown() || value.HasOriginal() {
 			known[r.List[j]] = value
 		}
 	}
@@ -260,8 +259,12 @@ func (r *Rows) markPercentages(own []ml.Column, names Names) {
 				c.Form.Fractions = false
 			}
 			for _, row := range r.Values {
-				if x, ok := c.Read(row[index]); ok {
-					row[index] = ml.Percent(x).WithOriginal(row[index].Original())
+				given := row[index]
+				if x, ok := c.Read(given); ok {
+					row[index] = ml.Percent(x)
+				}
+				if _, isText := given.Text(); isText && strings.Contains(given.Original(), "%") {
+					row[index] = row[index].WithOriginal(given.Original())
 				}
 			}
 		}

@@ -42,17 +42,20 @@ type Chunk struct {
 	table *TableReader
 }
 
-// Known returns the non-missing values of row i by column name, for storing. Unlike Rows.Known, it keeps a cell such as "5
+// Known returns the values of row i by column name, for storing. Unlike Rows.Known, it keeps a cell such as "5
 // kg" as text, because a teammate's model may treat that as a category. It does so only if this node's model still parses the
 // text as 5.
 func (p *Chunk) Known(i int) map[string]ml.Value {
 	known := p.Rows.Known(i)
 	for j, name := range p.List {
 		x, isNumber := known[name].Number()
+		if v := known[name]; isNumber && v.HasOriginal() && v.Original() == v.String()+".0" {
+			known[name] = v.Parsed() // pandas writes most whole numbers like this, which is not worth storing
+		}
 		if !isNumber || p.ArePictures() || p.table.forms[j].Unit == "" {
 			continue
 		}
-		if k, cell := p.table.ownNames.Find(name), ml.Parse(p.Cells[i][j]); k >= 0 {
+		if k, cell := p.table.ownNames.Find(name), ml.ParseCell(p.Cells[i][j]); k >= 0 {
 			if read, ok := p.table.own.Columns[k].Read(cell); ok && read == x {
 				known[name] = cell
 			}
@@ -182,10 +185,10 @@ func (t *TableReader) DecimalComma() bool {
 
 // value parses a cell. A percentage keeps its % sign.
 func (t *TableReader) value(column int, cell string) ml.Value {
-	v := t.forms[column].Read(cell)
+	v := t.forms[column].Cell(cell)
 	x, isNumber := v.Number()
-	if cell = strings.TrimSpace(cell); isNumber && strings.HasSuffix(cell, "%") {
-		return ml.Percent(x)
+	if isNumber && strings.HasSuffix(strings.TrimSpace(cell), "%") {
+		return ml.Percent(x).WithOriginal(cell)
 	}
 	return v
 }
@@ -232,7 +235,7 @@ func (t *TableReader) Take(limit int) (*Chunk, error) {
 			if i == t.target { // keep the true answer out of the row that members get
 				right = t.trueAnswer(i, cell)
 			} else {
-				row[i] = t.value(i, cell).WithOriginal(cell)
+				row[i] = t.value(i, cell)
 			}
 		}
 		p.Cells, p.Values, p.Truth = append(p.Cells, slices.Clone(cells)), append(p.Values, row), append(p.Truth, right)

@@ -30,6 +30,7 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	case q.Features != nil && q.Instances != nil:
 		return q, asked, errors.New("send either features, for one row, or instances, for many")
 	case q.Features != nil:
+		q.Features.SetOriginals(q.Originals)
 		features = []api.Features{*q.Features}
 	case len(q.Instances) == 0 && v.Schema.IsPictures():
 		return q, asked, errors.New(howToAsk)

@@ -174,6 +174,9 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	if r.card.Format == 0 {
 		topic = topicPredict
 	}
+	if r.card.Format < 8 {
+		rows = withEscapesOf(r.card.Columns, rows)
+	}
 	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows, r.inExam, r.card.TakesOriginals()))
 	if err != nil {
 		return nil, err

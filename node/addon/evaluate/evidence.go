@@ -66,7 +66,11 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 		if v.Self.Number != nil { // 0.2.0 stored 12% as 0.12
 			answers[k] = v.Self.Label(row.Label)
 		}
-		q.Keys = append(q.Keys, collect.Hash(row.Features))
+		key := collect.Hash(row.Features)
+		if originals := row.Originals(); originals != nil { // an external model may tell NA from an empty cell
+			key += collect.Hash(originals)
+		}
+		q.Keys = append(q.Keys, key)
 	}
 	var err error
 	if q.Rows, err = v.Rows(features); err != nil { // this node's model has no labels yet

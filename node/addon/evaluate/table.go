@@ -219,7 +219,7 @@ func (e *Examiner) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, er
 }
 
 func (e *Examiner) tableRows(v *team.View, inTable []int) question.Rows {
-	row := func(k int) ml.Row { return e.Table.Row(inTable[k]) }
+	row := func(k int) ml.Row { return e.Table.Cells(inTable[k]) }
 	return e.asQuestions(v, e.Table.Columns, e.Table.Constant, len(inTable), row)
 }
 

@@ -2,6 +2,7 @@ package hiddentest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"io"
@@ -32,11 +33,20 @@ type sheet struct {
 type column struct {
 	text strings.Builder
 	ends []uint32
+
+	originals *column // the cells before table.Reader.Normalize; only in a test file
 }
 
 func (c *column) add(cell string) {
 	c.text.WriteString(cell)
 	c.ends = append(c.ends, uint32(c.text.Len()))
+}
+
+func (c *column) addOriginal(cell string) {
+	if c.originals == nil {
+		c.originals = &column{}
+	}
+	c.originals.add(cell)
 }
 
 func newSheet(header, names []string) *sheet {
@@ -55,8 +65,10 @@ func (s *sheet) add(cells ...string) {
 	s.rows = append(s.rows, len(s.rows))
 }
 
-func (s *sheet) cell(row, column int) string {
-	c, i, start := s.columns[column], s.rows[row], uint32(0)
+func (s *sheet) cell(row, column int) string { return s.columns[column].cell(s.rows[row]) }
+
+func (c *column) cell(i int) string {
+	start := uint32(0)
 	if i > 0 {
 		start = c.ends[i-1]
 	}
@@ -74,7 +86,7 @@ func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
 
 // readSheet reads a table file, and rewrites decimal commas: 1,5 becomes 1.5. pandas cannot read them, and a member that
 // gets only some of the rows might mistake them for thousands separators.
-func readSheet(path string, layout table.Layout) (*sheet, error) {
+func readSheet(path string, layout table.Layout, keepOriginals bool) (*sheet, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -89,8 +101,12 @@ func readSheet(path string, layout table.Layout) (*sheet, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
-		for _, cell := range cells {
+		for j, cell := range cells {
 			size += len(cell) + 1
+			cells[j] = r.Normalize(j, cell)
+			if keepOriginals {
+				s.columns[j].addOriginal(cell)
+			}
 		}
 		if size > maxBytes {
 			return nil, fmt.Errorf("%s has over %d MB as text, which is too much to send. Take its first %d rows", path, maxBytes>>20, len(s.rows))
@@ -108,10 +124,10 @@ func readSheet(path string, layout table.Layout) (*sheet, error) {
 
 // readTest reads a test file. In an Excel workbook it prefers the sheet named "test".
 func readTest(path string) (*sheet, error) {
-	if s, err := readSheet(path, table.Layout{Sheet: "test"}); err == nil {
+	if s, err := readSheet(path, table.Layout{Sheet: "test"}, true); err == nil {
 		return s, nil
 	}
-	return readSheet(path, table.Layout{})
+	return readSheet(path, table.Layout{}, true)
 }
 
 // withPoint rewrites a number with a decimal point instead of a comma, and keeps its unit.
@@ -178,7 +194,17 @@ func plainCell(form table.Form, cell string) string {
 }
 
 // text returns the sheet as CSV.
-func (s *sheet) text(separator rune) []byte {
+func (s *sheet) text(separator rune) []byte { return s.write(separator, s.cell) }
+
+// originalText is like text, with the cells as a test file spells them.
+func (s *sheet) originalText() []byte {
+	return s.write(',', func(row, column int) string {
+		c := s.columns[column]
+		return cmp.Or(c.originals, c).cell(s.rows[row])
+	})
+}
+
+func (s *sheet) write(separator rune, cell func(row, column int) string) []byte {
 	var text bytes.Buffer
 	w := csv.NewWriter(&text)
 	w.Comma = separator
@@ -186,7 +212,7 @@ func (s *sheet) text(separator rune) []byte {
 	cells := make([]string, len(s.columns))
 	for i := range s.rows {
 		for j := range cells {
-			cells[j] = s.cell(i, j)
+			cells[j] = cell(i, j)
 		}
 		_ = w.Write(cells)
 	}

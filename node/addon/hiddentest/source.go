@@ -31,7 +31,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	if whole.InFile == nil {
 		return nil, errors.New("--hand-out is for a table, and not for pictures. Let each bring their own, and measure all with --test FOLDER")
 	}
-	file, err := readSheet(path, table.Layout{Sheet: sheetName})
+	file, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return nil, err
 	}

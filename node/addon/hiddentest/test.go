@@ -203,7 +203,11 @@ func (t *Test) makeQuestions(own ml.Card) error {
 		indexes := rowmatch.Order(t.ids)[:2*maxTested]
 		t.file, t.ids = t.file.pick(indexes), table.Pick(t.ids, indexes)
 	}
-	file, err := question.OpenTest(own, api.TestTable{CSV: string(t.file.text(',')), Label: t.label, Pictures: t.pictures})
+	text := t.file.originalText()
+	if t.table != "" { // students were trained on the handed-out table, whose cells are normalised
+		text = t.file.text(',')
+	}
+	file, err := question.OpenTest(own, api.TestTable{CSV: string(text), Label: t.label, Pictures: t.pictures})
 	if err != nil {
 		return err
 	}

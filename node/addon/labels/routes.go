@@ -103,6 +103,7 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 		case l.Features == nil:
 			return nil, api.NewProblem(http.StatusBadRequest, "row "+strconv.Itoa(i+1)+" has neither features nor a round")
 		default:
+			l.Features.SetOriginals(l.Originals)
 			one, err := s.Rows(c, v, []api.Features{*l.Features})
 			if err != nil {
 				return nil, err

@@ -18,8 +18,8 @@ import (
 
 // A Row is a row with its right answer.
 type Row struct {
-	Features map[string]ml.Value `json:"features"` // every column that was given, by name
-	Label    string              `json:"label"`
+	Features map[string]ml.Value // every column that was given, by name
+	Label    string
 }
 
 const (
@@ -30,7 +30,7 @@ const (
 )
 
 // Key identifies a row by its features. These include apartColumn, which separates rows that became equal through --drop.
-func (r Row) Key() string { return rowmatch.FeatureKey(r.Features) }
+func (r Row) Key() string { return rowmatch.FeatureKey(r.known()) }
 
 func (r Row) isPicture() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUnknown() }
 
@@ -40,18 +40,27 @@ type Packed struct {
 	Label string
 
 	key       string // the features as JSON; equals Row.Key
+	originals string // Row.Originals as JSON, or ""
 	apart     string // id that distinguishes rows with equal features (see apartColumn), or ""
 	isPicture bool
 }
 
 func (r Row) Pack() Packed {
-	return Packed{Label: r.Label, key: r.Key(), apart: r.Features[apartColumn].String(), isPicture: r.isPicture()}
+	p := Packed{Label: r.Label, key: r.Key(), apart: r.Features[apartColumn].String(), isPicture: r.isPicture()}
+	if originals := r.Originals(); originals != nil {
+		text, _ := json.Marshal(originals) // cannot fail for strings
+		p.originals = string(text)
+	}
+	return p
 }
 
 func (p Packed) unpack() Row {
-	row := Row{Label: p.Label}
+	row := rowJSON{Label: p.Label}
 	_ = json.Unmarshal([]byte(p.key), &row.Features) // cannot fail: Pack wrote the JSON
-	return row
+	if p.originals != "" {
+		_ = json.Unmarshal([]byte(p.originals), &row.Originals)
+	}
+	return row.row()
 }
 
 // Key returns the same key as Row.Key.
@@ -125,7 +134,11 @@ func writeRows(folder *state.Folder, file string, rows []Packed) error {
 	lines := bytes.NewBuffer(make([]byte, 0, size))
 	for _, row := range rows {
 		label, _ := json.Marshal(row.Label) // cannot fail for a string
-		fmt.Fprintf(lines, "{\"features\":%s,\"label\":%s}\n", row.key, label)
+		fmt.Fprintf(lines, "{\"features\":%s,\"label\":%s", row.key, label)
+		if row.originals != "" {
+			lines.WriteString(`,"originals":` + row.originals)
+		}
+		lines.WriteString("}\n")
 	}
 	if err := folder.Write(file, lines.Bytes()); err != nil {
 		return fmt.Errorf("the labels cannot be written down, so nothing has changed: %w", err)
@@ -143,12 +156,12 @@ func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, er
 	line := 0
 	for text := range bytes.Lines(data) {
 		line++
-		var row Row
+		var row rowJSON
 		if err := json.Unmarshal(text, &row); err != nil || row.Label == "" {
 			log.Warn("a labelled row is damaged and does not count", "file", path, "line", line)
 			continue
 		}
-		rows = append(rows, row.Pack())
+		rows = append(rows, row.row().Pack())
 	}
 	return distinct(rows, Packed.Key), nil
 }

@@ -4,7 +4,6 @@ package similarity
 
 import (
 	"slices"
-	"strings"
 
 	"caucus/ml"
 	"caucus/ml/groups"
@@ -90,7 +89,7 @@ func (k *Index) add(p *Summary, c ml.Column) {
 	}
 	known.Min, known.Max = min(known.Min, c.Min), max(known.Max, c.Max)
 	for _, word := range c.CommonCategories() {
-		key := strings.ToLower(word)
+		key := ml.FoldCategory(word)
 		if _, ok := k.categories[i][key]; c.Text && !ok {
 			k.categories[i][key] = len(k.categories[i])
 		}
@@ -138,7 +137,7 @@ func (k *Index) member(p *Summary, features int) weight.MemberData {
 				switch {
 				case i < 0:
 				case c.Text:
-					group.Means[k.first[i]+k.categories[i][strings.ToLower(c.Values[w])]] = mean
+					group.Means[k.first[i]+k.categories[i][ml.FoldCategory(c.Values[w])]] = mean
 				default:
 					group.Means[k.first[i]] = k.scale(i, c.Min+mean*(c.Max-c.Min))
 				}
@@ -168,7 +167,7 @@ func (k *Index) cell(column int, v ml.Value) weight.Cell {
 	case v.IsUnknown():
 		return weight.Cell{}
 	case c.Text:
-		if j, ok := k.categories[column][strings.ToLower(v.String())]; ok {
+		if j, ok := k.categories[column][ml.FoldCategory(v.String())]; ok {
 			return weight.Cell{Known: true, Feature: k.first[column] + j, X: 1}
 		}
 		return weight.Cell{Known: len(k.categories[column]) > 0, Feature: -1}

@@ -43,7 +43,7 @@ func (k *Index) Read(card ml.Card, names question.Names, asked question.Rows) []
 			mayRead := func(c *ml.Column) bool { return c.Min == c.Max && c.Date == "" || !c.IsUnparsable(v) }
 			if !mayRead(&card.Columns[j]) && !slices.ContainsFunc(team[j], mayRead) {
 				out[i] = slices.Clone(row)
-				out[i][j] = ml.Value{}
+				out[i][j] = ml.Value{}.WithOriginal(v.Original())
 				break
 			}
 		}

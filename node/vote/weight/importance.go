@@ -3,7 +3,6 @@ package weight
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"caucus/ml"
 )
@@ -87,7 +86,8 @@ func canRead(c *ml.Column, v ml.Value) bool {
 	case len(c.Values) == 0 || c.Hidden > 0 || slices.Contains(c.Values, word):
 		return true
 	}
-	return slices.ContainsFunc(c.Values, func(known string) bool { return strings.EqualFold(known, word) })
+	word = ml.FoldCategory(word)
+	return slices.ContainsFunc(c.Values, func(known string) bool { return ml.FoldCategory(known) == word })
 }
 
 // ExtraMargin estimates the added error for a row outside the training range, and returns the column that adds most. It

@@ -157,6 +157,9 @@ func (c *Cache) prune(v *team.View, q Questions) {
 func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
 	from := source{m.ID, q.Name, m.Copy != nil}
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
+	if m.TakesOriginals() { // votes that an earlier release has cached were cast without the original cells
+		now.Model++
+	}
 	if from.Copy {
 		now.Version = crc32.ChecksumIEEE(m.Copy.File)
 	}

@@ -134,7 +134,8 @@ export function random(column, chance) {
 /** row returns the values in the order of the columns, null for unknown ones. */
 export const row = () => inputs.map((field, i) => {
   if (field.value === "") return null;
-  return field.type === "number" ? field.valueAsNumber : field.value;
+  const losesDigits = /^0\d{2,}$|^\d{16,}$/.test(field.value); // a postcode or a long id
+  return field.type === "number" && !losesDigits ? field.valueAsNumber : field.value;
 });
 
 /** question returns a row as the node takes it. A list is shorter than names, but has only the node's own columns. */
