@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"caucus/ml/table"
 )
@@ -26,6 +27,7 @@ const (
 // table. The zero Input declares nothing. It may hold rare categories, so it is no part of a Card.
 type Input struct {
 	Type Type
+	Date *Column // set if the strings are dates, as this column of the training table writes them
 
 	categories   []string
 	exact, loose map[string]int // indexes into categories
@@ -121,7 +123,28 @@ func (in Input) toString(v Value) any {
 	if v.IsUnknown() && len(in.categories) > 0 && table.IsMissing(strings.TrimSpace(v.Original())) {
 		return nil
 	}
+	if in.Date != nil {
+		return in.Date.spellDate(v)
+	}
 	return v.Original()
+}
+
+// spellDate returns the original text of a date if that has the column's layout, and otherwise rewrites it.
+func (c *Column) spellDate(v Value) string {
+	const iso = "2006-1-2"
+	original := v.Original()
+	days, ok := c.Read(v)
+	if !ok {
+		return original
+	}
+	date := table.Date(days)
+	if t, err := time.Parse(c.Date, original); err == nil && (table.IsClock(c.Date) || t.Unix() == date.Unix()) {
+		return original
+	}
+	if strings.HasPrefix(c.Date, iso) && len(original) >= len(time.DateOnly) && original[4] == '-' {
+		return original // ISO 8601 in another precision, or with an offset
+	}
+	return date.Format(strings.Replace(c.Date, iso, time.DateOnly, 1))
 }
 
 // asGiven converts a value that is not missing for a model that declares no type.

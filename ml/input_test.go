@@ -22,6 +22,8 @@ func TestConvertToDeclaredType(t *testing.T) {
 	text, number, months := table.Form{Text: true}.Cell, table.Form{}.Cell, table.Form{Unit: "month"}.Cell
 	of := func(kind ml.Type) ml.Input { return ml.Input{Type: kind} }
 	oneOf := func(categories ...string) ml.Input { return ml.NewInput(ml.TypeString, categories) }
+	dates := func(layout string) ml.Input { return ml.Input{Type: ml.TypeString, Date: &ml.Column{Date: layout}} }
+	dayFirst := table.Form{Date: "2/1/2006"}.Cell
 	for _, c := range []struct {
 		in   ml.Input
 		v    ml.Value
@@ -50,6 +52,10 @@ func TestConvertToDeclaredType(t *testing.T) {
 		{of(ml.TypeString), text("?"), "?"},
 		{of(ml.TypeString), text("NA"), nil},
 		{of(ml.TypeString), fromJSON(`null`), nil},
+		{dates("2/1/2006"), dayFirst("01/03/2023"), "01/03/2023"},
+		{dates("1/2/2006"), dayFirst("01/03/2023"), "3/1/2023"},
+		{dates("2006-1-2"), dayFirst("01/03/2023"), "2023-03-01"},
+		{dates("2006-1-2"), text("2023-03-01 08:00:00-05:00"), "2023-03-01 08:00:00-05:00"},
 		{oneOf("pro", " pro"), text(" pro"), " pro"},
 		{oneOf("1.1", "1.10"), number("1.10"), "1.10"},
 		{oneOf("EU", "NA"), text("NA"), "NA"},

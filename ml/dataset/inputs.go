@@ -22,7 +22,9 @@ func (t *Dataset) Inputs() []ml.Input {
 		switch {
 		case t.Columns[j].Picture:
 			inputs[j].Type = ml.TypeFloat
-		case t.Columns[j].IsFreeText(), c.Form.Date != "":
+		case c.Form.Date != "":
+			inputs[j] = ml.Input{Type: ml.TypeString, Date: &t.Columns[j]}
+		case t.Columns[j].IsFreeText():
 			inputs[j].Type = ml.TypeString
 		default:
 			categories := originalCategories(c)

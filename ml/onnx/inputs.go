@@ -8,16 +8,24 @@ import (
 	"caucus/ml"
 )
 
-// declaredInput describes a column by its element type and, for strings, the IDs of its encoder's categories.
-func (m *Model) declaredInput(kind int, categoryIDs []float64) ml.Input {
+// maxIndexed limits the memory for loose matching. A column with more than its share of categories matches only exactly.
+const maxIndexed = 500_000
+
+// declaredInput describes a column by its element type and, for strings, the lists of IDs in which the graph looks it up.
+func (m *Model) declaredInput(kind int, lists [][]float64) ml.Input {
 	switch kind {
 	case typeBool:
 		return ml.Input{Type: ml.TypeBool}
 	case typeString:
 		var categories []string
-		for _, id := range categoryIDs {
-			if s := m.file.strings.text(id); s != "" {
-				categories = append(categories, s)
+		for _, ids := range lists {
+			if len(categories)+len(ids) > maxIndexed/len(m.kinds) {
+				return ml.Input{Type: ml.TypeString}
+			}
+			for _, id := range ids {
+				if isStringID(id) && id != firstStringID {
+					categories = append(categories, m.file.strings.text(id))
+				}
 			}
 		}
 		return ml.NewInput(ml.TypeString, categories)

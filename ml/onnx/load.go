@@ -93,11 +93,17 @@ func (m *Model) dryRun() {
 			cells[i] = unknownString - float64(i+1)
 		}
 	}
-	choices := map[float64][]float64{}
+	choices := map[float64][][]float64{}
 	m.answer(m.file.compute(cells, 1, choices), 0, 1)
 	for i, kind := range m.kinds {
 		m.inputs = append(m.inputs, m.declaredInput(kind, choices[cells[i]]))
-		if categories := choices[cells[i]]; kind == typeString && len(categories) <= maxCategories {
+		var categories []float64
+		for _, list := range choices[cells[i]] {
+			if len(list) > len(categories) {
+				categories = list
+			}
+		}
+		if kind == typeString && len(categories) <= maxCategories {
 			m.card.Columns[i].Uses = map[string]int{} // all counts are 0, so Card.Redacted hides the categories as rare
 			for _, w := range categories {
 				if s := m.file.strings.text(w); s != "" {

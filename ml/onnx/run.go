@@ -44,7 +44,7 @@ type batch struct {
 
 	// choices lets dryRun discover the categories of text columns; it is nil otherwise. dryRun gives each such column its own
 	// dummy value. When an encoder looks that value up in a list of categories, choices[value] records the list.
-	choices map[float64][]float64
+	choices map[float64][][]float64
 }
 
 // maxWork is the budget of operations for one batch, so that no file can exhaust memory or run forever. Each allocated
@@ -81,8 +81,9 @@ func (b *batch) round(x float64) float64 {
 // find returns the index of x in a list of categories, or -1. During dryRun, it also records the list in b.choices.
 func (b *batch) find(list []float64, x float64) int {
 	b.spend(len(list))
-	if b.choices != nil && len(list) > len(b.choices[x]) {
-		b.choices[x] = list
+	const maxLists = 8 // usually there are two at most: an imputer's marker, and the categories
+	if b.choices != nil && len(b.choices[x]) < maxLists {
+		b.choices[x] = append(b.choices[x], list)
 	}
 	return slices.Index(list, x)
 }
@@ -102,7 +103,7 @@ func (n *node) setUp(domain string) {
 }
 
 // compute runs the graph on a batch and returns its outputs. cells holds the input values in row-major order.
-func (f *file) compute(cells []float64, rows int, choices map[float64][]float64) (outputs []*tensor) {
+func (f *file) compute(cells []float64, rows int, choices map[float64][][]float64) (outputs []*tensor) {
 	b := &batch{double: f.double, work: maxWork, choices: choices}
 	values := map[string]*tensor{}
 	maps.Copy(values, f.constants)

@@ -1,0 +1,61 @@
+package node_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/sim"
+)
+
+// cellRecorder is an external model that records the original cells of its rows.
+type cellRecorder struct{ rows sync.Map }
+
+func (*cellRecorder) Card() ml.Card {
+	columns := []ml.Column{{Name: "plan", Text: true}, {Name: "zip", Text: true}}
+	return ml.Card{Kind: "app", Target: "kind", Labels: []string{"a", "b"}, Columns: columns}
+}
+
+func (r *cellRecorder) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	for _, row := range rows {
+		r.rows.Store(row[0].Original()+"|"+row[1].Original(), true)
+	}
+	return make([]ml.Prediction, len(rows)), nil
+}
+
+func TestATeammateGetsOriginalCells(t *testing.T) { sim.Run(t, testATeammateGetsOriginalCells) }
+
+func testATeammateGetsOriginalCells(t *sim.T) {
+	root, model := t.TempDir(), &cellRecorder{}
+	received := func(row string) {
+		t.Helper()
+		eventually(t, row+" true", func() string {
+			_, ok := model.rows.Load(row)
+			return fmt.Sprint(row, " ", ok)
+		})
+	}
+	const header = "zip,plan,kind\n"
+	file := header + strings.Repeat("01000, pro,a\n01009,basic,b\n", 30)
+	table := must(dataset.Read(strings.NewReader(file), dataset.Options{}))
+	own := must(train.New(t.Context(), table, train.Options{Kind: "knn"}))
+	app := start(t, root, "app", model)
+	ana := run(t, root, node.Config{Name: "ana", Model: own, Groups: groups.Of(table, 0, own.Card())}, app)
+
+	reply(t, ana, "zip=01001&plan=%20pro")
+	received(" pro|01001")
+
+	typed := api.Features{List: ml.Row{ml.ParseCell("01002"), ml.ParseCell("1.0")}}
+	must(clientOf(ana).Consensus(t.Context(), typed, api.Options{Wait: "all", Timeout: "1m"}))
+	received("1.0|01002")
+
+	teach(t, ana, header+"01003,NA,a\n")
+	received("NA|01003")
+}
