@@ -77,7 +77,8 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	if t.Now().Self.IsPictures() && caucus.CompareVersions(program, picturesSince) < 0 {
 		return updateForPictures
 	}
-	if caucus.CompareVersions(program, "0.4.0") >= 0 {
+	since040 := caucus.CompareVersions(program, "0.4.0") >= 0
+	if caucus.CompareVersions(program, "0.7.0") >= 0 || since040 && !t.OwnCard().mayHaveEscapes() {
 		return t.OwnCard()
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -85,6 +86,10 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.withCurrentCards(), id) })
 	card, m := v.Self.Card, v.Member(id)
 	if m == nil || m.Profile == nil {
+		return card
+	}
+	card = card.withEscapesOf(m.Card.Card)
+	if since040 {
 		return card
 	}
 	if card.Groups.SameTable(m.Groups) && slices.Equal(ml.Names(card.Columns), ml.Names(m.Columns)) {

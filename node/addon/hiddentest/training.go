@@ -32,7 +32,7 @@ func NewTrainingRows(names []string, n int, row func(int) ml.Row) TrainingRows {
 
 // ReadTrainingRows hashes all rows of a table file.
 func ReadTrainingRows(path, sheetName string) (TrainingRows, error) {
-	s, err := readSheet(path, table.Layout{Sheet: sheetName})
+	s, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return TrainingRows{}, err
 	}
@@ -41,7 +41,7 @@ func ReadTrainingRows(path, sheetName string) (TrainingRows, error) {
 
 // FindTrainingRows hashes those rows of a table file that the model recognises as its training rows.
 func FindTrainingRows(ctx context.Context, m ml.Model, path, sheetName string) (TrainingRows, error) {
-	s, err := readSheet(path, table.Layout{Sheet: sheetName})
+	s, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return TrainingRows{}, err
 	}
