@@ -27,6 +27,8 @@ from ._scoreboard import Scoreboard, question_of
 from ._thread import copy_settings, doubt_in_thread
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
+# Uses no proxy. It is built once, since each new opener loads all TLS root certificates.
+_DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 shared = []  # the nodes of this notebook, the last one last
 
 
@@ -226,9 +228,9 @@ class Node(contextlib.AbstractContextManager):
         """Send a question to the node, and return its answer."""
         headers = {"Authorization": "Bearer " + self.password, "ngrok-skip-browser-warning": "1"}
         request = urllib.request.Request(self.url + path, question and json.dumps(question).encode(), headers)
-        proxies = urllib.request.ProxyHandler({} if self.url.startswith(LOCAL) else None)
+        opener = _DIRECT if self.url.startswith(LOCAL) else urllib.request.build_opener()
         try:
-            with urllib.request.build_opener(proxies).open(request, timeout=_socket_timeout(question)) as reply:
+            with opener.open(request, timeout=_socket_timeout(question)) as reply:
                 return json.load(reply)
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
