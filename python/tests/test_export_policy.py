@@ -53,13 +53,15 @@ def ways_out(share: Share, table: pandas.DataFrame, lent: str, **settings: Any) 
     """Share a model of the table. Return the decoded bytes of each way out that is not refused, and the warnings."""
     X, y = table.drop(columns="ill"), table.ill
     plain = DecisionTreeClassifier(max_depth=2).fit(X[["weight"]], y)
-    encoder = make_column_transformer((OneHotEncoder(handle_unknown="ignore"), ["hiv", "ward"]), remainder="passthrough")
+    one_hot = OneHotEncoder(handle_unknown="ignore")
+    encoder = make_column_transformer((one_hot, ["hiv", "ward"]), remainder="passthrough")
+    pipeline = make_pipeline(encoder, DecisionTreeClassifier(max_depth=2)).fit(X, y)
     mate = share(plain, X[["weight"]], y, name="mate")
     settings.update(name="ana", join=mate.join_link)
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always")
         if lent == "model":
-            ana = share(make_pipeline(encoder, DecisionTreeClassifier(max_depth=2)).fit(X, y), X, y, lend=True, **settings)
+            ana = share(pipeline, X, y, lend=True, **settings)
         else:
             ana = share(plain, X, y, prepare=lambda rows: rows[["weight"]], lend=X[:20], **settings)
     out = {}
@@ -94,9 +96,10 @@ def test_dropped_cells_change_neither_groups_nor_checksums(share: Share) -> None
     def saved_card(table: pandas.DataFrame) -> Any:
         text = ways_out(share, table, "answers", drop="hiv,pulse")[0]["save"].decode(errors="replace")
         card = json.JSONDecoder().raw_decode(text.partition('"card":')[2])[0]
-        return card["columns"], card["groups"], card["digest"]
+        return card["columns"], card["summary"], card["digest"]
 
-    assert saved_card(patients()) == saved_card(patients().assign(hiv=["a", "b", "b", "c"] * 50, pulse=[1.0, 7.0] * 100))
+    edited = patients().assign(hiv=["a", "b", "b", "c"] * 50, pulse=[1.0, 7.0] * 100)
+    assert saved_card(patients()) == saved_card(edited)
 
 
 @pytest.fixture
@@ -123,6 +126,7 @@ def test_a_hidden_row_leaves_only_after_a_yes(share: Share, handed_out: pandas.D
     assert "save" in out and not leaking(out)
     out, warned = ways_out(share, patients(), lent)
     assert "save" not in out and not leaking(out)
+    assert "60 rows matching the hidden test" in warned, warned
     out, _ = ways_out(share, patients(), lent, yes=re.search(r'yes="?(\w+)', warned)[1])
     assert "save" in out
     assert leaking(out) == ({"save", "lend", "pack"} if lent == "model" else set())
