@@ -91,14 +91,15 @@ func TestXGBoostCategories(t *testing.T) {
 
 func TestDamagedXGBoostFiles(t *testing.T) {
 	for name, file := range map[string][]byte{
-		"no category names":     citiesWith(cityNames, ""),
-		"overlapping names":     citiesWith("[0,2,4,6,8]", "[0,8,0,8]"),
-		"millions of features":  citiesWith(cityNames, strings.Repeat("{},", 2<<20)+cityNames),
-		"too many codes":        citiesWith("[3]", "[2000000000]"),
-		"a cycle":               citiesWith("[2,-1,-1]", "[0,-1,-1]"),
-		"a child outside":       citiesWith("[2,-1,-1]", "[3,-1,-1]"),
-		"a negative feature":    citiesWith(`"split_indices":[0`, `"split_indices":[-1`),
-		"classes without trees": citiesWith("reg:quantileerror", "multi:softprob", `"num_class":"0"`, `"num_class":"99999"`),
+		"no category names":      citiesWith(cityNames, ""),
+		"garbled by XGBoost 3.3": citiesWith(`{"learner"`, `{"version":[3,3,0],"learner"`),
+		"overlapping names":      citiesWith("[0,2,4,6,8]", "[0,8,0,8]"),
+		"millions of features":   citiesWith(cityNames, strings.Repeat("{},", 2<<20)+cityNames),
+		"too many codes":         citiesWith("[3]", "[2000000000]"),
+		"a cycle":                citiesWith("[2,-1,-1]", "[0,-1,-1]"),
+		"a child outside":        citiesWith("[2,-1,-1]", "[3,-1,-1]"),
+		"a negative feature":     citiesWith(`"split_indices":[0`, `"split_indices":[-1`),
+		"classes without trees":  citiesWith("reg:quantileerror", "multi:softprob", `"num_class":"0"`, `"num_class":"99999"`),
 	} {
 		var err error
 		bytes := allocated(func() { _, err = onnx.Load(file, onnx.Options{}) })

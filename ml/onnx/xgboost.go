@@ -17,6 +17,7 @@ import (
 // xgboost mirrors the JSON file that XGBoost's save_model writes. Most of its parameters are numbers in strings.
 type xgboost struct {
 	Learner *learner `json:"learner"`
+	Version [2]int   `json:"version"` // major and minor
 
 	CatBoost json.RawMessage `json:"features_info"` // present only in CatBoost files
 	LightGBM json.RawMessage `json:"tree_info"`     // present only in LightGBM files
@@ -124,6 +125,7 @@ func parseXGBoost(b []byte) *file {
 		missing: parseColumnList[ml.Value](l.Missing),
 	}
 	f.addCategoryEncoders(l.Booster.Model.Categories.Features)
+	checkCategoryNames(f.strings.texts, x.Version)
 	// A DataFrame's categories are not their codes. Only a model that was trained on an array takes the codes as its input.
 	knowsCodes := len(f.nodes) > 0 || len(f.columns) == 0
 	n := l.predictor(l.forest(knowsCodes))

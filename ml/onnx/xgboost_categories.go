@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
+	"unicode"
 
 	"caucus/ml"
 )
@@ -55,6 +57,19 @@ func (f *file) addCategoryEncoders(features []byte) {
 	if len(f.nodes) > 0 {
 		f.inputs = inputs
 		f.nodes = append(f.nodes, join)
+	}
+}
+
+// checkCategoryNames refuses names that XGBoost may have cut in the wrong places. Before version 3.4, it took the number of
+// characters in a pandas category for its number of bytes.
+func checkCategoryNames(names []string, version [2]int) {
+	if version[0] != 3 || version[1] >= 4 {
+		return
+	}
+	for _, name := range names {
+		if strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII }) {
+			refuse("XGBoost before 3.4 can garble non-ASCII categories, such as %.40q in this file", name)
+		}
 	}
 }
 
