@@ -87,6 +87,11 @@ func (c Card) Label(label string) string {
 	if c.Number != nil {
 		return c.Number.answer(label)
 	}
+	if slices.Equal(c.Labels, []string{"0", "1"}) { // a model file stores a Boolean target so
+		if i := MatchLabel([]string{"False", "True"}, label); i >= 0 {
+			return c.Labels[i]
+		}
+	}
 	c.Labels = []string{label}
 	return c.Canonical().Labels[0]
 }

@@ -67,6 +67,9 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 		if err := r.ReadNamed(features); err != nil {
 			return Rows{}, err
 		}
+		if names.arePlaceholders() && !r.Overlaps(names) {
+			return Rows{}, fmt.Errorf("the model has %d unnamed features: send the values as a list, in training order. %s", len(names.List), nameFeatures)
+		}
 	}
 	r.markPercentages(own.Columns, names)
 	return r, nil

@@ -135,19 +135,12 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		return nil, fmt.Errorf("the part has %d columns, and the file has %d", len(names), len(forms))
 	}
 	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
-	if names[0] == "column1" && !rows.names.Overlaps(named) { // the file has no header
-		indexes := own.Indexes(len(names))
-		if indexes == nil {
-			return nil, fmt.Errorf("the first line must have the names of the columns. Without them, the file needs the %d columns of this node, not %d: %s", len(ownNames.List), len(names), ListNames(ownNames.List))
+	if !rows.names.Overlaps(named) {
+		if err := rows.matchByPosition(); err != nil {
+			return nil, err
 		}
-		names = slices.Clone(names)
-		for i, index := range indexes {
-			names[index] = ownNames.List[i]
-		}
-		rows.names = NewNames(names)
-		rows.Notes = append(rows.Notes, "the file has no names for its columns, so they were taken in the order of this node: "+ListNames(ownNames.List))
 	}
-	for i, name := range names {
+	for i, name := range rows.names.List {
 		if k := ownNames.Find(name); k >= 0 && parsesRawCells(own.Columns[k], forms[i]) {
 			rows.forms[i] = table.Form{Text: true}
 		}
