@@ -139,7 +139,8 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     if "rare_labels" in started:
         print(started["rare_labels"])
     if "not_lent" in started:
-        not_lent = in_python(started["not_lent"]) if answers else f'{started["not_lent"]}. {CHOOSE}'
+        not_lent = in_python(started["not_lent"])
+        not_lent += "" if answers or started.get("by_policy") else f". {CHOOSE}"
     if not_lent:
         node._not_lent = not_lent
         warnings.warn(f"The model votes, but it is not lent: {not_lent}", stacklevel=3)

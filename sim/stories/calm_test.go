@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"caucus/node/api"
@@ -241,13 +242,22 @@ func (s *story) checkVote(p *person, vote api.Vote) {
 	if err != nil {
 		s.broken("a node does not answer", "%s: %v", vote.Name, err)
 	}
-	isSame := own.Label == vote.Label && maps.EqualFunc(own.Probabilities, vote.Probabilities, isNear)
+	isSame := strings.EqualFold(own.Label, vote.Label) && maps.EqualFunc(lowerKeys(own.Probabilities), lowerKeys(vote.Probabilities), isNear)
 	if s.layout.numbers && own.Prediction != nil && vote.Prediction != nil {
 		isSame = isNear(*own.Prediction, *vote.Prediction)
 	}
 	if !isSame {
 		s.broken("a vote is not that of the newest model", "%s has %+v, and its owner says %+v", p.Name, vote, own)
 	}
+}
+
+// lowerKeys undoes "edits case": each node shows the classes in its own spelling.
+func lowerKeys(probabilities map[string]float64) map[string]float64 {
+	lower := map[string]float64{}
+	for class, p := range probabilities {
+		lower[strings.ToLower(class)] = p
+	}
+	return lower
 }
 
 func isNear(a, b float64) bool { return math.Abs(a-b) <= 0.002*max(1, math.Abs(a)) }

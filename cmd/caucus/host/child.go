@@ -134,9 +134,10 @@ func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
 
 // childStarted is the line of JSON that tells the parent process that the node has started.
 type childStarted struct {
-	Page    string   `json:"page"`
-	Notes   []string `json:"notes"`
-	NotLent string   `json:"not_lent,omitempty"`
+	Page     string   `json:"page"`
+	Notes    []string `json:"notes"`
+	NotLent  string   `json:"not_lent,omitempty"`
+	ByPolicy bool     `json:"by_policy,omitempty"` // the export policy has refused the model, so another kind would not help
 
 	RareLabels string `json:"rare_labels,omitempty"`
 	InCopy     string `json:"in_copy,omitempty"`
@@ -243,6 +244,7 @@ func (h *Host) runChild(ctx context.Context, config node.Config, own draft, left
 	}
 	if own.notLent != nil {
 		started.NotLent = own.notLent.Error()
+		started.ByPolicy = own.Policy.CheckModel() != nil
 	} else if config.LentCopy != nil {
 		started.InCopy = config.InCopy()
 	}
