@@ -10,6 +10,7 @@ import math
 import re
 import statistics
 import sys
+import unicodedata
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -18,7 +19,10 @@ from ._frames import column_names, is_frame, library_of
 
 DAY_FIRST = re.compile(r"^(\d\d?)\. ?(0?[1-9]|1[0-2])\. ?(\d{4})")  # pandas would take 11.05.2023 for November
 UTC_OFFSET = re.compile(r"(:\d\d(?:\.\d+)?[+-]\d\d)(\d\d)$")  # Python 3.10 needs a colon in it
-MISSING = {"", "?", "na", "n/a", "nan", "null", "#n/a"}  # the common ones of ml/table
+MISSING = {  # as table.IsMissing in ml/table
+    "", "?", "na", "n/a", "nan", "-nan", "null", "\\n", "<na>", "#n/a", "#na", "#n/a n/a", "#value!", "#ref!", "#div/0!",
+    "#name?", "#num!", "#null!", "#calc!", "#spill!", "#field!", "#error!", "#nv", "#wert!",
+}
 TRUTH = {"true": 1, "false": 0}
 
 
@@ -66,7 +70,9 @@ def as_asked(value: Any) -> Any:
     """Return a plain value as it comes back from a node (see ml/table/value.go)."""
     if isinstance(value, bool):
         return str(value)
-    return float(value) if isinstance(value, int) else None if value == "" else value
+    if isinstance(value, int):
+        return value if abs(value) < 2**63 else float(value)
+    return None if value == "" else value
 
 
 def word(value: Any) -> str:
@@ -104,6 +110,7 @@ class Column:
         # A file gives 7 for the text 007, and has no spaces around a word.
         words = dict.fromkeys(v for v in known if isinstance(v, str))
         self._spellings = {word(other): w for w in words for other in _in_a_file(w)} | {w: w for w in words}
+        self._categories = {} if self.names else {_category_key(w): w for w in reversed(words)}
 
     def _describe(self, known: list[Any]) -> Any:
         """Write on the card what values there are, and return a typical one."""
@@ -130,9 +137,9 @@ class Column:
         if isinstance(value, str) and value.strip().lower() in MISSING:
             return math.nan
         if self.is_text:
-            return word(value)
+            return self._categories.get(_category_key(word(value)), word(value))
         try:
-            return _exact(TRUTH.get(value.lower(), value) if isinstance(value, str) else value)
+            return _exact(TRUTH.get(value.strip().lower(), value) if isinstance(value, str) else value)
         except ValueError:
             kind = "True or False" if self.is_bool else "a number"
             raise ValueError(f"{self.card['name']} must be {kind}, not '{value:.40}'") from None
@@ -156,7 +163,7 @@ class Column:
         """Read a date or the like that X does not have. What cannot be made of a text stays one."""
         example: Any = self._example
         kind: Any = type(example)
-        iso = DAY_FIRST.sub(lambda date: f"{date[3]}-{date[2]:0>2}-{date[1]:0>2}", text)
+        iso = DAY_FIRST.sub(lambda date: f"{date[3]}-{date[2]:0>2}-{date[1]:0>2}", text.strip())
         try:
             if kind.__name__ == "Period":
                 return kind(iso, freq=example.freq)
@@ -174,6 +181,15 @@ class Column:
             return kind.fromisoformat(iso) if kind is datetime.time else text
         except ValueError:
             raise ValueError(f"{self.card['name']} must be a {kind.__name__}, not '{text:.40}'") from None
+
+
+def _category_key(text: str) -> str:
+    """Return what the spellings of one category have in common, much as ml.LabelKey does."""
+    key = " ".join(unicodedata.normalize("NFKC", text).split()).removeprefix("'").removesuffix(".")
+    try:
+        return word(_exact(key))
+    except ValueError:
+        return key.lower() if len(key) > 1 else key  # the codes a and A differ
 
 
 def _exact(value: Any) -> int | float:

@@ -159,7 +159,7 @@ class Cells(unittest.TestCase):
         for values, change in [
             ([1.0, numpy.inf, numpy.nan], "inf arrives as nan"),
             (["a", "", None], "'' arrives as None"),
-            ([2**60, 2**60 + 1, 5], "1152921504606846977 arrives as 1152921504606846976"),
+            ([2**70, 2**70 + 1, 5], "1180591620717411303425 arrives as 1180591620717411303424"),
         ]:
             X = pandas.DataFrame({"fine": 1, "odd": column(values)})
             with self.assertWarnsRegex(UserWarning, rf"for \d+ of 120 rows of X. In the column odd, {change}\. Give"):

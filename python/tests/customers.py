@@ -32,7 +32,9 @@ def convert(frame: pd.DataFrame, library: str) -> Any:
     if library == "polars":
         import polars
 
-        return polars.from_pandas(frame)
+        categorical = frame.select_dtypes("category")
+        enums = {name: polars.Enum(list(column.cat.categories)) for name, column in categorical.items()}
+        return polars.from_pandas(frame).cast(enums)
     if library == "pyarrow":
         import pyarrow
 
@@ -43,7 +45,7 @@ def convert(frame: pd.DataFrame, library: str) -> Any:
 def saved_predictions(file: str) -> pd.Series:
     """Return the predictions that "caucus consensus FILE --save" writes."""
     subprocess.run([program(), "consensus", file, "--save", f"{file}.out.csv"], check=True)
-    return pd.read_csv(f"{file}.out.csv", float_precision="round_trip").prediction
+    return pd.read_csv(f"{file}.out.csv").prediction
 
 
 def own_score(node: caucus.Node) -> dict[str, Any]:

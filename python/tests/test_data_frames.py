@@ -72,6 +72,19 @@ def test_a_lookup_of_the_target_in_prepare_is_found(share: Any, library: str) ->
         share(LogisticRegression().fit(prepare(train), CHURN), train, CHURN, prepare=prepare)
 
 
+def test_another_spelling_matches_a_category_only_if_none_matches_exactly(share: Any) -> None:
+    categories = ["Rome", "pro", "Pro", "007", "Zoë", "+ve", "a", "NA"]
+    arrives_as = {
+        " rome ": "Rome", "Pro": "Pro", "PRO": "pro", "7.0": "007", "Zoe\u0308": "Zoë", "'+ve": "+ve", "A": "A",
+        "NA": "NA", "#REF!": "nan", " Bern": " Bern",
+    }
+    labels = sorted({*categories, *arrives_as.values()})
+    train = pd.DataFrame({"city": categories * 20})
+    node = share(lambda rows: [labels.index(str(city)) + 0.5 for city in rows.city], train, PRICE[:160], as_="number")
+    indexes = caucus.Regressor(node).predict(pd.DataFrame({"city": list(arrives_as)}))
+    assert [labels[int(index)] for index in indexes] == list(arrives_as.values())
+
+
 WITHOUT_PANDAS = """
 import sys
 

@@ -22,6 +22,8 @@ from sklearn.preprocessing import StandardScaler
 
 import caucus
 
+pytestmark = pytest.mark.filterwarnings("error:The model ")  # share must not doubt that the cells arrive
+
 SEED = int(os.environ.get("CAUCUS_TEST_SEED", 0))
 TRAIN_ROWS, NEW_ROWS = 200, 40
 LIBRARIES = ["numpy", "pandas", "polars", "pyarrow"]
