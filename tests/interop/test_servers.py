@@ -63,7 +63,8 @@ def serve(venv: Callable[[str], Path], tmp_path_factory: pytest.TempPathFactory)
 
 
 def predict(app: Node, rows: list[dict[str, Any]]) -> list[str]:
-    return [app.call("/predict", {"features": row})["label"] for row in rows]
+    replies = [app.call("/predict", {"features": row}) for row in rows]
+    return [reply.get("label", reply) for reply in replies]
 
 
 def predict_file(app: Node, file: Path) -> list[str]:

@@ -39,7 +39,7 @@ type schema struct {
 	Properties   fields
 	AnyOf, AllOf []schema
 	Required     []string
-	Orient       string // of a BentoML dataframe: records or columns
+	Values       any `json:"additionalProperties"` // the schema of a map's values, or a Boolean
 
 	Default, Example                   any
 	Minimum, Maximum                   any
@@ -163,10 +163,9 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 			wrappers, s = append(wrappers, s.Properties[0].Name), d.resolve(s.Properties[0].Schema)
 		case len(s.Properties) > 0:
 			return []candidate{byName(jsonBody{path: path, wrappers: wrappers}, d.resolveAll(s.Properties, s.Required), own)}
-		case s.Type == "dataframe" && s.Orient != "columns":
-			return []candidate{withOwnNames(jsonBody{path: path, wrappers: append(wrappers, "")}, own)}
-		case s.Type == "dataframe" || s.Type == "object":
-			return []candidate{withOwnNames(jsonBody{path: path, wrappers: wrappers, lists: s.Orient == "columns"}, own)}
+		case s.Type == "object": // a dict, or a DataFrame as records or columns
+			values, _ := s.Values.(map[string]any)
+			return []candidate{withOwnNames(jsonBody{path: path, wrappers: wrappers, lists: values["type"] == "array"}, own)}
 		case s.Items != nil && d.isContainer(*s.Items):
 			wrappers, s = append(wrappers, ""), d.resolve(*s.Items)
 		default: // the array may be one row or a list of rows: try both
@@ -201,7 +200,7 @@ func (d *openAPISpec) resolve(s schema) schema {
 // isContainer reports whether s describes an object, array or tensor, rather than a scalar.
 func (d *openAPISpec) isContainer(s schema) bool {
 	s = d.resolve(s)
-	return len(s.Properties) > 0 || s.Type == "array" || s.Type == "object" || s.Type == "tensor" || s.Type == "dataframe"
+	return len(s.Properties) > 0 || s.Type == "array" || s.Type == "object" || s.Type == "tensor"
 }
 
 // resolveAll returns the fields with their schemas resolved and Required set.

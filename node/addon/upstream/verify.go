@@ -106,7 +106,7 @@ func (v verification) scoresContradict(labels []string) bool {
 				highest++
 			}
 		}
-		if 2*highest < len(when) && (otherwise == nil || stat.Mean(when, nil) <= stat.Mean(otherwise, nil)) {
+		if 2*highest < len(when) && otherwise != nil && stat.Mean(when, nil) <= stat.Mean(otherwise, nil) {
 			return true
 		}
 	}

@@ -48,12 +48,21 @@ func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.C
 	switch {
 	case ctx.Err() != nil:
 		return untried, nil
-	case fit < columnFit/2 && isGain(fit, columnFit, len(all.rows)):
+	case fit < columnFit/2 && isGain(fit, columnFit, len(all.rows)) && !s.isImbalanced():
 		return wrongOrder, nil
 	case fit < clearGain:
 		return unsure, nil
 	}
 	return rightOrder, nil
+}
+
+// isImbalanced reports whether one class has over 80% of the training rows. A correct model may then predict no other.
+func (s *Server) isImbalanced() bool {
+	counts := make([]int, len(s.table.Labels))
+	for _, class := range s.table.Y {
+		counts[class]++
+	}
+	return slices.ContainsFunc(counts, func(n int) bool { return 5*n > 4*s.table.Len() })
 }
 
 // isGain reports whether one correlation on n rows exceeds another by two standard errors, after Fisher's transformation.

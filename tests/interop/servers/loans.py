@@ -16,7 +16,7 @@ NUMBERS = ["age", "income", "children"]
 CATEGORIES = {
     "term": ["36 months", "60 months"],
     "district": ["01067", "04109", "10115"],
-    "doors": ["2", "3", "4", "5more"],
+    "doors": ["5more", "4", "3", "2"],
     "city": ["Oslo", "Lyon", "Rome"],
 }
 MIXED = ["age", "income", "owner", *CATEGORIES]

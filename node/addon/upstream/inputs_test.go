@@ -1,0 +1,105 @@
+package upstream
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"caucus/ml"
+)
+
+// tests/interop has the real servers. These are hand-written apps, which declare no types.
+func TestAnAppGetsTheTypesOfItsTable(t *testing.T) {
+	csv := "owner,term,zip,target\n"
+	for i := range 90 {
+		csv += fmt.Sprintf("%t,%d months,0%d,%d\n", i%2 == 0, 36+i%3*12, 1067+i%5, i%7%2)
+	}
+	for _, c := range []struct{ accepts, want string }{
+		{`"term":`, `{"owner":false,"term":"60 months","zip":"01067"}`},
+		{`term=`, `owner=false&term=60+months&zip=01067`},
+		{`"zip":1`, `{"owner":"false","term":60,"zip":1067}`}, // this app needs the numbers parsed
+	} {
+		var last atomic.Value
+		app := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			request := r.URL.RawQuery + string(body)
+			if !strings.Contains(request, c.accepts) {
+				w.WriteHeader(http.StatusBadRequest)
+				return
+			}
+			last.Store(request)
+			fmt.Fprint(w, strings.Count(request, "36"))
+		})
+		m := mustOpen(t, app.URL, optionsFor(t, csv))
+		row := ml.Row{ml.ParseCell("false"), ml.ParseCell("60 months"), ml.ParseCell("01067")}
+		if _, err := m.Predict(t.Context(), m.Card().ReadTexts([]ml.Row{row})); err != nil || last.Load() != c.want {
+			t.Errorf("the app got %v, want %s; %v", last.Load(), c.want, err)
+		}
+	}
+}
+
+func TestAnAppGetsTheIrisNamesOfItsTable(t *testing.T) {
+	csv := "sepal.length,sepal.width,petal.length,petal.width,target\n" + strings.Repeat("5,3,1,0.2,Setosa\n6,2,4,1,Versicolor\n7,4,6,2,Virginica\n", 9)
+	m := mustOpen(t, serve(t, get("petal.length", "%d")).URL, optionsFor(t, csv))
+	if got := says(t, m, "petal_length=6"); got != "virginica" {
+		t.Error(got)
+	}
+}
+
+func TestUnnamedColumnsOfAnyCountAreNamedByATeammate(t *testing.T) {
+	for n := 1; n <= 6; n++ {
+		list := func(w http.ResponseWriter, r *http.Request) {
+			var q struct{ Features []float64 }
+			if json.NewDecoder(r.Body).Decode(&q) != nil || len(q.Features) != n {
+				w.WriteHeader(http.StatusBadRequest)
+				return
+			}
+			fmt.Fprint(w, classify(q.Features[n-1]))
+		}
+		query := func(w http.ResponseWriter, r *http.Request) { // unlike list, it ignores further values
+			if r.URL.Query().Has("feature0") {
+				get("feature"+strconv.Itoa(n-1), "%d")(w, r)
+			} else {
+				w.WriteHeader(http.StatusBadRequest)
+			}
+		}
+		names := strings.Fields("a b c d e f")[:n]
+		mate := Teammate{Name: "ana", Card: ml.Card{Labels: []string{"x", "y", "z"}, Columns: columnsOf(names)}}
+		for _, app := range []http.HandlerFunc{list, query} {
+			m, note := Adopt(t.Context(), mustOpen(t, serve(t, app).URL, Options{}), []Teammate{mate})
+			if m == nil || says(t, m, names[n-1]+"=3") != "y" {
+				t.Errorf("%d columns: %s", n, note)
+			}
+		}
+	}
+}
+
+func TestThePredictionIsFoundAmongSeveralOutputs(t *testing.T) {
+	words, digits := ml.Card{Labels: []string{"no", "yes"}}, ml.Card{Labels: []string{"0", "1"}}
+	for _, c := range []struct {
+		card              ml.Card
+		firstName, values string
+		want              string
+	}{
+		{words, "", `[0.9,"no"]`, "no"},
+		{words, "", `[1.0,"no"]`, "no"},
+		{words, "", `["90%","no"]`, "no"},
+		{words, "", `["no",0.9]`, "no"},
+		{words, "", `[{"no":0.3,"yes":0.7},"no"]`, "no"},
+		{words, "", `[0.9,"a remark"]`, "0.9"},
+		{digits, "", `[1.0,0]`, "0"},
+		{digits, "Confidence", `[1,0]`, "0"},
+		{ml.Card{Number: &ml.NumberCard{}}, "Confidence", `[0.9,215]`, "215"},
+		{ml.Card{Number: &ml.NumberCard{}}, "", `[0.9,215]`, "0.9"},
+	} {
+		values := decode([]byte(c.values)).([]any)
+		if a, err := parseAnswer([]output{{c.firstName, values[0]}, {"", values[1]}}, c.card); err != nil || a.label != c.want {
+			t.Errorf("%s: %+v, %v; want %s", c.values, a, err, c.want)
+		}
+	}
+}

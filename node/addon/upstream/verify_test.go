@@ -1,0 +1,118 @@
+package upstream
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/sim"
+)
+
+func optionsFor(t testing.TB, csv string) Options {
+	t.Helper()
+	data, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "target"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Options{Target: data.Target, Labels: data.Labels, Number: data.NumberCard(), Columns: data.Columns, Table: data}
+}
+
+// visits is a table in which customers leave if they wait longer than 50.
+func visits() string {
+	csv := "items,wait,spend,target\n"
+	for i := range 200 {
+		csv += fmt.Sprintf("%d,%d,%d,%s\n", i*59%71, i*37%101, i*11%97, leavesIf(i*37%101 > 50))
+	}
+	return csv
+}
+
+func leavesIf(leaves bool) string { return map[bool]string{true: "leaves", false: "stays"}[leaves] }
+
+// waitApp reads one field, which is 0 by default, and refuses a value that is not a number.
+func waitApp(field string, predict func(wait float64) string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		wait, err := strconv.ParseFloat("0"+r.URL.Query().Get(field), 64)
+		if err != nil || r.URL.Path != "/predict" || r.Method != http.MethodGet {
+			w.WriteHeader(http.StatusBadRequest)
+			return
+		}
+		fmt.Fprint(w, predict(wait))
+	}
+}
+
+func soundModel(wait float64) string { return leavesIf(wait > 50) }
+
+func scoredModel(threshold float64, reversed bool) func(float64) string {
+	return func(wait float64) string {
+		p := []float64{wait / 100, 1 - wait/100}
+		if reversed {
+			slices.Reverse(p)
+		}
+		return fmt.Sprintf(`{"prediction":%q,"probabilities":%s}`, leavesIf(wait > threshold), toJSON(p))
+	}
+}
+
+func TestVerification(t *testing.T) {
+	majority := func(float64) string { return "stays" }
+	middle := func(wait float64) string { return leavesIf(wait > 30 && wait < 80) }
+	inverted := func(wait float64) string { return leavesIf(wait <= 50) }
+	for name, c := range map[string]struct {
+		app                  http.HandlerFunc
+		query, want, warning string
+	}{
+		"by name":                    {waitApp("wait", soundModel), "", "leaves []", ""},
+		"by position":                {waitApp("feature1", soundModel), "", "leaves []", ""},
+		"always the majority":        {waitApp("wait", majority), "", "stays []", ""},
+		"one class at both extremes": {waitApp("wait", middle), "", "leaves []", ""},
+		"a decision threshold":       {waitApp("wait", scoredModel(90, false)), "", "stays [0.75 0.25]", ""},
+		"an example row in the URL":  {waitApp("wait", soundModel), "?items=1&wait=2&spend=3", "leaves []", ""},
+		"a value in the URL":         {waitApp("wait", soundModel), "?items=1", "leaves []", "the URL sets items"},
+		"other field names":          {waitApp("minutes", soundModel), "", "stays []", "ignore its input"},
+		"another column order":       {waitApp("feature0", soundModel), "", "stays []", `--feature-names "wait,items,spend"`},
+		"no order helps":             {waitApp("feature1", inverted), "", "stays []", "worse than a single column"},
+		"another class order":        {waitApp("wait", scoredModel(50, true)), "", "leaves []", `--label-names "stays,leaves"`},
+		"and a threshold":            {waitApp("wait", scoredModel(20, true)), "", "leaves []", "--label-names"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := optionsFor(t, visits())
+			sim.Run(t, func(t *sim.T) {
+				o.Machine = t.Local.Machine
+				m := mustOpen(t.T, t.Local.Serve("127.0.0.1:0", c.app)+c.query, o)
+				if notes := strings.Join(m.Notes(), "\n"); !strings.Contains(notes, c.warning) || c.warning == "" && notes != "" {
+					t.Errorf("notes %q, want %q", notes, c.warning)
+				}
+				p, err := m.Predict(t.Context(), []ml.Row{numbers(5, 75, 5)})
+				if err != nil || p[0].Abstain != "" || fmt.Sprint(o.Labels[p[0].Label], " ", p[0].Probabilities) != c.want {
+					t.Errorf("%+v, %v; want %s", p, err, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestARemoteServerIsVerifiedWithoutTrainingRows(t *testing.T) {
+	o := optionsFor(t, visits())
+	wait := o.Columns[1]
+	sim.Run(t, func(t *sim.T) {
+		var rows atomic.Int32
+		url := t.Local.Serve(":0", waitApp("feature1", func(x float64) string {
+			rows.Add(1)
+			if x != wait.Min && x != wait.Max && x != wait.Typical {
+				t.Errorf("the server got the value %v of a training row", x)
+			}
+			return scoredModel(50, true)(x)
+		}))
+		o.Machine = t.Local.Machine
+		port := url[strings.LastIndex(url, ":"):]
+		notes := strings.Join(mustOpen(t.T, o.Machine.Address().String()+port, o).Notes(), "\n")
+		if rows.Load() > 15 || !strings.Contains(notes, "not verified") || !strings.Contains(notes, "--label-names") {
+			t.Errorf("%d rows, notes %q", rows.Load(), notes)
+		}
+	})
+}
