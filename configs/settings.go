@@ -171,7 +171,11 @@ func absoluteList(paths []string) string {
 	for i, path := range paths {
 		paths[i], _ = filepath.Abs(strings.TrimSpace(path))
 	}
+	return csvLine(paths)
+}
+
+func csvLine(values []string) string {
 	var line strings.Builder
-	_ = csv.NewWriter(&line).WriteAll([][]string{paths}) // writing to a strings.Builder cannot fail
+	_ = csv.NewWriter(&line).WriteAll([][]string{values}) // writing to a strings.Builder cannot fail
 	return strings.TrimSuffix(line.String(), "\n")
 }

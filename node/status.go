@@ -68,7 +68,7 @@ func (n *Node) invitation(members []api.Member) string {
 // it gets the same protection.
 func (c Config) privacyFlags() (flags string) {
 	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
-		flags = " --drop " + shell.Quote("+"+strings.Join(c.Drop, ","))
+		flags = " --drop " + shell.Quote("+"+shell.Columns(c.Drop))
 	}
 	if c.MinRows > groups.MinRows || c.MinRows == 0 {
 		flags += fmt.Sprint(" --groups ", c.MinRows)

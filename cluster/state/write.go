@@ -25,6 +25,14 @@ func (f *Folder) WriteOrRetry(file string, data []byte) error {
 	return err
 }
 
+// IsPending reports whether WriteOrRetry has yet to write a file.
+func (f *Folder) IsPending(file string) bool {
+	f.writing.Lock()
+	defer f.writing.Unlock()
+	_, isPending := f.unwritten[file]
+	return isPending
+}
+
 // Remove deletes a file, and cancels any pending retry to write it.
 func (f *Folder) Remove(file string) error {
 	f.writing.Lock()

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/node/api"
+	"caucus/node/api/plain"
 )
 
 func doctorCommand(a *asker) *cobra.Command {
@@ -38,7 +39,7 @@ func doctorCommand(a *asker) *cobra.Command {
 				}
 				fmt.Println(" ", mark, "", clean(f.What))
 				if f.Do != "" {
-					fmt.Println("     ", clean(f.Do))
+					fmt.Println("     ", plain.Text(f.Do))
 				}
 			}
 			return nil

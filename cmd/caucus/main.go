@@ -93,7 +93,7 @@ func run(ctx context.Context, args []string) int {
 	if code == terminal.ExitNotJoined {
 		what = "NOT joined:"
 	}
-	fmt.Fprintln(os.Stderr, paint(os.Stderr, red, what), clean(err.Error()))
+	fmt.Fprintln(os.Stderr, paint(os.Stderr, red, what), terminal.Clean(err.Error()))
 	if !understood || code == terminal.ExitUsage {
 		say("See: %s --help", cmd.CommandPath())
 		return terminal.ExitUsage

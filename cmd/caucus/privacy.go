@@ -13,6 +13,7 @@ import (
 	"caucus/configs"
 	"caucus/node/addon/output"
 	"caucus/node/api"
+	"caucus/node/api/plain"
 	"caucus/node/privacy"
 )
 
@@ -75,7 +76,7 @@ func saveSheet(sheet api.Sheet, out output.File) error {
 	if err := privacy.Page.Execute(&page, sheet); err != nil {
 		return err
 	}
-	if err := out.SaveBytes([]byte(clean(page.String()))); err != nil {
+	if err := out.SaveBytes([]byte(plain.Text(page.String()))); err != nil {
 		return err
 	}
 	say("Saved %s. Open it in a browser to print it.", out.Path)

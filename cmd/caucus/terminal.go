@@ -11,6 +11,7 @@ import (
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
+	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 )
 
@@ -20,7 +21,7 @@ const red, green, cyan = terminal.Red, terminal.Green, terminal.Cyan
 
 var (
 	paint       = terminal.Paint
-	clean       = terminal.Clean
+	clean       = plain.Line
 	percent     = describe.Percent
 	usageError  = terminal.UsageError
 	countRows   = ml.CountRows
@@ -37,7 +38,11 @@ func printTable(w io.Writer, rows [][]string) {
 	var padded strings.Builder
 	t := tabwriter.NewWriter(&padded, 0, 0, 3, ' ', 0)
 	for _, row := range rows {
-		fmt.Fprintln(t, "  "+clean(strings.Join(row, "\t")))
+		cells := make([]string, len(row))
+		for i, cell := range row {
+			cells[i] = clean(cell)
+		}
+		fmt.Fprintln(t, "  "+strings.Join(cells, "\t"))
 	}
 	t.Flush()
 	for line := range strings.Lines(padded.String()) {

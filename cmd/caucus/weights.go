@@ -104,6 +104,6 @@ func showWeights(w api.Weights, votes []api.Vote) {
 
 func showWorth(w api.Worth) {
 	if w.Text != "" {
-		fmt.Printf("%s\n\n", clean(strings.TrimSpace(w.Text+"\n"+w.Choice)))
+		fmt.Printf("%s\n\n", strings.TrimSpace(clean(w.Text)+"\n"+clean(w.Choice)))
 	}
 }

@@ -12,6 +12,8 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/api/plain"
+	"caucus/node/api/shell"
 	"caucus/node/team"
 )
 
@@ -45,7 +47,7 @@ type Facts struct {
 }
 
 // With returns the command that starts the node with a new setting.
-func (f Facts) With(setting, value string) string { return oneLine(f.Again(setting, value)) }
+func (f Facts) With(setting, value string) string { return plain.Line(f.Again(setting, value)) }
 
 // Lends reports whether members get a copy of the model, or of its answers.
 func (f Facts) Lends() bool { return f.Card.IsLender() }
@@ -60,7 +62,7 @@ func (f Facts) StayHere() string {
 
 // DropMore returns the command that drops one more column in addition to those already dropped.
 func (f Facts) DropMore() string {
-	return f.With("drop", strings.Join(append(slices.Clone(f.Drop), "COLUMN"), ","))
+	return f.With("drop", shell.Columns(append(slices.Clone(f.Drop), "COLUMN")))
 }
 
 // ChecksLeaks reports whether the model card has the result of a notebook's check for target leakage, or may get one when
@@ -81,15 +83,13 @@ func (f Facts) Ask(command string) string {
 	return "caucus " + command + " --node " + f.Address
 }
 
-var oneLine = strings.NewReplacer("\n", " ").Replace
-
 var (
 	//go:embed sheet.txt
 	sheetText string
 	//go:embed file.txt
 	fileText  string
 	sentences = template.Must(template.New("node").Funcs(template.FuncMap{
-		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "inAnswers": InAnswers, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
+		"line": plain.Line, "join": strings.Join, "inCopy": InCopy, "inAnswers": InAnswers, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
 		"today":   func() string { return time.Now().Format("2 January 2006") },
 		"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 		"numbers": func(n ml.NumberCard) string {

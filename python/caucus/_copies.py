@@ -93,7 +93,7 @@ def tell_holders(holders: list[str]) -> None:
     if holders:
         print(f"Your answers are with {', '.join(holders)}. You can close this notebook.")
     else:
-        print("No teammate who is online has your answers.")
+        print("No teammate who is online has stored your answers.")
         print('If they are new, stay until a teammate comes, or send a file: node.save("NAME.caucus")')
 
 

@@ -10,6 +10,7 @@ import (
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/ml/train"
+	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 	"caucus/node/question"
 )
@@ -59,7 +60,7 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	}
 	for _, line := range lines {
 		if line != "" {
-			facts = append(facts, terminal.Clean(strings.TrimSpace(line)))
+			facts = append(facts, plain.Line(strings.TrimSpace(line)))
 		}
 	}
 	return facts
@@ -85,7 +86,7 @@ func leakageWarning(c ml.Card, out LeftOut) string {
 	if f.Relies != nil && f.Relies[0].Column == f.GiveAway[0] {
 		text = fmt.Sprintf("It relies most on %s, which alone %s %s", names, gives, score)
 	}
-	flag, columns := "drop", shell.Quote(strings.Join(slices.Concat(out.Columns, f.GiveAway), ","))
+	flag, columns := "drop", shell.Quote(shell.Columns(slices.Concat(out.Columns, f.GiveAway)))
 	if out.Ignores {
 		flag = "ignore"
 	}
@@ -126,7 +127,7 @@ func Model(c ml.Card) string {
 	if c.Later != nil {
 		text += fmt.Sprintf(". It is worse for later dates (%s): %s", c.Later.Column, LaterFigure(c.Later))
 	}
-	return terminal.Clean(text + "." + baseline(c))
+	return plain.Line(text + "." + baseline(c))
 }
 
 // Accuracy formats an accuracy, with its confidence interval if there is one. If the model is much worse on rare

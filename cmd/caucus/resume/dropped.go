@@ -10,6 +10,7 @@ import (
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/api/shell"
 )
 
 // keepDropped carries --drop over to a new table, as far as that has the columns. It adds them to typed. A --drop
@@ -23,7 +24,7 @@ func (s *Selection) keepDropped(flags *pflag.FlagSet, typed, given configs.Setti
 	isFree := func(name string) bool {
 		return ml.ColumnKey(name) == ml.ColumnKey(given["label"]) || !s.Last.Drops(name)
 	}
-	kept := strings.Join(slices.DeleteFunc(columnsOf(given["data"], given["sheet"]), isFree), ",")
+	kept := shell.Columns(slices.DeleteFunc(columnsOf(given["data"], given["sheet"]), isFree))
 	if kept != "" {
 		typed["drop"] = "+" + strings.TrimSuffix(kept+","+more, ",")
 		s.terminal.Say("As with your last table:%s. To use all columns, add --drop=", AsTyped(configs.Settings{"drop": kept}))
@@ -43,7 +44,7 @@ func (s *Selection) warnOfUndropped(now *configs.Last, card ml.Card) {
 	if len(columns) == 0 {
 		return
 	}
-	names := strings.Join(columns, ",")
+	names := shell.Columns(columns)
 	again := Restart(s.Name, configs.Settings{"drop": strings.Trim(now.Effective["drop"]+","+names, ",")})
 	s.terminal.Say("Note: "+what+", so others can learn of it. To leave it out, press Ctrl-C and run:\n  %s", names, again)
 }

@@ -8,11 +8,11 @@ import (
 	"os/exec"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
+	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 )
 
@@ -57,11 +57,20 @@ func (t *Terminal) Println(args ...any) { fmt.Fprintln(t.Out, args...) }
 
 // ShowLine prints a caption, and below it a highlighted command or link for the user to copy.
 func (t *Terminal) ShowLine(what, text string) {
-	t.Printf("\n%s\n  %s\n", what, Paint(t.Out, Cyan, Clean(text)))
+	t.Printf("\n%s\n  %s\n", what, Paint(t.Out, Cyan, plain.Line(text)))
 }
 
-// Say prints a message. Messages go to standard error, so that they don't mix with data.
+// Lines is an argument of Say that keeps its line breaks.
+type Lines string
+
+// Say prints a message. Messages go to standard error, so that they don't mix with data. A string argument may be untrusted,
+// so it cannot add a line.
 func (t *Terminal) Say(format string, args ...any) {
+	for i, arg := range args {
+		if text, ok := arg.(string); ok {
+			args[i] = plain.Line(text)
+		}
+	}
 	message := Clean(fmt.Sprintf(format, args...))
 	fmt.Fprintln(t.Err, message)
 	if t.listener.Said != nil {
@@ -143,15 +152,8 @@ func Paint(w io.Writer, color, text string) string {
 	return "\x1b[" + color + "m" + text + "\x1b[0m"
 }
 
-// Clean removes control characters, so that text from another machine cannot manipulate the terminal.
-func Clean(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r == '\n' || r == '\t' || unicode.IsPrint(r) {
-			return r
-		}
-		return -1
-	}, text)
-}
+// Clean removes control characters from a message that may have several lines. For a single line, use plain.Line.
+func Clean(text string) string { return plain.Text(text) }
 
 // GoRun is the command that runs the program from its source.
 const GoRun = "go run ./cmd/caucus"

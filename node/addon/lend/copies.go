@@ -80,10 +80,11 @@ func (c *Copies) loadEach(subfolder string, load func(identity.ID, []byte) error
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name())
 		text, err := os.ReadFile(path)
-		if err == nil {
-			err = load(identity.ID(file.Name()), text)
+		if err != nil { // the error may be transient, and this may be the team's last copy
+			c.log.Warn("reading a lent model failed; the next start tries again", "file", path, "error", err)
+			continue
 		}
-		if err != nil {
+		if err := load(identity.ID(file.Name()), text); err != nil {
 			c.log.Warn("a lent model is damaged. This node fetches it again", "file", path, "error", err)
 			os.Remove(path)
 		}
@@ -186,7 +187,7 @@ func (c *Copies) apply(m *manifest) {
 	l.newest = m
 	switch old := l.parcel; {
 	case old != nil && m.hasPartsOf(old.manifest) && team.Fits(old.model, m.Card.Card):
-		l.parcel = &Parcel{m, old.file, old.votes, old.model}
+		l.parcel = &Parcel{manifest: m, file: old.file, votes: old.votes, model: old.model}
 		l.copy = l.parcel.asCopy(c.table)
 	case m.isWithdrawal(), old != nil && m.Card.MembersOnly && !old.Card.MembersOnly:
 		l.copy, l.parcel = nil, nil
@@ -227,6 +228,11 @@ func (c *Copies) write(subfolder string, id identity.ID, content []byte) {
 	if err := c.folder.WriteOrRetry(filepath.Join(subfolder, string(id)), content); err != nil {
 		c.log.Warn("a lent model is not saved yet", "member", id, "error", err)
 	}
+}
+
+// isStored reports whether all that this node has from an owner is on disk, and so survives a restart.
+func (c *Copies) isStored(id identity.ID) bool {
+	return !c.folder.IsPending(filepath.Join(lentFolder, string(id))) && !c.folder.IsPending(filepath.Join(manifestFolder, string(id)))
 }
 
 func (c *Copies) remove(subfolder string, id identity.ID) {

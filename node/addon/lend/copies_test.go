@@ -1,6 +1,7 @@
 package lend_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,6 +30,19 @@ func TestACopyIsSavedWhenTheDiskAllowsIt(t *testing.T) {
 	stop()
 	if copies, _ = open(t, root); copies.All()["bo"] == nil {
 		t.Error("after a restart, the copy is gone")
+	}
+}
+
+func TestACopySurvivesAReadError(t *testing.T) {
+	root := t.TempDir()
+	unreadable, damaged := filepath.Join(root, "ana", "lent", "bo"), filepath.Join(root, "ana", "lent", "cy")
+	// An empty folder can be removed like a file, and reading it fails on every system, even for root.
+	if err := errors.Join(os.MkdirAll(unreadable, 0o700), os.WriteFile(damaged, []byte("{"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	open(t, root)
+	if left, _ := os.ReadDir(filepath.Dir(damaged)); len(left) != 1 || left[0].Name() != "bo" {
+		t.Errorf("want only the unreadable copy to stay, got %v", left)
 	}
 }
 

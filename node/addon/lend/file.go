@@ -83,6 +83,7 @@ func ReadFile(packed []byte) (*Parcel, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the file cannot be used: %w. Ask for it again", err)
 	}
+	p.memory = MemoryOf(p.file, maxMailed)
 	return p, nil
 }
 
@@ -92,7 +93,7 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 	seed := sha256.Sum256(append(sumOf(file), name...))
 	card.Lends, card.Credit, card.Kind = true, nil, reach.Printable(card.Kind, 64)
 	m := &manifest{Name: reach.Printable(name, 64), Time: saved, Card: card, owner: identity.KeyFromSeed(seed[:]).ID()}
-	return &Parcel{manifest: m, file: file, model: model}
+	return &Parcel{manifest: m, file: file, model: model, memory: MemoryOf(file, maxMailed)}
 }
 
 // Trained makes a parcel of a model file that "caucus train" saved.
@@ -104,18 +105,21 @@ func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Pa
 	return Unsigned(name, saved, card, file, model), card.Check()
 }
 
+// maxMailed limits the decompressed size of all mailed files together. Real memory use is higher: a change of settings holds
+// both the old and the new files.
+const maxMailed = 8 * maxSize
+
 // CheckRoom returns an error if the mailed copies (--with) are too many or too large for one node.
 func CheckRoom(mailed []*Parcel) error {
-	const maxTotal = 8 * maxSize // real memory use is several times this: a change of settings holds both old and new files
-	total := 0
+	var total int64
 	for _, p := range mailed {
-		total += len(p.file) + len(p.votes)
+		total += max(p.memory, int64(len(p.file))) + int64(len(p.votes))
 	}
 	switch {
 	case len(mailed) > MaxCopies:
 		return fmt.Errorf("the files have more than %d models", MaxCopies)
-	case total > maxTotal:
-		return fmt.Errorf("the files unpack to more than %d MB together", maxTotal>>20)
+	case total > maxMailed:
+		return fmt.Errorf("the files unpack to more than %d MB together", maxMailed>>20)
 	}
 	return nil
 }

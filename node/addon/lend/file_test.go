@@ -135,11 +135,17 @@ func TestACopyWithRowsInsideIsRefused(t *testing.T) {
 }
 
 func TestFilesHaveALimitTogether(t *testing.T) {
-	large := []*lend.Parcel{lend.Unsigned("bo", time.Time{}, team.Card{}, make([]byte, 8<<20), nil)}
-	if err := lend.CheckRoom(slices.Repeat(large, 32)); err != nil {
-		t.Error(err)
-	}
-	if err := lend.CheckRoom(slices.Repeat(large, 33)); err == nil || !strings.Contains(err.Error(), "256 MB") {
-		t.Errorf("got %v, want a refusal", err)
+	var compressed bytes.Buffer
+	z := gzip.NewWriter(&compressed)
+	z.Write(make([]byte, 8<<20))
+	z.Close()
+	for _, file := range [][]byte{make([]byte, 8<<20), compressed.Bytes()} {
+		large := []*lend.Parcel{lend.Unsigned("bo", time.Time{}, team.Card{}, file, nil)}
+		if err := lend.CheckRoom(slices.Repeat(large, 32)); err != nil {
+			t.Error(err)
+		}
+		if err := lend.CheckRoom(slices.Repeat(large, 33)); err == nil || !strings.Contains(err.Error(), "256 MB") {
+			t.Errorf("got %v, want a refusal", err)
+		}
 	}
 }

@@ -100,6 +100,8 @@ type Parcel struct {
 	file  []byte   // the model file, or the answers
 	votes []byte   // see heldout.Votes.Seal
 	model ml.Model // the model loaded from file
+
+	memory int64 // estimated size of model in bytes; set only for mailed files
 }
 
 // load checks the parts against the manifest's hashes, and sets p.model. old is the owner's previous copy, or nil. If old has

@@ -54,6 +54,18 @@ func (s shell) quote(word string) string {
 
 var powerShellQuotes = strings.NewReplacer("'", "''", "‘", "‘‘", "’", "’’", "‚", "‚‚", "‛", "‛‛")
 
+// Columns joins column names as the value of --drop or --ignore. A comma or line break in a name becomes _, which needs no
+// quoting in any shell, and still matches: column names are compared without punctuation.
+func Columns(names []string) string {
+	safe := make([]string, len(names))
+	for i, name := range names {
+		safe[i] = separators.Replace(name)
+	}
+	return strings.Join(safe, ",")
+}
+
+var separators = strings.NewReplacer(",", "_", "\n", "_")
+
 // Call quotes a program's path so that the shell runs it as a command.
 func Call(path string) string { return findShell().call(path) }
 

@@ -11,11 +11,11 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
+	"caucus/node/api/plain"
 )
 
 //go:embed board.html
@@ -47,10 +47,10 @@ func File(e api.Evaluation, wanted Columns, ending, version string, now time.Tim
 func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, error) {
 	var file bytes.Buffer
 	if ending != ".csv" {
-		err := boardPage.Execute(&file, map[string]any{"Title": Title(b), "Note": printable(b.Note), "Board": b, "Cells": Entries(b), "Version": version, "Now": now})
+		err := boardPage.Execute(&file, map[string]any{"Title": Title(b), "Note": plain.Line(b.Note), "Board": b, "Cells": Entries(b), "Version": version, "Now": now})
 		return file.Bytes(), err
 	}
-	cell := func(text string) string { return table.EscapeFormula(printable(text)) }
+	cell := func(text string) string { return table.EscapeFormula(plain.Line(text)) }
 	rows := [][]string{{"rank", "name", "model", map[bool]string{false: "accuracy", true: "mean_absolute_error"}[b.IsNumber], "tries", "note"}}
 	for _, entry := range b.Entries {
 		rank, figure := "", ""
@@ -65,22 +65,12 @@ func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, err
 	return file.Bytes(), err
 }
 
-// printable takes escape codes and other control characters out of a text, which may come from a member.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsGraphic(r) {
-			return r
-		}
-		return -1
-	}, text)
-}
-
 // Title returns the heading of a hidden test's leaderboard.
 func Title(b *api.Board) string {
 	if b.Rows == 0 {
-		return "A test that " + printable(b.Keeper) + " has kept with Caucus 0.6.0"
+		return "A test that " + plain.Line(b.Keeper) + " has kept with Caucus 0.6.0"
 	}
-	return printable(fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper))
+	return plain.Line(fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper))
 }
 
 // Entries returns a leaderboard as a table: the column titles, a line for each member, and the references.
@@ -94,13 +84,13 @@ func Entries(b *api.Board) [][]string {
 		if note == "" && e.Away {
 			note = "away"
 		}
-		rows = append(rows, []string{rank, printable(e.Name), printable(e.Model), printable(figure), strconv.Itoa(e.Tries), printable(note)})
+		rows = append(rows, []string{rank, plain.Line(e.Name), plain.Line(e.Model), plain.Line(figure), strconv.Itoa(e.Tries), plain.Line(note)})
 	}
 	if r := b.Together; r != nil {
-		rows = append(rows, []string{"", printable(r.Name), fmt.Sprint(r.Models, " models"), printable(r.Text), "", ""})
+		rows = append(rows, []string{"", plain.Line(r.Name), fmt.Sprint(r.Models, " models"), plain.Line(r.Text), "", ""})
 	}
 	if r := b.Always; r != nil {
-		rows = append(rows, []string{"", printable(r.Name), "no model", printable(r.Text), "", ""})
+		rows = append(rows, []string{"", plain.Line(r.Name), "no model", plain.Line(r.Text), "", ""})
 	}
 	return rows
 }

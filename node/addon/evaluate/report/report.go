@@ -14,6 +14,7 @@ import (
 	"caucus/node/addon/evaluate/finding"
 	"caucus/node/addon/evaluate/metrics"
 	"caucus/node/api"
+	"caucus/node/api/plain"
 )
 
 // Columns selects optional columns.
@@ -102,7 +103,7 @@ func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]by
 		Version string
 		Now     time.Time
 	}{e, New(e, wanted), finding.Texts(metrics.Rare(e, e.MinRows)), version, now})
-	return page.Bytes(), err
+	return []byte(plain.Text(page.String())), err
 }
 
 func redactSmallCounts(e api.Evaluation) api.Evaluation {

@@ -1,0 +1,103 @@
+package output_test
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"caucus/node/addon/output"
+)
+
+const scores = "\ufeffrank,name,model,accuracy,tries,note\n"
+
+func check(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantContent(t *testing.T, path, want string) {
+	t.Helper()
+	if got, err := os.ReadFile(path); string(got) != want {
+		t.Errorf("%s has %q, want %q: %v", path, got, want, err)
+	}
+}
+
+func wantKind(t *testing.T, path, want string) {
+	t.Helper()
+	for name, kind := range map[string]output.Kind{
+		"model": output.Model, "export": output.Export, "pack": output.Pack, "scores": output.Scores,
+		"report": output.Report, "privacy": output.PrivacyReport, "predictions": output.Predictions,
+	} {
+		if err := (output.File{Path: path, Kind: kind}).Check(); (err == nil) != (name == want) {
+			t.Errorf("saving a %s over the %q file %s: %v", name, want, path, err)
+		}
+	}
+}
+
+func TestModelFilesOfEarlierReleasesKeepTheirKind(t *testing.T) {
+	for kind, pattern := range map[string]string{
+		"model":  "../../../tests/testdata/*/models/*.caucus",
+		"pack":   "../../../tests/testdata/*/team.caucus",
+		"export": "../lend/testdata/*.caucus",
+	} {
+		paths, _ := filepath.Glob(pattern)
+		if paths == nil {
+			t.Errorf("no file matches %s", pattern)
+		}
+		for _, path := range paths {
+			wantKind(t, path, kind)
+		}
+	}
+}
+
+func TestReportsOfEarlierReleasesKeepTheirKind(t *testing.T) {
+	const head = `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+`
+	for _, c := range []struct{ kind, content string }{
+		{"report", head + "<title>How well Status is predicted</title>"},
+		{"report", head + "<title>Status on the 90 rows that ana keeps as a test</title>"},
+		{"report", head + "<title>A test that ana has kept with Caucus 0.6.0</title>"},
+		{"privacy", head + "<title>What leaves ana</title>"},
+		{"privacy", head + "<title>What is in bo.caucus</title>"},
+		{"scores", scores},
+		{"", "<title>What is in my garden</title>"},
+		{"", "rank,name,model,accuracy,tries,note,my grade\n"},
+	} {
+		path := filepath.Join(t.TempDir(), "old")
+		check(t, os.WriteFile(path, []byte(c.content), 0o600))
+		wantKind(t, path, c.kind)
+	}
+}
+
+func TestAWriteThatBreaksOffChangesNothing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out := output.File{Path: strings.Repeat("long", 30), Kind: output.Scores}
+	check(t, out.SaveBytes([]byte(scores)))
+	err := out.Save(func(w io.Writer) error {
+		io.WriteString(w, "half")
+		return io.ErrShortWrite
+	})
+	if files, _ := os.ReadDir("."); !errors.Is(err, io.ErrShortWrite) || len(files) != 1 {
+		t.Errorf("got %v, and the files %v", err, files)
+	}
+	wantContent(t, out.Path, scores)
+}
+
+func TestWhatIsNeverReplaced(t *testing.T) {
+	t.Chdir(t.TempDir())
+	check(t, os.WriteFile("input", []byte(scores), 0o600), os.WriteFile("read-only", []byte(scores), 0o400), os.Link("input", "hard-link"))
+	for _, path := range []string{"./input", "hard-link", "read-only", "."} {
+		out := output.File{Path: path, Kind: output.Scores, Protected: []output.Protected{{Path: "input"}}}
+		_, appendErr := out.Append(0)
+		if err := out.SaveBytes(nil); !errors.Is(err, fs.ErrExist) || !errors.Is(appendErr, fs.ErrExist) {
+			t.Errorf("%s: Save gives %v, and Append %v", path, err, appendErr)
+		}
+	}
+}

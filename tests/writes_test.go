@@ -1,0 +1,54 @@
+package tests
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// directWrites match the calls that create or replace a file at any path, by the extension of the source file.
+var directWrites = map[string]*regexp.Regexp{
+	".go": regexp.MustCompile(`\b(os\.(WriteFile|Create|OpenFile|OpenRoot|CopyFS|Rename|Truncate|Link)|state\.(Replace|WriteAtomic|Rename))\b|\.(Disk|SaveAs)\(`),
+	".py": regexp.MustCompile(`\.(write_bytes|write_text|to_parquet|to_excel|to_pickle)\(|\b(os\.(replace|rename)|shutil\.(copy\w*|move))\(|\bopen\(.*"([wax]|r\+)[b+]*"|\.to_csv\(\w+[,)]`),
+}
+
+// mayWrite lists the source files with such calls, and what they write.
+var mayWrite = map[string]string{
+	"node/addon/output/output.go":      "all files that users name",
+	"node/addon/batch/journal.go":      "a journal beside the predictions, never over another file",
+	"configs/token.go":                 "a new --token-file, never over another file",
+	"cluster/state/replace.go":         "the atomic write itself",
+	"cluster/machine/machine.go":       "state",
+	"configs/next.go":                  "state",
+	"node/api/running.go":              "state",
+	"node/addon/hiddentest/handout.go": "state",
+	"node/addon/hiddentest/measure.go": "state",
+	"node/addon/hiddentest/state.go":   "state",
+	"node/addon/uploads/uploads.go":    "state",
+}
+
+func TestOnlyPackageOutputWritesFilesOfUsers(t *testing.T) {
+	visit := func(file string, _ fs.DirEntry, err error) error {
+		pattern := directWrites[path.Ext(file)]
+		if err != nil || pattern == nil || strings.HasSuffix(file, "_test.go") || strings.Contains(file, "/testdata/") {
+			return err
+		}
+		source, err := os.ReadFile(file)
+		call := pattern.Find(source)
+		switch {
+		case call != nil && mayWrite[file] == "":
+			t.Errorf("%s calls %s: use output.File.Save for a file that a user names, and state.Folder.Write for state", file, call)
+		case call == nil && mayWrite[file] != "":
+			t.Errorf("%s no longer writes a file: remove it from mayWrite", file)
+		}
+		return err
+	}
+	for _, root := range []string{"cluster", "cmd", "configs", "ml", "node", "python/caucus"} {
+		if err := fs.WalkDir(os.DirFS("."), root, visit); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
