@@ -162,6 +162,8 @@ func (s setting) declare(fs *pflag.FlagSet) {
 		f.DefValue = ""
 	case s.name == "drop" || s.name == "ignore":
 		f.Value, f.DefValue = columnNames{f.Value, f.Value.(pflag.SliceValue)}, ""
+	case s.traits&fileList != 0:
+		f.Value, f.DefValue = fileNames{f.Value, f.Value.(pflag.SliceValue)}, ""
 	case s.name == "params":
 		f.Value, f.DefValue = allowEmpty{f.Value}, ""
 	case s.name == "test":

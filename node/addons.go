@@ -56,6 +56,9 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
 		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, fetchTable: test.FetchTable, handsOut: test.Offered != nil,
 	}
+	if test.Taken != nil {
+		n.addOns.teacher = test.Taken.Keeper
+	}
 	return nil
 }
 
@@ -96,6 +99,7 @@ type addOnStatus struct {
 	teamHasHandOut func() bool
 	fetchTable     func(context.Context) error
 	handsOut       bool
+	teacher        identity.ID // the member whose handed-out table this node is trained on
 }
 
 // noAddOns is the status of a node with Config.CoreOnly.

@@ -2,12 +2,14 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"caucus/cluster"
+	"caucus/cluster/session"
 	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/api/shell"
@@ -29,13 +31,14 @@ func (n *Node) Members(context.Context) api.Members {
 	}
 	reply := api.Members{
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
-		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(),
+		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(), Teacher: string(n.addOns.teacher),
 	}
 	if problem := n.public.problem(); problem != nil {
 		reply.TunnelProblem = problem.Error()
 	}
 	if problem := n.JoinProblem(); problem != nil {
 		reply.JoinProblem = problem.Error()
+		reply.LinkOutdated = errors.Is(problem, session.ErrToken)
 	}
 	if n.switches.Here {
 		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend, or send you a file. " +

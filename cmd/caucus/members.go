@@ -108,14 +108,20 @@ func inviteCommand(a *asker) *cobra.Command {
 }
 
 func removeCommand(a *asker) *cobra.Command {
-	return &cobra.Command{
+	var yes bool
+	cmd := &cobra.Command{
 		Use:     "remove NAME",
 		Short:   "Remove a member from the team",
-		Long:    "Remove a member from the team. It cannot come back with the old link.",
+		Long:    "Remove a member from the team. It cannot come back with the old link. In a terminal, it asks first.",
 		Example: `  caucus remove svm`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Removed, error) {
+				if !yes && !a.json {
+					if err := confirmRemoval(ctx, c, args[0]); err != nil {
+						return api.Removed{}, err
+					}
+				}
 				return c.Remove(ctx, args[0])
 			}, func(r api.Removed) {
 				fmt.Printf("%s is removed. The team has a new link:\n\n  %s\n", clean(r.Name), describe.LineToPaste(r.Invitation))
@@ -128,6 +134,8 @@ func removeCommand(a *asker) *cobra.Command {
 			})
 		},
 	}
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	return cmd
 }
 
 func leaveCommand() *cobra.Command {

@@ -29,6 +29,10 @@ type Members struct {
 	JoinProblem   string `json:"join_problem,omitempty"`   // since 0.6.0: why this node is not in its team
 	LeaveNote     string `json:"leave_note,omitempty"`     // since 0.7.0, in the reply of POST /leave: what stays with the old team
 
+	// Since 0.8.0.
+	Teacher      string `json:"teacher,omitempty"`       // id of the member whose handed-out table this node is trained on
+	LinkOutdated bool   `json:"link_outdated,omitempty"` // the team has a new link: this node was removed, or missed a removal
+
 	Differences []Difference `json:"differences,omitempty"` // likely mismatches between the members' tables
 }
 

@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
+	"caucus/node/api/plain"
 )
 
 // Rows are the rows to predict, with their column names. An omitted value is unknown (missing).
@@ -232,7 +233,7 @@ func (r Rows) Known(i int) map[string]ml.Value {
 func ListNames(names []string) string {
 	var short []string
 	for _, name := range names[:min(len(names), 8)] {
-		short = append(short, fmt.Sprintf("%.100s", name))
+		short = append(short, fmt.Sprintf("%.100s", plain.Line(name)))
 	}
 	if len(names) > 8 {
 		short = append(short, "...")

@@ -98,6 +98,17 @@ class Mail(unittest.TestCase):
         for files, names in ([path, path], ["ana", "bo"]), (None, ["ana"]):
             self.assertEqual([m["name"] for m in self.share("ana", with_=files).members], names)
 
+    def test_saving_replaces_only_an_earlier_export(self) -> None:
+        subprocess.check_output([program(), "train", "--save", "trained.caucus"])
+        self.share("cy", C=0.1, lend=TEST).save("input.caucus")
+        bo = self.share("bo", C=0.01, lend=TEST, with_="input.caucus")
+        for name, reason in ("trained.caucus", "not an exported model"), ("input.caucus", "an input"):
+            before = pathlib.Path(name).read_bytes()
+            self.assertRaisesRegex(FileExistsError, reason, bo.save, name)
+            self.assertEqual(pathlib.Path(name).read_bytes(), before)
+        bo.save("twice.caucus")
+        bo.save("twice.caucus")
+
     def test_a_file_in_the_home_folder_harms_no_other(self) -> None:
         other = pathlib.Path("home.caucus.tmp")
         other.write_text("mine")

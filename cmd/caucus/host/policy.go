@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
@@ -16,6 +15,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/lend"
+	"caucus/node/api/shell"
 	"caucus/node/privacy"
 	"caucus/node/question"
 )
@@ -47,7 +47,7 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs
 		return err
 	}
 	if names := configs.DroppedByAny(others, d.sharedColumns(settings.Groups)); names != nil {
-		drop := configs.Settings{"drop": strings.Join(append(names, settings.Drop...), ",")}
+		drop := configs.Settings{"drop": shell.Columns(append(names, settings.Drop...))}
 		h.note(d, "the copy has columns that a node of yours drops. To keep them here, lend or export again with"+resume.AsTyped(drop))
 	}
 	return nil

@@ -15,6 +15,7 @@ import (
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 	"caucus/node/question"
 )
@@ -106,7 +107,7 @@ func (s *screen) show(ctx context.Context, line string) {
 	if news := s.newWorth(s.Worth()); news != nil && s.before != nil {
 		s.Terminal.Println()
 		for _, line := range news {
-			s.Terminal.Println(terminal.Clean(line))
+			s.Terminal.Println(plain.Line(line))
 		}
 		s.last = ""
 	}
@@ -114,7 +115,9 @@ func (s *screen) show(ctx context.Context, line string) {
 		return
 	}
 	s.Terminal.Println()
-	s.Terminal.Notes(notes)
+	for _, note := range notes {
+		s.Terminal.Say("Note: %s", terminal.Lines(note))
+	}
 	s.Terminal.Println(terminal.Clean(s.whoCame(ctx)+line), "Page:", s.PageLink())
 	s.last = line
 }
@@ -207,14 +210,15 @@ func (s *screen) newNotes(ctx context.Context) []string {
 		team.Members, team.Differences = team.Members[:1], nil
 	} else if target := s.OthersPredict(ctx); target != "" && s.noData {
 		notes = append(notes, fmt.Sprintf("Your model does not vote here. It knows only Iris flowers, and your team predicts %s.\n"+
-			"To vote, press Ctrl-C and run this with your own file:\n  %s", target, s.restartCommand("data", "YOUR.csv")+shell.Flag("label", target)))
+			"To vote, press Ctrl-C and run this with your own file:\n  %s", plain.Line(target), s.restartCommand("data", "YOUR.csv")+shell.Flag("label", target)))
 		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {
 			notes = append(notes, "Without a file, you can ask your team there: "+team.Members[i].URL)
 		}
 		team.Members, team.Differences = team.Members[:1], nil
 	}
-	notes = append(notes, describe.MemberNotes(team)...)
-	notes = append(notes, describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...)
+	for _, note := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...) {
+		notes = append(notes, plain.Line(note))
+	}
 	if s.hasOwnTable && s.CanTakeTable() {
 		notes = append(notes, s.tableOffer())
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/api/shell"
 	"caucus/node/question"
 )
 
@@ -58,7 +59,7 @@ func (n News) Question() *Question {
 	text := strings.Join(sentences, " ")
 	q := &Question{Text: text, Code: digest([]byte(fmt.Sprint(n.tests, n.content, text)))[:6]}
 	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
-		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+strings.Join(columns, ","))
+		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+shell.Columns(columns))
 	}
 	return q
 }

@@ -161,7 +161,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 		return nil, api.NewProblem(http.StatusBadRequest, fmt.Sprintf("the right answer %.40q is no number. In a file, name the column with the right answers: --label COLUMN", unknown))
 	case len(kept) == 0:
 		return nil, api.NewProblem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
-			unknown, strings.Join(known[:min(8, len(known))], ", ")))
+			unknown, question.ListNames(known)))
 	}
 	noRoom, err := s.store.Add(kept)
 	if err != nil {

@@ -41,7 +41,7 @@ func (m *manifest) offer() offer {
 type receipt struct {
 	Offers   []offer `json:"offers"`    // the receiver's own list
 	Fetching bool    `json:"fetching"`  // the receiver still wants one of the sender's offers
-	HasYours bool    `json:"has_yours"` // the receiver has the sender's current copy
+	HasYours bool    `json:"has_yours"` // the receiver has the sender's current copy on disk
 }
 
 // told records the offers that this node last sent to a member. A member that restarts loses them, and must get them again.
@@ -136,7 +136,7 @@ func (e *exchange) serveOffers() {
 		}
 		e.hear(from, offers)
 		r := receipt{Offers: e.offers(), Fetching: len(e.wanted(from)) > 0}
-		if p := e.copies.snapshot()[from].parcel; p != nil {
+		if p := e.copies.snapshot()[from].parcel; p != nil && e.copies.isStored(from) {
 			r.HasYours = slices.ContainsFunc(offers, func(o offer) bool { return o.Owner == from && o.Edition == p.edition() })
 		}
 		return json.Marshal(r)

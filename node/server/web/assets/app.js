@@ -17,6 +17,7 @@ import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
 import { showMarks } from "./marks.js";
 import { makeRanking } from "./ranking.js";
+import { offerRejoining } from "./rejoin.js";
 import { offerReports } from "./report.js";
 import { showOwnScoreboard } from "./scoreboard.js";
 import { changeEnded } from "./settings.js";
@@ -31,6 +32,7 @@ const show = {
     document.body.classList.toggle("alone", news.members.length === 1);
     showInvitation(news);
     showMembers(news);
+    offerRejoining(Boolean(news.link_outdated));
     showTunnel(news.tunnel_problem);
     tellOfTable(news.new_table);
     showComparison();

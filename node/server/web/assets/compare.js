@@ -26,7 +26,7 @@ function show({ differences, columns }) {
     showComparison();
   };
   fill("compared",
-    banner(warnings(found.map((difference) => difference.text))) ?? el("p", null, "Nothing looks wrong."),
+    banner(warnings(found.map((difference) => difference.text))) ?? el("p", { class: "all-clear" }, "Nothing looks wrong."),
     el("dl", null, chosen.map(showColumn)),
     chosen.length + found.length < columns.length + differences.length &&
       el("button", { type: "button", class: "chip", onclick: showAll }, "Show all"));

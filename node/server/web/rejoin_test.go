@@ -1,0 +1,52 @@
+//go:build full
+
+package web_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+)
+
+func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
+	teacher, ana := newPerson(t), newPerson(t)
+	teacher.ready()
+	teacher.press("#welcome-data", kb.Enter)
+	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
+	teacher.wait(hasFocus("#preview-title"))
+	teacher.arrowTo("#preview-label", "Survived")
+	teacher.see("#preview-rows th.predicted", "Survived")
+	teacher.press("#learn", kb.Enter)
+	teacher.seeAfterReload("predicts Survived")
+	teacher.wait(hasFocus("#data-outcome"))
+	teacher.press("#team-hand-out input", " ")
+	teacher.wait(hasFocus("#team-hand-out-invite"))
+	teacher.copyInvitation("#invite")
+	ana.join("#welcome-join", "ana")
+	ana.seeAfterReload("ana predicts Survived")
+
+	const members, buttons = `document.querySelectorAll("#members .state.is-on").length`, `document.querySelectorAll("#members button").length`
+	teacher.wait(members + ` === 2 && ` + buttons + ` === 1`)
+	ana.wait(members + ` === 2 && ` + buttons + ` === 0`)
+
+	// The route still removes her, as it does for the web UI of an earlier release.
+	ana.eval(`{
+		const headers = { Authorization: "Bearer " + sessionStorage.getItem("password") };
+		fetch("/members", { headers }).then((reply) => reply.json()).then((team) => fetch("/members/" + team.teacher + "/remove", { method: "POST", headers }));
+		""
+	}`)
+	teacher.click("#to-team")
+	teacher.wait(`!document.getElementById("link-outdated").hidden`)
+	teacher.holds(`!document.body.innerText.includes("Nothing looks wrong")`)
+	teacher.look("removed-teacher")
+
+	ana.wait(members + ` === 1`)
+	ana.copyInvitation("#invite")
+	teacher.press("#rejoin", kb.Enter)
+	teacher.wait(hasFocus("#join-line"))
+	teacher.pasteHere()
+	teacher.keys(kb.Enter)
+	teacher.wait(`document.getElementById("link-outdated").hidden`)
+	ana.wait(members + ` === 2 && ` + buttons + ` === 0`)
+}
