@@ -202,6 +202,8 @@ def _in_place_of_early_stopping(part: Any) -> dict[str, Any]:
         return {}
     params = part.get_params(deep=False)
     no_stop = {name: None for name, value in params.items() if name.startswith("early_stopping") and value}
+    if library == "catboost":  # its default learning rate depends on the number of iterations
+        no_stop["eta" if "eta" in params else "learning_rate"] = part.learning_rate_
     return {**no_stop, **dict.fromkeys(ROUNDS.intersection(params) or ["iterations"], rounds)}
 
 

@@ -1,6 +1,7 @@
 """Clones of boosted and frozen models, which give a node its out-of-fold predictions."""
 
 import pathlib
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -28,9 +29,17 @@ Y = (NUMBERS > 0).astype(int)
 VALIDATION = [(X[150:], Y[150:])]
 
 
+def own_score(node: caucus.Node) -> Any:
+    """Wait for the clones, and return the node's line on the scoreboard."""
+    deadline = time.monotonic() + 300
+    while not (members := node.evaluate()["members"]):
+        assert time.monotonic() < deadline, "the clones have not finished"
+        time.sleep(0.1)
+    return members[0]
+
+
 def scored_rows(node: caucus.Node) -> int:
-    (own,) = node.ask("/evaluate")["members"]
-    return int(own["counted"])
+    return int(own_score(node)["counted"])
 
 
 def stopped_xgboost() -> Any:
@@ -42,7 +51,8 @@ def stopped_xgboost() -> Any:
 def stopped_lightgbm() -> Any:
     import lightgbm
 
-    return lightgbm.LGBMClassifier(n_estimators=400, early_stopping_rounds=5).fit(X[:150], Y[:150], eval_set=VALIDATION)
+    model = lightgbm.LGBMClassifier(n_estimators=400, early_stopping_rounds=5)
+    return model.fit(X[:150], Y[:150], eval_X=X[150:], eval_y=Y[150:])
 
 
 def stopped_catboost() -> Any:
@@ -116,5 +126,5 @@ def test_a_frozen_transformer_is_searched_for_leakage() -> None:
 def test_a_frozen_model_has_no_rank(share: Share) -> None:
     with pytest.warns(UserWarning, match="is frozen"):
         node = share(frozen(RandomForestClassifier(10, random_state=0)), X, Y, held_out=None)
-        (own,) = node.ask("/evaluate")["members"]
+        own = own_score(node)
     assert "rank" not in own

@@ -68,8 +68,10 @@ def check_copy(share: Share, model: Any, train: Any, test: pandas.DataFrame) -> 
     votes = votes_of_copy(share, model.fit(train, y), train, y, test)
     if is_classifier(model):
         probabilities = [[vote["probabilities"][str(label)] for label in model.classes_] for vote in votes]
-        numpy.testing.assert_allclose(probabilities, model.predict_proba(test), atol=1e-4)
-        assert [int(vote["label"]) for vote in votes] == model.predict(test).tolist()
+        expected = model.predict_proba(test)
+        numpy.testing.assert_allclose(probabilities, expected, atol=1e-5)
+        chosen = [row[int(vote["label"])] for row, vote in zip(expected, votes)]
+        numpy.testing.assert_allclose(chosen, expected.max(axis=1), rtol=1e-12)  # rounding breaks an exact tie
     else:
         numpy.testing.assert_allclose([vote["prediction"] for vote in votes], model.predict(test), atol=1e-4)
 
@@ -169,7 +171,7 @@ def test_other_data_frames(share: Share, library: str) -> None:
     import pyarrow
 
     convert = polars.from_pandas if library == "polars" else pyarrow.table
-    columns = make_column_transformer((OneHotEncoder(), ["city"]), ("passthrough", NUMERIC))
+    columns = make_column_transformer((OneHotEncoder(), ["city"]), (StandardScaler(), NUMERIC))
     model = make_pipeline(columns, ensemble.RandomForestRegressor(**SMALL)).fit(convert(TRAIN), NUMBERS)
     votes = votes_of_copy(share, model, convert(TRAIN), NUMBERS, TEST)
     numpy.testing.assert_allclose([vote["prediction"] for vote in votes], model.predict(convert(TEST)), atol=1e-4)
