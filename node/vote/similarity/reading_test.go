@@ -53,7 +53,7 @@ func TestTeammatesHelpToReadACell(t *testing.T) {
 		{"%d", "%d%%", "%d%%", "1%", "1"},
 	} {
 		k := teamWith(t, written(test.own), written(test.second), written(test.third))
-		if got := k.RowsFor(0, about(test.asked))[0][0]; got != ml.Parse(test.want) {
+		if got := k.RowsFor(0, about(test.asked))[0][0]; got.Parsed() != ml.Parse(test.want) {
 			t.Errorf("%+v: it gets %q", test, got)
 		}
 	}
