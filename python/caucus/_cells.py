@@ -20,8 +20,8 @@ from ._frames import column_names, is_frame, library_of
 DAY_FIRST = re.compile(r"^(\d\d?)\. ?(0?[1-9]|1[0-2])\. ?(\d{4})")  # pandas would take 11.05.2023 for November
 UTC_OFFSET = re.compile(r"(:\d\d(?:\.\d+)?[+-]\d\d)(\d\d)$")  # Python 3.10 needs a colon in it
 MISSING = {  # as table.IsMissing in ml/table
-    "", "?", "na", "n/a", "nan", "-nan", "null", "\\n", "<na>", "#n/a", "#na", "#n/a n/a", "#value!", "#ref!", "#div/0!",
-    "#name?", "#num!", "#null!", "#calc!", "#spill!", "#field!", "#error!", "#nv", "#wert!",
+    "", "?", "na", "n/a", "nan", "-nan", "null", "\\n", "<na>", "#n/a", "#na", "#n/a n/a", "#value!", "#ref!",
+    "#div/0!", "#name?", "#num!", "#null!", "#calc!", "#spill!", "#field!", "#error!", "#nv", "#wert!",
 }
 TRUTH = {"true": 1, "false": 0}
 

@@ -50,7 +50,7 @@ def make_tables(random: np.random.Generator) -> tuple[pd.DataFrame, pd.DataFrame
         "float32": random.normal(size=count).astype("float32"),
         "bool": choice([True, False]),
         "missing": choice([1.125, 2.375, -4.625, np.nan]),
-        "newly_missing": pd.Series(random.normal(size=count).round(2)).mask(is_newly_missing),
+        "newly_missing": pd.Series(random.integers(-300, 300, count) / 100).mask(is_newly_missing),
         "nullable_int": choice([1, 2, 30, None], "Int64"),
         "nullable_bool": choice([True, False, None], "boolean"),
         "category": choice(["S", "M", "L"], pd.CategoricalDtype(["S", "M", "L"])),
