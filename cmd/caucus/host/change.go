@@ -197,9 +197,11 @@ func (h *runner) setProgress(what string, part float64) {
 // rows, by joining another team or by predicting something else. Otherwise it returns "".
 func (h *runner) leftBehind(ctx context.Context, request configs.Request, links []identity.Link, last *configs.Last) string {
 	var left []string
-	if n := len(last.Teammates); n == 1 {
+	switch n := len(last.Teammates); {
+	case len(links) > 0 && h.node.Members(ctx).LinkOutdated: // a new link is the way back to them
+	case n == 1:
 		left = append(left, "your teammate "+last.Teammates[0].Name)
-	} else if n > 1 {
+	case n > 1:
 		left = append(left, fmt.Sprintf("your %d teammates", n))
 	}
 	if last.Labelled {

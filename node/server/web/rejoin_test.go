@@ -31,11 +31,11 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 	ana.wait(members + ` === 2 && ` + buttons + ` === 0`)
 
 	// The route still removes her, as it does for the web UI of an earlier release.
-	ana.eval(`{
+	ana.eval(`(() => {
 		const headers = { Authorization: "Bearer " + sessionStorage.getItem("password") };
 		fetch("/members", { headers }).then((reply) => reply.json()).then((team) => fetch("/members/" + team.teacher + "/remove", { method: "POST", headers }));
-		""
-	}`)
+		return "";
+	})()`)
 	teacher.click("#to-team")
 	teacher.wait(`!document.getElementById("link-outdated").hidden`)
 	teacher.holds(`!document.body.innerText.includes("Nothing looks wrong")`)
