@@ -232,7 +232,8 @@ func showAnyone(c api.Consensus) {
 
 // noVotesError returns an error if every member failed. If a model abstains, "unsure" is a valid answer.
 func noVotesError(c api.Consensus) error {
-	if slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return api.Responded(v.Outcome, v.Down) }) {
+	responded := func(v api.Vote) bool { return api.Responded(v.Outcome, v.Down) }
+	if len(c.Votes) == 0 || slices.ContainsFunc(c.Votes, responded) {
 		return nil
 	}
 	return terminal.WithCode(terminal.ExitNoQuorum, batch.ErrNoVotes)

@@ -60,7 +60,7 @@ func (j *job) showWaiting(waited time.Duration) {
 // An abstention is no failure: the next chunk may have rows that the model accepts.
 func checkVotes(votes []api.BatchVote) error {
 	responded := func(v api.BatchVote) bool { return api.Responded(v.Outcome, v.Down) }
-	if slices.ContainsFunc(votes, responded) {
+	if len(votes) == 0 || slices.ContainsFunc(votes, responded) {
 		return nil
 	}
 	var reasons []string
