@@ -251,8 +251,8 @@ func TestAnEditLeavesTheClassAlone(t *testing.T) {
 }
 
 func TestRewrittenLabelsCostNoMark(t *testing.T) {
-	for _, edit := range []string{"case", "swap"} {
-		t.Run(edit, func(t *testing.T) {
+	for name, edits := range map[string]string{"case": "ana edits case\nana edits delete", "swap": "ana edits swap"} {
+		t.Run(name, func(t *testing.T) {
 			play(t, `
 				all have labels ids three-classes
 				ana types data=own hand-out=true model=linear
@@ -260,8 +260,7 @@ func TestRewrittenLabelsCostNoMark(t *testing.T) {
 				cy types join=ana model=tree
 				all calm
 				bo stops
-				ana edits `+edit+`
-				ana edits delete
+				`+edits+`
 				ana types hand-out=true
 			`)
 		})

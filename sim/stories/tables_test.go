@@ -35,7 +35,7 @@ func (s spelling) of(answer string) string {
 		answer = strings.NewReplacer("no", "maybe", "maybe", "no").Replace(answer)
 	}
 	if s.isCapital {
-		answer = strings.Replace(answer, "no", "No", 1)
+		answer = strings.Replace(answer, "yes", "Yes", 1)
 	}
 	return answer
 }
