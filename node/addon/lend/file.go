@@ -83,7 +83,7 @@ func ReadFile(packed []byte) (*Parcel, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the file cannot be used: %w. Ask for it again", err)
 	}
-	p.memory = MemoryOf(p.file, maxMailed)
+	p.unpacked = unpackedSize(p.file, maxMailed)
 	return p, nil
 }
 
@@ -93,7 +93,7 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 	seed := sha256.Sum256(append(sumOf(file), name...))
 	card.Lends, card.Credit, card.Kind = true, nil, reach.Printable(card.Kind, 64)
 	m := &manifest{Name: reach.Printable(name, 64), Time: saved, Card: card, owner: identity.KeyFromSeed(seed[:]).ID()}
-	return &Parcel{manifest: m, file: file, model: model, memory: MemoryOf(file, maxMailed)}
+	return &Parcel{manifest: m, file: file, model: model, unpacked: unpackedSize(file, maxMailed)}
 }
 
 // Trained makes a parcel of a model file that "caucus train" saved.
@@ -113,7 +113,7 @@ const maxMailed = 8 * maxSize
 func CheckRoom(mailed []*Parcel) error {
 	var total int64
 	for _, p := range mailed {
-		total += max(p.memory, int64(len(p.file))) + int64(len(p.votes))
+		total += max(p.unpacked, int64(len(p.file))) + int64(len(p.votes))
 	}
 	switch {
 	case len(mailed) > MaxCopies:

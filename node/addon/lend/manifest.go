@@ -101,7 +101,7 @@ type Parcel struct {
 	votes []byte   // see heldout.Votes.Seal
 	model ml.Model // the model loaded from file
 
-	memory int64 // estimated size of model in bytes; set only for mailed files
+	unpacked int64 // size of file after decompression; set only for mailed files
 }
 
 // load checks the parts against the manifest's hashes, and sets p.model. old is the owner's previous copy, or nil. If old has

@@ -82,13 +82,16 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 }
 
 // isTooLarge reports whether file exceeds maxSize when uncompressed.
-func isTooLarge(file []byte) bool {
+func isTooLarge(file []byte) bool { return unpackedSize(file, maxSize) > maxSize }
+
+// unpackedSize returns the size of a model file after decompression. It stops counting above limit.
+func unpackedSize(file []byte, limit int64) int64 {
 	z, err := gzip.NewReader(bytes.NewReader(file))
 	if err != nil {
-		return len(file) > maxSize // the file is not compressed
+		return int64(len(file)) // the file is not compressed
 	}
-	size, _ := io.Copy(io.Discard, io.LimitReader(z, maxSize+1)) // ignore the error: loading the model reports damage
-	return size > maxSize
+	size, _ := io.Copy(io.Discard, io.LimitReader(z, limit+1)) // ignore the error: loading the model reports damage
+	return size
 }
 
 // CheckSpeed returns an error if m fails on trialRows example rows, or takes longer than trialTime.
