@@ -64,6 +64,7 @@ class Process:
         self.program = program
         self.env = {name: value for name, value in os.environ.items() if not name.startswith("CAUCUS_")}
         self.env.update(NO_TELEMETRY, HOME=str(folder), CAUCUS_STATE_DIR=str(folder / "state"))
+        self.env.pop("PYTHONDONTWRITEBYTECODE", None)  # a server's workers would each compile its packages again
         self.env["PATH"] = f"{program.parent}{os.pathsep}{os.environ['PATH']}"
         with open(folder / "log", "w") as log:
             self.process = psutil.Popen(

@@ -15,7 +15,7 @@ READY_PATHS = {
     "flask": ["/numbers?feature0=1&feature1=1&feature2=1"],
     "fastapi": ["/openapi.json"],
     "mlflow": ["/ping"],
-    "gradio": ["/gradio_api/startup-events"],
+    "gradio": ["/config"],
     "bentoml": ["/readyz"],
     "mlserver": ["/v2/models/mixed/ready", "/v2/models/numbers/ready"],
     "kserve": ["/v2/models/mixed/ready"],

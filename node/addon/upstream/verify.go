@@ -3,6 +3,7 @@ package upstream
 import (
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -69,7 +70,7 @@ func (s *Server) ignoresInvalidRow(ctx context.Context, f *candidate) bool {
 	return err == nil && len(f.answers) > 0 && reflect.DeepEqual(a, f.answers[0])
 }
 
-// probeRows returns rows that should get different predictions: training rows if possible, or else mixed extreme values.
+// probeRows returns rows that should get different predictions: training rows if possible, or else a mix of extremes and midpoints.
 func (s *Server) probeRows(card ml.Card) []ml.Row {
 	rows := s.trainingTrial(card, probeRows).rows
 	extremes, random := samples(card.Columns), rand.New(rand.NewPCG(1, 2))
@@ -78,7 +79,7 @@ func (s *Server) probeRows(card ml.Card) []ml.Row {
 		for j, c := range card.Columns {
 			row[j] = extremes[random.IntN(2)][j]
 			if c.Min < c.Max && c.Date == "" && random.IntN(3) == 0 {
-				row[j] = ml.Number(c.Typical)
+				row[j] = ml.Number(c.Min + math.Floor((c.Max-c.Min)/2))
 			}
 		}
 		rows = append(rows, row)

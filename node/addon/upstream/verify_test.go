@@ -103,7 +103,7 @@ func TestARemoteServerIsVerifiedWithoutTrainingRows(t *testing.T) {
 		var rows atomic.Int32
 		url := t.Local.Serve(":0", waitApp("feature1", func(x float64) string {
 			rows.Add(1)
-			if x != wait.Min && x != wait.Max && x != wait.Typical {
+			if x != wait.Min && x != wait.Max && x != (wait.Min+wait.Max)/2 {
 				t.Errorf("the server got the value %v of a training row", x)
 			}
 			return scoredModel(50, true)(x)
