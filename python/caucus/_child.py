@@ -30,7 +30,7 @@ class Child:
             start_new_session=True,  # so that interrupting a cell does not stop it
             creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
         )
-        if hasattr(os, "register_at_fork"):  # worker processes must not hold that end
+        if self.process.stdin and hasattr(os, "register_at_fork"):  # worker processes must not hold that end
             os.register_at_fork(after_in_child=self.process.stdin.close)
 
     def started(self, *lines: Any, more: Iterable[Any] = ()) -> Any:

@@ -70,7 +70,7 @@ def _like_rows(answers: Any, own: Any) -> Any:
 def answer(model: Any, asked: Any) -> list[Any]:
     """Return the answers, the probabilities and the labels of a clone."""
     shares = model.predict_proba(asked) if hasattr(model, "predict_proba") else None
-    said = [model.predict(asked), shares, getattr(model, "classes_", [])]
+    said: list[Any] = [model.predict(asked), shares, getattr(model, "classes_", [])]
     return [x.tolist() if hasattr(x, "tolist") else x for x in said]
 
 

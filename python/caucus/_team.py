@@ -108,7 +108,8 @@ class Team:
         found = subprocess.run([program(), "invite", "--page"], capture_output=True, encoding="utf-8")
         if found.returncode:
             raise RuntimeError(sentence(found.stderr))
-        return Node(*found.stdout.strip().split("/#password="))
+        url, _, password = found.stdout.strip().partition("/#password=")
+        return Node(url, password)
 
     def get_params(self, deep: bool = True) -> dict[str, Any]:  # this and the rest is for scikit-learn's tools
         takes = inspect.signature(type(self).__init__).parameters  # a subclass may take fewer, or more
