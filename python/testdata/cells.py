@@ -158,7 +158,7 @@ class Cells(unittest.TestCase):
     def test_share_names_the_column_that_does_not_arrive(self) -> None:
         for values, change in [
             ([1.0, numpy.inf, numpy.nan], "inf arrives as nan"),
-            (["a", "", None], "'' arrives as None"),
+            (["a", "", None], f"'' arrives as {pandas.Series(['a', None])[1]}"),  # pandas 3 stores None as nan
             ([2**70, 2**70 + 1, 5], "1180591620717411303425 arrives as 1180591620717411303424"),
         ]:
             X = pandas.DataFrame({"fine": 1, "odd": column(values)})

@@ -123,7 +123,8 @@ class Contest(unittest.TestCase):
             model = LogisticRegression(max_iter=1000).fit(made, Y)
             with self.subTest(prepare.__name__), caucus.share(model, TRAIN, Y, prepare=prepare) as node:
                 alone = [node.ask("/predict", {"instances": [row]})["probabilities"][0] for row in rows]
-                self.assertEqual(node.ask("/predict", {"instances": rows * 5})["probabilities"], alone * 5)
+                batched = node.ask("/predict", {"instances": rows * 5})["probabilities"]
+                numpy.testing.assert_allclose(batched, alone * 5, atol=1e-12, rtol=0)  # BLAS rounds by batch size
                 known = caucus.Classifier().predict_proba(TRAIN[:20])
                 numpy.testing.assert_allclose(known, model.predict_proba(made[:20]), atol=0.01)
 

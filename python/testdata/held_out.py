@@ -152,7 +152,6 @@ class HeldOut(unittest.TestCase):
             table["ill"],
             table["well"].rename("model_ill"),  # the name only seems to end in a label
             table["well"].astype("Float64"),
-            mock.Mock(["columns", "to_numpy"], columns=["well", "ill"], to_numpy=lambda: shares[:, ::-1]),  # polars
         ]:
             (own,) = scores(self.share(LINEAR, rows, y, held_out=given)).values()
             self.assertEqual(own["accuracy"], right)

@@ -121,7 +121,7 @@ class Columns(unittest.TestCase):
             (lambda rows: rows.day % 7 == 6, ""),
             (lambda rows: rows.street.str.endswith(("1", "2")), ""),
             (lambda rows: rows.city.map(abroad), ""),
-            (lambda rows: (rows.time.dt.dayofweek > 4) & (rows.time.dt.year > 2020), ""),
+            (lambda rows: (rows.time.dt.day_of_week > 4) & (rows.time.dt.year > 2020), ""),
             (lambda rows: rows.time.map(by_time), "made"),
             (lambda rows: rows.day.map(by_day), "made"),
             (lambda rows: rows.street.map(by_street), "made"),
@@ -141,7 +141,7 @@ class MeanOfStreet(BaseEstimator, TransformerMixin):
         return rows[["a"]].assign(street=rows.street.map(self.means_).fillna(0.5))
 
 
-class Frozen(BaseEstimator, ClassifierMixin):
+class Frozen(ClassifierMixin, BaseEstimator):
     """A hand-written wrapper: each clone keeps the fitted model."""
 
     kept = DecisionTreeClassifier(random_state=0).fit(X[["a", "b"]], Y)
