@@ -11,6 +11,7 @@ from ._cells import names_of, plain, rows_of
 # skl2onnx 1.20 imports these classes, only to list them as convertible. scikit-learn 1.10 has removed them.
 REMOVED_CLASSES = ("PassiveAggressiveClassifier", "PassiveAggressiveRegressor")
 
+MISSING_GOES_LEFT = "nodes_missing_value_tracks_true"  # an attribute of ONNX's tree ensembles
 MISSING_STRING = ""  # what a node feeds to a string input whose value is missing
 
 
@@ -97,7 +98,21 @@ def _convert_trees(scope: Any, operator: Any, container: Any) -> None:
     goes_left = [tree.missing_go_to_left.astype(bool) & (tree.children_left >= 0) for tree in trees]
     for ensemble in _attributes(nodes, "TreeEnsemble"):
         ids = zip(ensemble["nodes_treeids"].ints, ensemble["nodes_nodeids"].ints)
-        ensemble["nodes_missing_value_tracks_true"].ints[:] = [int(goes_left[tree][node]) for tree, node in ids]
+        ensemble[MISSING_GOES_LEFT].ints[:] = [int(goes_left[tree][node]) for tree, node in ids]
+
+
+def _convert_histogram_boosting(scope: Any, operator: Any, container: Any) -> None:
+    """Write the branches of missing values as integers. skl2onnx mixes in Booleans, which protobuf 7 rejects."""
+    add_node = container.add_node
+
+    def add_node_with_integers(*args: Any, **attributes: Any) -> None:
+        if MISSING_GOES_LEFT in attributes:
+            attributes[MISSING_GOES_LEFT] = list(map(int, attributes[MISSING_GOES_LEFT]))
+        add_node(*args, **attributes)
+
+    container.add_node = add_node_with_integers
+    _convert(scope, operator, container)
+    container.add_node = add_node
 
 
 def _convert_imputer(scope: Any, operator: Any, container: Any) -> None:
@@ -143,6 +158,8 @@ CONVERTERS = {
     "ExtraTreesRegressor": _convert_trees,
     "RandomForestClassifier": _convert_trees,
     "RandomForestRegressor": _convert_trees,
+    "HistGradientBoostingClassifier": _convert_histogram_boosting,
+    "HistGradientBoostingRegressor": _convert_histogram_boosting,
     "SimpleImputer": _convert_imputer,
     "OneHotEncoder": _convert_one_hot_encoder,
     "OrdinalEncoder": _convert_ordinal_encoder,

@@ -1,13 +1,13 @@
 """Clones of boosted and frozen models, which give a node its out-of-fold predictions."""
 
 import pathlib
-import time
 from collections.abc import Callable
 from typing import Any
 
 import numpy
 import pandas
 import pytest
+from customers import own_score
 from sklearn.base import clone
 from sklearn.calibration import CalibratedClassifierCV
 from sklearn.ensemble import RandomForestClassifier, VotingClassifier
@@ -24,18 +24,9 @@ pytestmark = pytest.mark.current
 Share = Callable[..., caucus.Node]
 RANDOM = numpy.random.default_rng(1)
 X = pandas.DataFrame(RANDOM.normal(size=(200, 2)).round(3), columns=["a", "b"])
-NUMBERS = X.a + RANDOM.normal(size=200)
+NUMBERS = (X.a + RANDOM.normal(size=200)).rename("outcome")
 Y = (NUMBERS > 0).astype(int)
 VALIDATION = [(X[150:], Y[150:])]
-
-
-def own_score(node: caucus.Node) -> Any:
-    """Wait for the clones, and return the node's line on the scoreboard."""
-    deadline = time.monotonic() + 300
-    while not (members := node.evaluate()["members"]):
-        assert time.monotonic() < deadline, "the clones have not finished"
-        time.sleep(0.1)
-    return members[0]
 
 
 def scored_rows(node: caucus.Node) -> int:
