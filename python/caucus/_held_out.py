@@ -202,8 +202,9 @@ def _in_place_of_early_stopping(part: Any) -> dict[str, Any]:
         return {}
     params = part.get_params(deep=False)
     no_stop = {name: None for name, value in params.items() if name.startswith("early_stopping") and value}
-    if library == "catboost":  # its default learning rate depends on the number of iterations
+    if library == "catboost":  # these defaults depend on the number of iterations
         no_stop["eta" if "eta" in params else "learning_rate"] = part.learning_rate_
+        no_stop["leaf_estimation_iterations"] = part.get_all_params()["leaf_estimation_iterations"]
     return {**no_stop, **dict.fromkeys(ROUNDS.intersection(params) or ["iterations"], rounds)}
 
 
