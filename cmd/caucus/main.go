@@ -18,6 +18,7 @@ import (
 	"strings"
 	"syscall"
 	"time"
+	_ "time/tzdata" // for the time zones in Parquet files: Windows and the Docker image have no database
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
