@@ -26,20 +26,32 @@ type converter struct {
 	inputs  []ml.Input
 }
 
-// converter uses the types that the server declares, and otherwise those of the training table.
 func (s *Server) converter(f *candidate) converter {
 	c := converter{format: f, columns: s.cardOf(f).Columns}
 	for j, column := range c.columns {
-		var in ml.Input
-		if !f.parsed && !is[caucus](f) {
-			in = s.inferredInput(column)
-		}
-		if in.Type == ml.TypeBool && is[query](f) {
-			in.Type = ml.TypeString // a URL has no Booleans, so use the table's spelling
-		}
-		c.inputs = append(c.inputs, f.declaredInput(j, in))
+		c.inputs = append(c.inputs, s.input(f, j, column, f.isParsed(column)))
 	}
 	return c
+}
+
+// input returns the type that the server declares for column j. Otherwise it is that of the training table, unless parsed is set.
+func (s *Server) input(f *candidate, j int, column ml.Column, parsed bool) ml.Input {
+	var in ml.Input
+	if !parsed && !is[caucus](f) {
+		in = s.inferredInput(column)
+	}
+	if in.Type == ml.TypeBool && is[query](f) {
+		in.Type = ml.TypeString // a URL has no Booleans, so use the table's spelling
+	}
+	return f.declaredInput(j, in)
+}
+
+// isParsed reports whether a column is sent as its parsed value, such as 60 for "60 months".
+func (f *candidate) isParsed(c ml.Column) bool {
+	if parsed, ok := f.parsedColumns[c.Name]; ok {
+		return parsed
+	}
+	return f.parsed
 }
 
 // inferredInput returns a column's type in the training table or, without one, in the model card.
@@ -99,14 +111,20 @@ func (c converter) row(row ml.Row) ([]any, error) {
 }
 
 func (c converter) value(j int, v ml.Value) (any, error) {
+	column := c.columns[j]
+	return c.inputs[j].Convert(c.format.cell(column, v, c.format.isParsed(column)))
+}
+
+// cell returns the part of v that this format converts: its original text, its parsed value, or both.
+func (f *candidate) cell(c ml.Column, v ml.Value, parsed bool) ml.Value {
 	_, isBool := v.Bool()
-	switch f := c.format; {
-	case is[caucus](f) && c.columns[j].Text:
-		v = ml.Text(v.Original()) // only a notebook itself knows all its categories, and whether NA is one
-	case f.parsed, isBool && (is[query](f) || is[caucus](f)):
-		v = v.Parsed()
+	switch {
+	case is[caucus](f) && c.Text:
+		return ml.Text(v.Original()) // only a notebook itself knows all its categories, and whether NA is one
+	case parsed, isBool && (is[query](f) || is[caucus](f)):
+		return v.Parsed()
 	}
-	return c.inputs[j].Convert(v)
+	return v
 }
 
 // askOne converts a row, and returns the server's answer to it.

@@ -22,7 +22,7 @@ func TestAnAppGetsTheTypesOfItsTable(t *testing.T) {
 	for _, c := range []struct{ accepts, want string }{
 		{`"term":`, `{"owner":false,"term":"60 months","zip":"01067"}`},
 		{`term=`, `owner=false&term=60+months&zip=01067`},
-		{`"zip":1`, `{"owner":"false","term":60,"zip":1067}`}, // this app needs the numbers parsed
+		{`"zip":1`, `{"owner":"false","term":"60 months","zip":1067}`}, // this app needs the zip code parsed
 	} {
 		var last atomic.Value
 		app := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -39,6 +39,40 @@ func TestAnAppGetsTheTypesOfItsTable(t *testing.T) {
 		row := ml.Row{ml.ParseCell("false"), ml.ParseCell("60 months"), ml.ParseCell("01067")}
 		if _, err := m.Predict(t.Context(), m.Card().ReadTexts([]ml.Row{row})); err != nil || last.Load() != c.want {
 			t.Errorf("the app got %v, want %s; %v", last.Load(), c.want, err)
+		}
+	}
+}
+
+func TestEachColumnGetsTheFormThatTheAppUnderstands(t *testing.T) {
+	csv := "owner,term,zip,target\n"
+	for i := range 90 {
+		csv += fmt.Sprintf("%t,%d months,0%d,%d\n", i%2 == 0, 36+i%3*12, 1067+i%5%2, i%4)
+	}
+	for _, c := range []struct {
+		known   []string
+		refuses string
+	}{
+		{[]string{`"owner":true`, `"term":"60 months"`, `"zip":"01067"`}, "null"},
+		{[]string{`"owner":true`, `"term":"60 months"`, `"zip":1067`}, "null"}, // as pandas.read_csv reads the table
+		{[]string{`"owner":"true"`, `"term":60`, `"zip":1067`}, "null"},        // as release 0.7.0 sends it
+		{[]string{`"owner":true`, `"term":60`, `"zip":"01067"`}, "months"},
+	} {
+		app := serve(t, func(w http.ResponseWriter, r *http.Request) { // it predicts how many values it knows
+			body, _ := io.ReadAll(r.Body)
+			if !strings.HasPrefix(string(body), `{"owner":`) || strings.Contains(string(body), c.refuses) {
+				w.WriteHeader(http.StatusBadRequest)
+				return
+			}
+			known := 0
+			for _, value := range c.known {
+				known += strings.Count(string(body), value)
+			}
+			fmt.Fprint(w, known)
+		})
+		m := mustOpen(t, app.URL, optionsFor(t, csv))
+		row := ml.Row{ml.ParseCell("true"), ml.ParseCell("60 months"), ml.ParseCell("01067")}
+		if got, err := m.Predict(t.Context(), m.Card().ReadTexts([]ml.Row{row})); err != nil || got[0].Label != 3 {
+			t.Errorf("%s: got %+v, %v; want all 3 values known", c.known, got, err)
 		}
 	}
 }

@@ -34,6 +34,8 @@ type verification struct {
 	ignoresRow  bool
 	order       verdict     // on the columns that are sent by position
 	betterOrder []ml.Column // for wrongOrder, if one was found
+
+	parsedColumns map[string]bool // overrides candidate.parsed, by column name; see verifyTypes
 }
 
 // verify completes f.verification.
@@ -44,6 +46,9 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
 	defer cancel()
 	isFast := f.latency < slowRequest
+	if isFast {
+		s.verifyTypes(ctx, f)
+	}
 	f.ignoresRow = f.fields == nil && allEqual(f.answers) && s.ignoresInvalidRow(ctx, f)
 	if isFast && (f.ignoresRow || slices.ContainsFunc(f.answers, answer.hasLabelAndScores)) {
 		for _, row := range s.probeRows(s.cardOf(f)) {
