@@ -171,10 +171,16 @@ func DroppedByAny(nodes []*Last, columns []string) (dropped []string) {
 	return dropped
 }
 
-// hasTableOf reports whether both settings name the same table or, without one, the same model file. An exact copy, such as
-// an upload, counts as the same.
+// hasTableOf reports whether both settings name the same table or, if one has none, the same model file.
 func (s Settings) hasTableOf(other Settings) bool {
-	pathA, pathB := cmp.Or(s["data"], s["model-file"]), cmp.Or(other["data"], other["model-file"])
+	if s["data"] != "" && other["data"] != "" {
+		return IsSameFile(s["data"], other["data"])
+	}
+	return IsSameFile(s["model-file"], other["model-file"])
+}
+
+// IsSameFile reports whether two paths lead to one file, or to exact copies, such as a table and its upload.
+func IsSameFile(pathA, pathB string) bool {
 	a, errA := os.Stat(pathA)
 	b, errB := os.Stat(pathB)
 	switch {

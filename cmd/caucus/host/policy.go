@@ -46,6 +46,10 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs
 	if err := h.makeCopy(ctx, d, settings); err != nil || d.LentCopy == nil {
 		return err
 	}
+	if d.Table == nil && len(settings.Drop) > 0 && d.Policy.Dropped == nil { // with a table, a typo is an error
+		const text = "the model has no feature %s to drop. The copy has: %s"
+		h.note(d, fmt.Sprintf(text, question.ListNames(settings.Drop), question.ListNames(d.sharedColumns(settings.Groups))))
+	}
 	if names := configs.DroppedByAny(others, d.sharedColumns(settings.Groups)); names != nil {
 		drop := configs.Settings{"drop": shell.Columns(append(names, settings.Drop...))}
 		h.note(d, "the copy has columns that a node of yours drops. To keep them here, lend or export again with"+resume.AsTyped(drop))
@@ -168,7 +172,9 @@ func (d *draft) countHidden(ctx context.Context, settings configs.Model, contest
 	if d.Table == nil || settings.IsForeign { // the class has a handed-out table anyway
 		return n
 	}
-	return max(n, contest.CountHidden(d.tableRows(settings.Sheet)))
+	rows := d.tableRows(settings.Sheet)
+	rows.IsSource = configs.IsSameFile(d.File, path) && settings.Sheet == sheet
+	return max(n, contest.CountHidden(rows))
 }
 
 // tableRows returns the rows of d.Table. It prefers the file, which also has ids, but a pipe cannot be read twice.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"regexp"
 	"slices"
@@ -198,6 +199,41 @@ func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
 		teacher.start("--name=second", teacher.path("plants.csv"), "--model=tree", "--lend").want(409, "", "GET /export", "")
 		teacher.start("--name=second", yesTo(teacher.Terminal()))
 		teacher.start("--name=second").want(200, "", "GET /export", "")
+	})
+}
+
+func TestAnEditedTableWithManyEqualRowsKeepsItsHiddenRows(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		lines, random := []string{"a,b,c,d,e,label"}, rand.New(rand.NewPCG(1, 2))
+		for range 300 {
+			line := ""
+			for range 5 {
+				line += []string{"low,", "mid,", "high,"}[random.IntN(3)]
+			}
+			lines = append(lines, line+[]string{"no", "yes"}[random.IntN(2)])
+		}
+		ana := newPerson(t, "ana")
+		ana.serve(ana.write("t.csv", lines), "--model=tree", "--hand-out")
+		_, err := ana.Export("x", ana.write("t.csv", slices.Delete(lines, 1, 11)), "--model=tree")
+		ana.has(fmt.Sprint(err), "matching the hidden test")
+	})
+}
+
+func TestAModelFileKeepsItsDroppedColumnWithoutItsTable(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana := newPerson(t, "ana")
+		table := ana.write("t.csv", markedPlants())
+		model := ana.trainFile(table)
+		ana.serve(model, "--data", table, "--drop=doctor")
+		_, err := ana.Export("x", model)
+		ana.has(fmt.Sprint(err), `dropped columns \(doctor\)`)
+	})
+}
+
+func TestACopyWarnsOfAMisspelledDrop(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana := newPerson(t, "ana")
+		ana.serve(ana.trainFile(ana.write("t.csv", markedPlants())), "--lend", "--drop=docter").shows("no feature docter")
 	})
 }
 

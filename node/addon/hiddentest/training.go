@@ -15,6 +15,8 @@ import (
 type TrainingRows struct {
 	cells   *record
 	surplus int // how many of the rows only resemble a training row
+
+	IsSource bool // they are read from the very file that was handed out, so no match is by chance
 }
 
 // NewTrainingRows hashes n rows with the named columns.
@@ -61,7 +63,7 @@ func FindTrainingRows(ctx context.Context, m ml.Model, path, sheetName string) (
 			trained = append(trained, i)
 		}
 	}
-	return TrainingRows{recordOf(s.pick(trained), s.counters()), max(0, len(trained)-card.Rows)}, err
+	return TrainingRows{cells: recordOf(s.pick(trained), s.counters()), surplus: max(0, len(trained)-card.Rows)}, err
 }
 
 // HasTableLike reports whether the node has handed out a table with most of these columns.
@@ -73,12 +75,12 @@ func (s State) HasTableLike(columns []string) bool {
 // copy of the table that was sorted, cut or edited.
 func (s State) CountHidden(rows TrainingRows) (n int) {
 	for _, known := range s.Tables {
-		n += s.countHiddenIn(known, rows.cells.hashed())
+		n += s.countHiddenIn(known, rows.cells.hashed(), rows.IsSource)
 	}
 	return max(0, n-rows.surplus)
 }
 
-func (s State) countHiddenIn(known *record, now rowmatch.Version) int {
+func (s State) countHiddenIn(known *record, now rowmatch.Version, isSource bool) int {
 	old, target := known.hashed(), ""
 	if n := len(known.Targets); n > 0 {
 		target = known.Targets[n-1]
@@ -96,7 +98,7 @@ func (s State) countHiddenIn(known *record, now rowmatch.Version) int {
 		m.FindRows(target, nil)
 	}
 	test := known.indexes(func(r row) bool { return s.isKeptBack(r) && !r.IsAbsent })
-	if n := count(m.From); n >= len(test) {
+	if n := count(m.From); isSource || n >= len(test) {
 		return n
 	}
 	return 0
