@@ -136,7 +136,8 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy privacy.ExportPolic
 	case m.Lent != nil && m.Lent.Mailed:
 		return nil, errors.New("it came as a file, and is not passed on. Name that file with --with where you use the pack")
 	case m.Lent != nil:
-		return m.Lent, policy.CheckBorrowed(m.Lent.Profile.Card.Card)
+		profile := cmp.Or(m.Lent.Profile, m.Profile) // a copy from before 0.7.0 has no card of its own
+		return m.Lent, policy.CheckBorrowed(profile.Card.Card)
 	case m != v.Self:
 		return nil, errors.New("it has lent no copy. For that, its owner adds --lend")
 	case own == nil:
