@@ -174,16 +174,16 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 	return s.chooseAmongConstant(ctx, same), refused, reason
 }
 
-// describedBy returns the format to try next if the refusal of g lists the fields, as those of FastAPI and MLflow do.
-func (g candidate) describedBy(no *refusal, own []ml.Column) []candidate {
-	m, isMLflow := g.format.(mlflow)
+// describedBy returns the format to try next if the refusal of f lists the fields, as those of FastAPI and MLflow do.
+func (f candidate) describedBy(no *refusal, own []ml.Column) []candidate {
+	m, isMLflow := f.format.(mlflow)
 	switch {
 	case isMLflow && no.signature != nil:
 		return []candidate{m.withSignature(no.signature, own)}
 	case len(no.missing) < 2:
 		return nil
 	case no.inURL:
-		return []candidate{byName(query{post: is[jsonBody](&g)}, no.missing, own)}
+		return []candidate{byName(query{post: is[jsonBody](&f)}, no.missing, own)}
 	}
 	return []candidate{byName(jsonBody{}, no.missing, own)}
 }
@@ -203,11 +203,11 @@ func (s *Server) chooseAmongConstant(ctx context.Context, all []*candidate) *can
 
 // wantsRealRows reports whether the format is probably right although the server refused it: the request followed the
 // server's own schema, so the server may have rejected only the synthetic values.
-func (g candidate) wantsRealRows(no *refusal) bool {
-	if g.fields == nil || no.missing != nil {
+func (f candidate) wantsRealRows(no *refusal) bool {
+	if f.fields == nil || no.missing != nil {
 		return false
 	}
-	guessed := slices.ContainsFunc(g.fields, func(f field) bool { return f.Required && f.Schema.Type == "string" && f.Schema.Enum == nil })
+	guessed := slices.ContainsFunc(f.fields, func(in field) bool { return in.Required && in.Schema.Type == "string" && in.Schema.Enum == nil })
 	return no.status == http.StatusUnprocessableEntity || no.status == http.StatusBadRequest ||
 		guessed && (no.status == http.StatusInternalServerError || no.status == 0 && no.kind == explained)
 }
