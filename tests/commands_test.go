@@ -94,7 +94,7 @@ var wantedOutput = map[string][]string{"README.md": {
 
 const flaskApp = `import flask
 app = flask.Flask(__name__)
-app.add_url_rule("/predict", view_func=lambda: {"prediction": 1})
+app.add_url_rule("/predict", view_func=lambda: {"prediction": int(float(flask.request.args.get("feature2", 0)) > 2.5)})
 `
 
 func TestCommandsInTheHandbook(t *testing.T) {
