@@ -13,6 +13,7 @@ import (
 // ask it. The zero value allows everything.
 type ExportPolicy struct {
 	Dropped    []string // features of this node's model that are dropped columns; see DroppedFeatures
+	OneHot     []string // those of Dropped whose name has a category, such as town_Oslo
 	Withdrawn  []string // dropped columns that students may have from a table that was handed out earlier
 	HiddenRows error    // set if the model is trained on rows of a hidden test, and the user has not agreed to share it
 }
@@ -26,8 +27,14 @@ func (p ExportPolicy) CheckModel() error {
 	return p.CheckAnswers()
 }
 
-// CheckAnswers returns an error if the model's stored predictions must not leave. They hold no value of a dropped column.
-func (p ExportPolicy) CheckAnswers() error { return p.HiddenRows }
+// CheckAnswers returns an error if the model's stored predictions must not leave. Of a dropped feature, they hold the name.
+func (p ExportPolicy) CheckAnswers() error {
+	if len(p.OneHot) > 0 {
+		const text = "feature names reveal categories of a dropped column (%s), so no copy leaves. Train the model again without them"
+		return fmt.Errorf(text, question.ListNames(p.OneHot))
+	}
+	return p.HiddenRows
+}
 
 // CheckBorrowed returns an error if the copy of a teammate with this card must not be passed on.
 func (p ExportPolicy) CheckBorrowed(card ml.Card) error {
@@ -42,16 +49,29 @@ func (p ExportPolicy) CheckBorrowed(card ml.Card) error {
 // DroppedFeatures returns the names of the features that drop names, in any spelling, or that are one-hot encodings of such
 // a column. Only a model that was trained elsewhere has any. kept lists the columns that are known not to be dropped.
 func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string) {
-	var candidates []string
-	for i, name := range drop {
-		candidates = append(candidates, strings.Split(name, " and ")...) // as in a list that Caucus has printed
-		for end := i + 1; end <= min(len(drop), i+maxNameParts); end++ {
-			candidates = append(candidates, strings.Join(drop[i:end], ","))
-		}
-	}
+	candidates := namesIn(drop)
 	for _, c := range features {
 		if !slices.Contains(kept, c.Name) && slices.ContainsFunc(candidates, question.NamesOf([]ml.Column{c}).Has) {
 			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// OneHotFeatures returns those results of DroppedFeatures that drop does not name directly.
+func OneHotFeatures(dropped, drop []string) []string {
+	candidates := namesIn(drop)
+	return slices.DeleteFunc(slices.Clone(dropped), func(name string) bool {
+		return slices.ContainsFunc(candidates, question.NewNames([]string{name}).Has)
+	})
+}
+
+// namesIn returns the column names that the values of --drop may mean.
+func namesIn(drop []string) (names []string) {
+	for i, name := range drop {
+		names = append(names, strings.Split(name, " and ")...) // as in a list that Caucus has printed
+		for end := i + 1; end <= min(len(drop), i+maxNameParts); end++ {
+			names = append(names, strings.Join(drop[i:end], ","))
 		}
 	}
 	return names

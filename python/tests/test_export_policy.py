@@ -130,3 +130,31 @@ def test_a_hidden_row_leaves_only_after_a_yes(share: Share, handed_out: pandas.D
     out, _ = ways_out(share, patients(), lent, yes=re.search(r'yes="?(\w+)', warned)[1])
     assert "save" in out
     assert leaking(out) == ({"save", "lend", "pack"} if lent == "model" else set())
+
+
+ENCODINGS = {
+    "one-hot": pandas.get_dummies,
+    "float32": lambda X: X[["weight", "pulse"]].astype("float32"),
+    "array": lambda X: pandas.get_dummies(X, drop_first=True).to_numpy("float32"),
+}
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("encoding", ENCODINGS)
+def test_hidden_rows_are_found_after_encoding(share: Share, handed_out: pandas.DataFrame, encoding: str) -> None:
+    def save(table: pandas.DataFrame) -> None:
+        X = ENCODINGS[encoding](table.drop(columns="ill"))
+        with share(DecisionTreeClassifier(max_depth=2).fit(X, table.ill), X, table.ill, lend=X[:20]) as node:
+            node.save("ana.caucus")
+
+    save(handed_out)
+    with pytest.raises(RuntimeError, match="hidden test"):
+        save(patients().sample(frac=0.8, random_state=1))
+
+
+def test_dropped_categories_do_not_leave_as_feature_names(share: Share) -> None:
+    X, y = pandas.get_dummies(patients()[["weight", "hiv"]]), patients().ill
+    with pytest.warns(UserWarning, match="dropped column"):
+        node = share(DecisionTreeClassifier(max_depth=2).fit(X, y), X, y, lend=X[:20], drop="hiv")
+    with pytest.raises(RuntimeError, match="reveal categories"):
+        node.save("ana.caucus")

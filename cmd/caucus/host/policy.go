@@ -26,6 +26,7 @@ import (
 func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs.Model, past history) error {
 	settings.Lend = settings.Lend || d.parent.lends()
 	d.Policy.Dropped = d.droppedFeatures(settings.Drop)
+	d.Policy.OneHot = privacy.OneHotFeatures(d.Policy.Dropped, settings.Drop)
 	if d.Policy.Dropped != nil {
 		const text = "the model still takes dropped columns (%s). Others see their names, and its predictions may depend on them"
 		h.note(d, fmt.Sprintf(text, question.ListNames(d.Policy.Dropped)))
@@ -153,28 +154,38 @@ func (h *Host) protectHiddenRows(ctx context.Context, d *draft, settings configs
 // countHidden returns how many of the model's training rows the contest of node l keeps back. It returns 0 if the training
 // rows are unknown, as for an ONNX file without --data.
 func (d *draft) countHidden(ctx context.Context, settings configs.Model, contest hiddentest.State, l *configs.Last) (n int) {
-	features := ml.Names(d.Model.Card().Columns)
-	if !contest.HasTableLike(features) && (d.Table == nil || !contest.HasTableLike(d.Table.FeatureNames())) {
+	test, isPrivate := l.Effective["test"], l.Effective["here"] == "true"
+	if d.isNode(l) {
+		test, isPrivate = settings.Test, d.Here
+	}
+	if isPrivate { // no teammate is asked about such a test
+		test = ""
+	}
+	card := d.Model.Card()
+	if contest.Tables == nil && test == "" || card.IsPictures() {
 		return 0
 	}
-	path, sheet := contest.File, contest.Sheet
-	if path == "" { // releases before 0.8.0 did not save it
-		path, sheet = l.Effective["data"], l.Effective["sheet"]
+	if contest.File == "" { // releases before 0.8.0 did not save it
+		contest.File, contest.Sheet = l.Effective["data"], l.Effective["sheet"]
 	}
-	if _, hasFingerprints := d.Model.(*train.Model); hasFingerprints && settings.File != "" && isRegular(path) {
-		if rows, err := hiddentest.FindTrainingRows(ctx, d.Model, path, sheet); err == nil {
+	features := ml.Names(card.Columns)
+	_, hasFingerprints := d.Model.(*train.Model)
+	if hasFingerprints && settings.File != "" && contest.HasTableLike(features) && isRegular(contest.File) {
+		if rows, err := hiddentest.FindTrainingRows(ctx, d.Model, contest.File, contest.Sheet); err == nil {
 			n = contest.CountHidden(rows)
 		}
 	}
-	if rows := d.parent.rows; rows != nil {
-		return contest.CountHidden(hiddentest.NewTrainingRows(features, len(rows), func(i int) ml.Row { return rows[i] }))
-	}
-	if d.Table == nil || settings.IsForeign { // the class has a handed-out table anyway
+	var rows hiddentest.TrainingRows
+	switch sent := d.parent.rows; {
+	case sent != nil:
+		rows = hiddentest.NewTrainingRows(features, len(sent), func(i int) ml.Row { return sent[i] })
+	case d.Table == nil || settings.IsForeign: // the class has a handed-out table anyway
 		return n
+	default:
+		rows = d.tableRows(settings.Sheet)
+		rows.IsSource = configs.IsSameFile(d.File, contest.File) && settings.Sheet == contest.Sheet
 	}
-	rows := d.tableRows(settings.Sheet)
-	rows.IsSource = configs.IsSameFile(d.File, path) && settings.Sheet == sheet
-	return max(n, contest.CountHidden(rows))
+	return max(n, contest.CountHidden(rows), contest.CountInTest(rows, test))
 }
 
 // tableRows returns the rows of d.Table. It prefers the file, which also has ids, but a pipe cannot be read twice.

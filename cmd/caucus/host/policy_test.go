@@ -202,6 +202,21 @@ func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
 	})
 }
 
+func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, lines := newPerson(t, "ana"), plants(1)
+		all, test := ana.write("all.csv", lines), ana.write("q.csv", lines[:31])
+		train := ana.write("train.csv", slices.Concat(lines[:1], lines[28:])) // an honest split with three duplicates
+		ana.serve(train, "--model=tree", "--test", test, "--lend").want(200, "", "GET /export", "")
+		_, err := ana.Export("x", test, "--model=tree")
+		ana.has(fmt.Sprint(err), "30 rows matching the hidden test")
+		asked := fmt.Sprint(ana.try(all, "--model=tree", "--test", test, "--lend"))
+		ana.has(asked, "30 rows matching the hidden test")
+		ana.serve(all, "--model=tree", "--test", test, "--lend", yesTo(asked))
+		ana.serve().want(200, "", "GET /export", "")
+	})
+}
+
 func TestAnEditedTableWithManyEqualRowsKeepsItsHiddenRows(t *testing.T) {
 	sim.Run(t, func(t *sim.T) {
 		lines, random := []string{"a,b,c,d,e,label"}, rand.New(rand.NewPCG(1, 2))

@@ -3,6 +3,7 @@ package hiddentest
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"caucus/ml"
@@ -14,7 +15,8 @@ import (
 // TrainingRows are the hashed rows on which a model is trained.
 type TrainingRows struct {
 	cells   *record
-	surplus int // how many of the rows only resemble a training row
+	sheet   *sheet // nil if the rows were found by their fingerprints
+	surplus int    // how many of the rows only resemble a training row
 
 	IsSource bool // they are read from the very file that was handed out, so no match is by chance
 }
@@ -29,7 +31,7 @@ func NewTrainingRows(names []string, n int, row func(int) ml.Row) TrainingRows {
 		}
 		s.add(cells...)
 	}
-	return TrainingRows{cells: recordOf(s, s.counters())}
+	return TrainingRows{cells: recordOf(s, s.counters()), sheet: s}
 }
 
 // ReadTrainingRows hashes all rows of a table file.
@@ -38,7 +40,7 @@ func ReadTrainingRows(path, sheetName string) (TrainingRows, error) {
 	if err != nil {
 		return TrainingRows{}, err
 	}
-	return TrainingRows{cells: recordOf(s, s.counters())}, nil
+	return TrainingRows{cells: recordOf(s, s.counters()), sheet: s}, nil
 }
 
 // FindTrainingRows hashes those rows of a table file that the model recognises as its training rows.
@@ -72,12 +74,35 @@ func (s State) HasTableLike(columns []string) bool {
 }
 
 // CountHidden returns how many of the rows the node keeps back for a test. It compares cells, so it also finds them in a
-// copy of the table that was sorted, cut or edited.
+// copy of the table that was sorted, cut, edited or encoded.
 func (s State) CountHidden(rows TrainingRows) (n int) {
 	for _, known := range s.Tables {
 		n += s.countHiddenIn(known, rows.cells.hashed(), rows.IsSource)
 	}
-	return max(0, n-rows.surplus)
+	if n > 0 || rows.sheet == nil {
+		return max(0, n-rows.surplus)
+	}
+	source := rereadSheet(s.File, s.Sheet)
+	for _, known := range s.Tables {
+		n += countEncoded(known, source, rows.sheet, s.isKeptBack)
+	}
+	return n
+}
+
+// CountInTest returns how many of the rows are in the node's test file at path. It ignores a small overlap, since an honest
+// train/test split has duplicates too.
+func (s State) CountInTest(rows TrainingRows, path string) int {
+	for _, test := range slices.Backward(s.Tests) {
+		if test.Cells == nil || test.Source != filepath.Base(path) || rows.sheet == nil {
+			continue
+		}
+		from := equalRows(test.Cells, rows.cells, test.Answer)
+		if n := len(from) - rowmatch.Count(from)[-1]; 2*n > test.Rows {
+			return n
+		}
+		return countEncoded(test.Cells, rereadSheet(path, ""), rows.sheet, func(row) bool { return true })
+	}
+	return 0
 }
 
 func (s State) countHiddenIn(known *record, now rowmatch.Version, isSource bool) int {
@@ -105,18 +130,16 @@ func (s State) countHiddenIn(known *record, now rowmatch.Version, isSource bool)
 }
 
 // CopyQuestion returns what the user must confirm before a model leaves that is trained on some hidden rows of the named
-// node. The code stays the same until that node draws a new test.
+// node. The code stays the same until that node has a new test.
 func (s State) CopyQuestion(node string, rows int) *Question {
 	const text = "The model is trained on %s matching the hidden test of your node %s. A copy of it could reveal their answers."
-	var drawn []uint64
+	var keys []uint64
 	for _, test := range s.Tests {
-		if test.Cells == nil {
-			drawn = append(drawn, test.Key)
-		}
+		keys = append(keys, test.Key)
 	}
 	return &Question{
 		Text:   fmt.Sprintf(text, ml.CountRows(rows), node),
-		Code:   digest(fmt.Append(nil, "copy", drawn))[:6],
+		Code:   digest(fmt.Append(nil, "copy", keys))[:6],
 		advice: "To keep that here, add --lend=false. ",
 	}
 }
