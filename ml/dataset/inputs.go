@@ -73,5 +73,8 @@ func impliedType(c *table.Column, categories []string) ml.Type {
 	return ml.TypeInteger
 }
 
+// HasSymbols reports whether a numeric column is written like 85 kg, 12% or $1,200.
+func (t *Dataset) HasSymbols(column int) bool { return t.cells[column].HasSymbols() }
+
 // NameInFile returns the file's spelling of a column's name. Columns has standard names for Iris.
 func (t *Dataset) NameInFile(column int) string { return t.cells[column].Name }

@@ -47,6 +47,11 @@ func (c *Column) HasFewNumbers() bool { return len(c.evidence.few) <= fewNumbers
 // HasCodes reports whether the column has zero-padded codes or long ids, which lose digits as numbers.
 func (c *Column) HasCodes() bool { return c.evidence.hasCodes }
 
+// HasSymbols reports whether the column has numbers that are written with a unit, a currency or in several parts.
+func (c *Column) HasSymbols() bool {
+	return !c.Form.Text && !c.Form.Fractions && c.Form.Date == "" && (c.evidence.hasSymbols || c.Form.Notation != "")
+}
+
 // KeepRows removes the rows for which keep is false. Call it after Read.
 func (c *Column) KeepRows(keep []bool) {
 	c.Numbers = Filter(c.Numbers, keep)

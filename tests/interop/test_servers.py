@@ -129,6 +129,25 @@ def test_columns_are_named_by_a_teammate(serve: Serve, node: Start, name: str, p
     assert predict(app, rows) == labels
 
 
+def test_an_app_without_a_table_gets_units_and_a_warning(serve: Serve, node: Start) -> None:
+    server = serve("flask")
+    rows, labels = server.expected("mixed")
+    teammate = node("--model", "tree", *server.data_flags("mixed"))
+    app = node("--name", "app", "--upstream", server.url + "/lenient", "--join", join_link(teammate))
+    app.wait_for(lambda: b"income" in request(app.url + "/card")[1])
+    assert predict(app, rows) == labels
+    assert "no test value of term, district changes" in str(app.call("/members")["members"][0]["notes"])
+
+
+def test_an_app_that_parses_percentages_gets_text(serve: Serve, node: Start, tmp_path: Path) -> None:
+    server = serve("flask")
+    table = tmp_path / "percent.csv"
+    table.write_text(re.sub(r"(?m)^\d+", r"\g<0>%", (server.folder / "mixed.csv").read_text()))
+    rows, labels = server.expected("mixed")
+    app = node("--upstream", server.url + "/percent", "--data", table, "--label", "target")
+    assert predict(app, [row | {"age": f"{row['age']}%"} for row in rows]) == labels
+
+
 def test_mlserver_with_another_column_order_gets_advice_that_works(serve: Serve, node: Start, tmp_path: Path) -> None:
     server = serve("mlserver")
     with open(server.folder / "numbers.csv") as source, open(tmp_path / "reordered.csv", "w") as reordered:

@@ -109,7 +109,10 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	)
 	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, all), rows)
 	if best == nil && !reason.busy && !s.isSentAsParsed(rows[0]) {
-		best, _, _ = s.choose(ctx, withParsedValues(retryable), rows)
+		best, _, _ = s.choose(ctx, withForm(asParsed, retryable), rows)
+	}
+	if best == nil && !reason.busy && slices.ContainsFunc(columns, s.hasUnit) {
+		best, _, _ = s.choose(ctx, withForm(asText, retryable), rows)
 	}
 	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
 	if isNumbered(columns) && (wantsPicture || best == nil && !reason.busy) { // no column names, so it may take pictures
@@ -229,7 +232,7 @@ func (s *Server) wantsCodes(ctx context.Context, refused []candidate, rows []ml.
 	if names == nil {
 		return nil
 	}
-	works, _, _ := s.choose(ctx, withParsedValues(refused), coded)
+	works, _, _ := s.choose(ctx, withForm(asParsed, refused), coded)
 	if works == nil {
 		return nil
 	}

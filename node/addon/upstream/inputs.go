@@ -19,39 +19,60 @@ type batch struct {
 
 func (b batch) slice(start, end int) batch { return batch{b.inputs, b.rows[start:end]} }
 
+// A cellForm is a way to send the cells of a column whose type the server does not declare.
+type cellForm int
+
+const (
+	asInTable cellForm = iota // true, "01067", "60 months", 11.9; see dataset.Inputs
+	asParsed                  // "True", 1067, 60, 11.9
+	asText                    // "11.9%", "3"
+)
+
 // A converter converts rows for one request format.
 type converter struct {
 	format  *candidate
 	columns []ml.Column
 	inputs  []ml.Input
+	forms   []cellForm
 }
 
 func (s *Server) converter(f *candidate) converter {
 	c := converter{format: f, columns: s.cardOf(f).Columns}
 	for j, column := range c.columns {
-		c.inputs = append(c.inputs, s.input(f, j, column, f.isParsed(column)))
+		c.forms = append(c.forms, s.formOf(f, column))
+		c.inputs = append(c.inputs, s.input(f, j, column, c.forms[j]))
 	}
 	return c
 }
 
-// input returns the type that the server declares for column j. Otherwise it is that of the training table, unless parsed is set.
-func (s *Server) input(f *candidate, j int, column ml.Column, parsed bool) ml.Input {
+// input returns the type that the server declares for column j. Otherwise it follows from form.
+func (s *Server) input(f *candidate, j int, column ml.Column, form cellForm) ml.Input {
 	var in ml.Input
-	if !parsed && !is[caucus](f) {
+	if form != asParsed && !is[caucus](f) {
 		in = s.inferredInput(column)
 	}
-	if in.Type == ml.TypeBool && is[query](f) {
-		in.Type = ml.TypeString // a URL has no Booleans, so use the table's spelling
+	if form == asText || in.Type == ml.TypeBool && is[query](f) { // a URL has no Booleans, so use the table's spelling
+		in.Type = ml.TypeString
 	}
 	return f.declaredInput(j, in)
 }
 
-// isParsed reports whether a column is sent as its parsed value, such as 60 for "60 months".
-func (f *candidate) isParsed(c ml.Column) bool {
-	if parsed, ok := f.parsedColumns[c.Name]; ok {
-		return parsed
+func (s *Server) formOf(f *candidate, c ml.Column) cellForm {
+	if form, ok := f.forms[c.Name]; ok {
+		return form
 	}
-	return f.parsed
+	if f.form == asText && !s.hasUnit(c) {
+		return asInTable
+	}
+	return f.form
+}
+
+// hasUnit reports whether the numbers of c are written like 85 kg, 12% or $1,200.
+func (s *Server) hasUnit(c ml.Column) bool {
+	if j := s.tableIndex(c); j >= 0 {
+		return s.table.HasSymbols(j)
+	}
+	return !c.Text && (c.Form.Unit != "" || c.Form.Percent && !c.Form.Fractions)
 }
 
 // inferredInput returns a column's type in the training table or, without one, in the model card.
@@ -111,17 +132,16 @@ func (c converter) row(row ml.Row) ([]any, error) {
 }
 
 func (c converter) value(j int, v ml.Value) (any, error) {
-	column := c.columns[j]
-	return c.inputs[j].Convert(c.format.cell(column, v, c.format.isParsed(column)))
+	return c.inputs[j].Convert(c.format.cell(c.columns[j], v, c.forms[j]))
 }
 
 // cell returns the part of v that this format converts: its original text, its parsed value, or both.
-func (f *candidate) cell(c ml.Column, v ml.Value, parsed bool) ml.Value {
+func (f *candidate) cell(c ml.Column, v ml.Value, form cellForm) ml.Value {
 	_, isBool := v.Bool()
 	switch {
 	case is[caucus](f) && c.Text:
 		return ml.Text(v.Original()) // only a notebook itself knows all its categories, and whether NA is one
-	case parsed, isBool && (is[query](f) || is[caucus](f)):
+	case form == asParsed, isBool && (is[query](f) || is[caucus](f)):
 		return v.Parsed()
 	}
 	return v
@@ -146,16 +166,16 @@ func (s *Server) sendOne(ctx context.Context, f *candidate, b batch) (answer, er
 	return parseAnswer(said[0], s.cardOf(f))
 }
 
-// withParsedValues returns variants of the formats that send 60 for "60 months", and "True" for true.
-func withParsedValues(formats []candidate) []candidate {
+// withForm returns variants of the formats that send cells in another form. asText applies only to numbers with a unit.
+func withForm(form cellForm, formats []candidate) []candidate {
 	formats = slices.Clone(formats)
 	for i := range formats {
-		formats[i].parsed = true
+		formats[i].form = form
 	}
 	return formats
 }
 
-// isSentAsParsed reports whether withParsedValues would make no difference for row.
+// isSentAsParsed reports whether asParsed would make no difference for row.
 func (s *Server) isSentAsParsed(row ml.Row) bool {
 	for j, c := range s.Card().Columns {
 		value, _ := s.inferredInput(c).Convert(row[j]) // an error gives nil, which differs

@@ -23,6 +23,7 @@ import (
 
 const (
 	probeRows     = 12
+	probeText     = "caucus-probe" // an invalid value
 	verifyTimeout = 15 * time.Second
 	slowRequest   = time.Second // a slower server is judged by the rows of format detection alone
 )
@@ -35,7 +36,8 @@ type verification struct {
 	order       verdict     // on the columns that are sent by position
 	betterOrder []ml.Column // for wrongOrder, if one was found
 
-	parsedColumns map[string]bool // overrides candidate.parsed, by column name; see verifyTypes
+	forms   map[string]cellForm // overrides candidate.form, by column name; see verifyTypes
+	untyped []string            // numeric columns that the server seems to take for categories, of a type that only a table could tell
 }
 
 // verify completes f.verification.
@@ -70,7 +72,7 @@ func allEqual(answers []answer) bool {
 // ignoresInvalidRow reports whether the server repeats its answer for a row that has text in place of each value. A model
 // that always predicts the majority class fails on such a row, unlike an app that never reads it.
 func (s *Server) ignoresInvalidRow(ctx context.Context, f *candidate) bool {
-	row := slices.Repeat([]any{"caucus-probe"}, f.width)
+	row := slices.Repeat([]any{probeText}, f.width)
 	a, err := s.sendOne(ctx, f, batch{make([]ml.Input, f.width), [][]any{row}})
 	return err == nil && len(f.answers) > 0 && reflect.DeepEqual(a, f.answers[0])
 }
@@ -159,6 +161,10 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 	card := s.cardOf(f)
 	if note := s.orderWarning(f); note != "" {
 		notes = append(notes, note)
+	}
+	if f.untyped != nil {
+		const text = "no test value of %s changes the server's prediction. If its model takes categories there, give its training table with --data"
+		notes = append(notes, fmt.Sprintf(text, strings.Join(f.untyped[:min(len(f.untyped), 12)], ", ")))
 	}
 	if fixed := fixedColumns(s.base.URL, s.given.Columns); fixed != nil {
 		notes = append(notes, fmt.Sprintf("the URL sets %s for every row. If that is an example, remove it from --upstream", strings.Join(fixed, ", ")))

@@ -17,6 +17,19 @@ def predict() -> dict[str, Any]:
     return {"prediction": mixed.predict(row)[0], "probabilities": mixed.predict_proba(row)[0].tolist()}
 
 
+@app.post("/lenient")
+def predict_leniently() -> dict[str, Any]:
+    row = pd.DataFrame([flask.request.json], dtype=object)  # a number is now an unknown category, and no error
+    return {"prediction": mixed.predict(row)[0]}
+
+
+@app.post("/percent")
+def predict_percent() -> dict[str, Any]:
+    row = pd.DataFrame([flask.request.json])
+    row["age"] = row["age"].str.rstrip("%").astype(float)
+    return {"prediction": mixed.predict(row)[0]}
+
+
 @app.get("/numbers")
 def predict_numbers() -> dict[str, Any]:
     row = [float(flask.request.args[f"feature{i}"] or "nan") for i in range(3)]
