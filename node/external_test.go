@@ -84,7 +84,7 @@ func TestAFileWaitsForASlowTeammateButNotAHungOne(t *testing.T) {
 				t.Errorf("delay %v, after %v: %q, %q, %v", c.delay, time.Since(start), output, messages, err)
 			}
 		}
-		shows(t, ana, "/members", `"state":"down"`)
+		shows(t, ana, "/members", `"state":"online","down":true`)
 	})
 }
 
@@ -111,11 +111,13 @@ func TestTeammatesSeeAnAppGoDownAndComeBack(t *testing.T) {
 		shows(t, ana, flower, "bo is down")
 		late, _ := startApp(t, "cy", ana)
 		for _, n := range []*running{ana, bo, late} {
-			shows(t, n, "/members", `"state":"down"`)
+			shows(t, n, "/members", `"state":"online","down":true`)
 		}
 		app.isDown.Store(false)
 		for _, n := range []*running{ana, bo, late} {
-			eventually(t, "3", func() string { return fmt.Sprint(strings.Count(get(n, "/members", password(n)), `"state":"online"`)) })
+			eventually(t, "3", func() string {
+				return fmt.Sprint(strings.Count(get(n, "/members", password(n)), `"state":"online","since"`))
+			})
 		}
 		before := app.requests.Load()
 		reply := post(ana, "/consensus", `{"instances": [[5.1, 3.5, 1.4, 0.2]], "no_external": true}`)

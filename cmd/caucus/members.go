@@ -47,8 +47,8 @@ func showMembers(team api.Members) {
 		switch {
 		case m.FromFile:
 			state = "from a file"
-		case m.State == api.Down:
-			state += ": " + m.Reason
+		case m.Down:
+			state = "down: " + m.Reason
 		case m.State != api.Offline || m.LentAnswers > 0:
 		case !m.Copy.IsZero():
 			state = "offline, its copy votes"

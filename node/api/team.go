@@ -11,7 +11,6 @@ import (
 // States of a member.
 const (
 	Online    = "online"
-	Down      = "down"       // since 0.8.0: the node is online, but its model server does not respond
 	OtherTask = "other task" // the member predicts something else, so it does not vote here
 )
 
@@ -44,7 +43,8 @@ type Member struct {
 	Program  string    `json:"program,omitempty"` // the member's Caucus version, such as 0.2.0
 	URL      string    `json:"url"`               // where outsiders can ask it
 	Via      string    `json:"via,omitempty"`     // the member that relays messages to it, if there is no direct connection
-	State    string    `json:"state"`             // online, down, offline or other task
+	State    string    `json:"state"`             // online, offline or other task
+	Down     bool      `json:"down,omitempty"`    // since 0.8.0: the node is online, but its model server does not respond
 	Reason   string    `json:"reason,omitempty"`
 	Since    time.Time `json:"since"`
 	Accuracy float64   `json:"accuracy,omitempty"`

@@ -31,7 +31,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		case m.OtherTask != "":
 			out.State, out.Reason = api.OtherTask, m.OtherTask
 		case m.ModelDown:
-			out.State, out.Reason = api.Down, "its model server does not respond"
+			out.Down, out.Reason = true, "its model server does not respond"
 		}
 		if i > 0 && m.SharesTask() {
 			out.Notes = team.UpdateNotes(all[0].Profile, m.Profile)

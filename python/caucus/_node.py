@@ -272,7 +272,7 @@ class Members(list):
             accuracy = f"{m['accuracy']:.0%}" if "accuracy" in m else ""
             if "accuracy_range" in m:
                 accuracy += ", likely {:.0%} to {:.0%}".format(*m["accuracy_range"])
-            state = "from a file" if m.get("from_file") else m["state"]
+            state = "from a file" if m.get("from_file") else "down" if m.get("down") else m["state"]
             if "lent_answers" in m:
                 state += f", has lent {m['lent_answers']:,} of its answers"
             rows.append([m["name"], m["model"], accuracy, state, in_python(m.get("reason", ""))])

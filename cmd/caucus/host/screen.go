@@ -126,12 +126,12 @@ func (s *screen) show(ctx context.Context, line string) {
 func (s *screen) outageNotes(ctx context.Context) (notes []string) {
 	for _, m := range s.Members(ctx).Members {
 		switch {
-		case m.State == api.Down && !s.down[m.ID]:
+		case m.Down && !s.down[m.ID]:
 			notes = append(notes, "the model server of "+m.Name+" is down")
-		case m.State == api.Online && s.down[m.ID]:
+		case m.State == api.Online && !m.Down && s.down[m.ID]:
 			notes = append(notes, "the model server of "+m.Name+" is up again")
 		}
-		s.down[m.ID] = m.State == api.Down
+		s.down[m.ID] = m.Down
 	}
 	return notes
 }

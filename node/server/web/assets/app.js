@@ -39,7 +39,7 @@ const show = {
     const card = await call("/card?told");
     knowTask(card);
     know(card);
-    showMap({ online: news.members.filter((m) => m.state === "online").map((m) => m.id) });
+    showMap({ online: news.members.filter((m) => m.state === "online" && !m.down).map((m) => m.id) });
   },
   board: setBoard,
   rounds: showRounds,

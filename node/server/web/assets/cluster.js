@@ -10,7 +10,7 @@ export function showMembers({ self, teacher, members }) {
   fill("members", table("Members", ["Member", "Model", "State", task.isNumber ? "Error" : "Accuracy", el("span", { class: "visually-hidden" }, "Remove")], members.map((m) => [
     [whole(m.name), m.id === self && el("span", { class: "pill" }, "this node")],
     whole(m.model),
-    [el("span", { class: `state ${m.state === "online" || m.from_file ? "is-on" : ""}` }, m.from_file ? "from a file" : m.state), about(m).map((text) => el("small", { class: "muted" }, sentence(text)))],
+    [el("span", { class: `state ${(m.state === "online" && !m.down) || m.from_file ? "is-on" : ""}` }, m.from_file ? "from a file" : m.down ? "down" : m.state), about(m).map((text) => el("small", { class: "muted" }, sentence(text)))],
     [accuracy(m), limits(m).map((text) => el("small", { class: "muted" }, text))],
     m.id !== self && m.id !== teacher && !(m.from_file && !m.url) && el("button", { id: `remove-${m.id}`, type: "button", class: "chip", "aria-label": `Remove ${m.name}`, onclick: () => remove(m) }, "Remove"),
   ])));
