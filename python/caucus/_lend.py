@@ -43,6 +43,9 @@ def make_copy(model: Any, example: Any, missing: list[Any]) -> bytes:
 
 def _xgboost_file(model: Any, missing: list[Any]) -> bytes:
     """Return the JSON file of an XGBoost estimator or Booster."""
+    methods = [getattr(model, name) for name in ("predict", "predict_proba") if hasattr(model, name)]
+    if not all(method.__module__.startswith("xgboost") for method in methods):
+        raise NotLentError(f"{type(model).__name__} predicts with its own Python code. Lend its answers: lend=test")
     booster = model.get_booster() if hasattr(model, "get_booster") else model
     file = json.loads(booster.save_raw("json"))
     if booster is model:  # unlike an estimator, a Booster predicts with all its trees after early stopping

@@ -256,3 +256,17 @@ assert dir(sklearn.linear_model) == before, "a placeholder was left behind"
     message = subprocess.check_output([sys.executable, "-c", script], cwd=packages, text=True)
     assert cause in message
     assert command in message
+
+
+@pytest.mark.current
+def test_xgboost_with_its_own_predict_is_not_lent(share: Share) -> None:
+    import xgboost
+
+    class Cautious(xgboost.XGBClassifier):
+        def predict(self, X: Any) -> Any:
+            return (self.predict_proba(X)[:, 1] > 0.3).astype(int)
+
+    X = pandas.DataFrame({"a": range(100)})
+    y = (X.a > 50).astype(int).rename("high")
+    with pytest.warns(UserWarning, match="not lent: Cautious predicts with its own"):
+        share(Cautious(n_estimators=20).fit(X, y), X, y, lend=True)
