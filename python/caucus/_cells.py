@@ -104,6 +104,7 @@ class Column:
         filled = [cell for cell, value in zip(cells, values) if value is not None]
         kinds = collections.Counter(map(type, filled))
         self._example = next((cell for cell in filled if type(cell) is kinds.most_common(1)[0][0]), 0.0)
+        self.is_nested = isinstance(self._example, (list, tuple, set, dict)) or getattr(self._example, "ndim", 0) > 0
         self._cells = {}
         if set(kinds) not in ({float}, {str}, {int}):
             self._cells = {word(v) if self.is_text else _exact(v): cell for v, cell in zip(known, filled)}
@@ -124,7 +125,9 @@ class Column:
         common = list(uses)
         if len(common) <= min(100, len(known) / 2):  # else they are no categories, but names, say
             self.card.update(values=common, uses=uses)  # the node hides the rare ones
-        elif len(common) > len(known) / 2:
+        elif markers := {text: n for text, n in uses.items() if text.strip().lower() in MISSING}:
+            self.card.update(uses=markers)  # so that the node passes on a file's NA
+        if len(common) > len(known) / 2:
             self.names = common[:10]
         return common[0] if self.is_text else float(common[0] == "True")
 
@@ -134,10 +137,10 @@ class Column:
             return math.nan if self.has_missing else self._spellings.get("", math.nan)
         if self.is_text and word(value) in self._spellings:
             return self._spellings[word(value)]
-        if isinstance(value, str) and value.strip().lower() in MISSING:
-            return math.nan
         if self.is_text:
             return self._categories.get(_category_key(word(value)), word(value))
+        if isinstance(value, str) and value.strip().lower() in MISSING:
+            return math.nan
         try:
             return _exact(TRUTH.get(value.strip().lower(), value) if isinstance(value, str) else value)
         except ValueError:
@@ -187,7 +190,7 @@ def _category_key(text: str) -> str:
     """Return what the spellings of one category have in common, much as ml.LabelKey does."""
     key = " ".join(unicodedata.normalize("NFKC", text).split()).removeprefix("'").removesuffix(".")
     try:
-        return word(_exact(key))
+        return word(_exact(key)) if float(key).is_integer() else key.lower()  # the versions 3.1 and 3.10 differ
     except ValueError:
         return key.lower() if len(key) > 1 else key  # the codes a and A differ
 

@@ -41,6 +41,8 @@ class Model:
             raise ValueError(f"X has {len(rows[0])} columns, but there are {len(names)} names for them")
         self.columns = [Column(name, values, null_of(X)) for name, values in zip(names, zip(*cells))]
         self.tables = Tables(X, self.columns)
+        if self.tables.is_texts and self.columns[0].names:  # an empty document, and not somebody else's
+            self.columns[0].fill_value = ""
         # The node gets all rows if that is quick: then it finds the members with the same table, in any order.
         self.every, self.sample_step = every, 1 + len(rows) // max(10_000, SAMPLE_CELLS // len(names))
         self.sample = rows[:: self.sample_step]
@@ -135,7 +137,11 @@ class Model:
         try:
             return self.vote(fill([self.read(row) for row in rows]))
         except Exception as e:  # models raise what they like
-            return [self.votes_or_errors([row], fill)[0] for row in rows] if len(rows) > 1 else [{"error": str(e)}]
+            if len(rows) <= 1:
+                return [{"error": str(e)}]
+        size = max(1, len(rows) // 8)  # narrow down the rejected rows
+        parts = [rows[start:start + size] for start in range(0, len(rows), size)]
+        return [vote for part in parts for vote in self.votes_or_errors(part, fill)]
 
     def make_copy(self) -> bytes:
         """Return a file that says the same as the model, or raise NotLentError."""

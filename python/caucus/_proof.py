@@ -15,6 +15,9 @@ def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) 
 
     votes: what the model says for a table
     """
+    for column in tables.columns:
+        if column.is_nested and "values" not in column.card:  # the rows of X would pass, since they are looked up
+            return f"New lists in the column {column.card['name']} arrive as strings. {ADVICE}"
     try:
         direct = votes(X)
     except Exception:  # it takes the rows only as Caucus gives them, or cannot judge each of them

@@ -11,6 +11,7 @@ from ._frames import series_like, series_of, whole_number_range
 
 SPARSE_COLUMNS = 10_000  # a question has a value for each column, also for the zeros
 SPARSE_CELLS = 2_000_000  # of a sparse table, only so many are looked at
+MAX_BATCHES = 8  # with more patterns of missing values, the rows that have any share one call of the model
 
 
 def count_of(X: Any) -> int:
@@ -63,7 +64,10 @@ class Tables:
         for place, row in enumerate(rows):
             unfit = self._unfit(row)
             places[unfit if is_frame(self.like) else bool(unfit)].append(place)  # an array has one type
-        return list(places.values())
+        if len(places) <= MAX_BATCHES:
+            return list(places.values())
+        fit = places.pop(frozenset(), [])
+        return [batch for batch in (fit, [place for batch in places.values() for place in batch]) if batch]
 
     def __call__(self, rows: list[list[Any]]) -> Any:
         X = self.like

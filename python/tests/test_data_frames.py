@@ -73,16 +73,22 @@ def test_a_lookup_of_the_target_in_prepare_is_found(share: Any, library: str) ->
 
 
 def test_another_spelling_matches_a_category_only_if_none_matches_exactly(share: Any) -> None:
-    categories = ["Rome", "pro", "Pro", "007", "Zoë", "+ve", "a", "NA"]
+    categories = ["Rome", "pro", "Pro", "007", "Zoë", "+ve", "a", "NA", "3.1"]
     arrives_as = {
         " rome ": "Rome", "Pro": "Pro", "PRO": "pro", "7.0": "007", "Zoe\u0308": "Zoë", "'+ve": "+ve", "A": "A",
-        "NA": "NA", "#REF!": "nan", " Bern": " Bern",
+        "NA": "NA", "?": "?", "3.10": "3.10", " Bern": " Bern",
     }
     labels = sorted({*categories, *arrives_as.values()})
     train = pd.DataFrame({"city": categories * 20})
-    node = share(lambda rows: [labels.index(str(city)) + 0.5 for city in rows.city], train, PRICE[:160], as_="number")
+    node = share(lambda rows: [labels.index(str(city)) + 0.5 for city in rows.city], train, PRICE[:180], as_="number")
     indexes = caucus.Regressor(node).predict(pd.DataFrame({"city": list(arrives_as)}))
     assert [labels[int(index)] for index in indexes] == list(arrives_as.values())
+
+
+def test_a_column_of_lists_gets_a_warning(share: Any) -> None:
+    train = pd.DataFrame({"tags": [[i, i + 1] for i in range(len(PRICE))]})
+    with pytest.warns(UserWarning, match="lists in the column tags"):
+        share(lambda rows: rows.tags.map(len) + 0.5, train, PRICE)
 
 
 WITHOUT_PANDAS = """

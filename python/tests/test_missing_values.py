@@ -1,5 +1,7 @@
 """A missing value reaches the model. Caucus fills it in only where the model rejects it."""
 
+import pathlib
+import subprocess
 from typing import Any
 
 import numpy as np
@@ -12,6 +14,7 @@ from sklearn.linear_model import LinearRegression
 from sklearn.pipeline import make_pipeline
 
 import caucus
+from caucus._child import program
 
 ROWS = pd.DataFrame({"age": [30, np.nan, 50, np.nan], "kids": [1, 4, np.nan, np.nan]})
 MEDIANS = X[NUMBERS].quantile(interpolation="lower")
@@ -55,3 +58,35 @@ def test_prepare_gets_missing_values_unless_they_would_rename_its_columns(share:
     filled = rows.fillna({"kids": MEDIANS.kids}).astype({"kids": int})
     team = caucus.Regressor(share(model, train, PRICE, prepare=prepare))
     np.testing.assert_allclose(team.predict(rows), model.predict(prepare(filled)))
+
+
+@pytest.mark.parametrize("countries", [3, 150])
+def test_a_marker_in_a_file_is_missing_unless_it_is_a_category(share: Any, countries: int) -> None:
+    train = pd.DataFrame({"country": ["NA", *(f"c{i}" for i in range(countries))] * 20, "age": 1.5})
+    share(lambda rows: rows.country.isna() + 0.5, train, np.arange(len(train)) / 7, as_="number")
+    pathlib.Path("new.csv").write_text("country,age\nNA,1\nN/A,2\nc1,3\n")
+    subprocess.run([program(), "consensus", "new.csv", "--save", "out.csv"], check=True)
+    assert list(pd.read_csv("out.csv").prediction) == [0.5, 1.5, 0.5]
+
+
+def test_an_empty_document_stays_empty(share: Any) -> None:
+    documents = [f"review number {i}" for i in range(len(PRICE))]
+    team = caucus.Regressor(share(lambda texts: [len(text) + 0.5 for text in texts], documents, PRICE))
+    assert list(team.predict(["", "N/A", "?"])) == [0.5, 3.5, 1.5]
+
+
+def test_missing_values_and_a_rejected_row_take_few_calls(share: Any) -> None:
+    def model(rows: pd.DataFrame) -> Any:
+        calls.append(len(rows))
+        if (rows.a == 99).any():
+            raise ValueError("unknown")
+        return rows.sum(axis=1) + 0.5
+
+    calls: list[int] = []
+    random = np.random.default_rng(0)
+    train = pd.DataFrame(random.integers(0, 9, (1000, 10)), columns=list("abcdefghij"))
+    team = caucus.Regressor(share(model, train, model(train), as_="number"))
+    for rows in train.mask(random.random(train.shape) < 0.2), train.assign(a=[99] + [1] * 999):
+        calls.clear()
+        np.testing.assert_allclose(team.predict(rows)[1:], model(rows[1:]))
+        assert len(calls) < 50

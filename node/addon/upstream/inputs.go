@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 )
@@ -139,12 +140,22 @@ func (c converter) value(j int, v ml.Value) (any, error) {
 func (f *candidate) cell(c ml.Column, v ml.Value, form cellForm) ml.Value {
 	_, isBool := v.Bool()
 	switch {
-	case is[caucus](f) && c.Text:
-		return ml.Text(v.Original()) // only a notebook itself knows all its categories, and whether NA is one
+	case is[caucus](f) && c.Text && (!v.IsUnknown() || hasCategory(c, v.Original())):
+		return ml.Text(v.Original()) // only a notebook itself knows all its categories
 	case form == asParsed, isBool && (is[query](f) || is[caucus](f)):
 		return v.Parsed()
 	}
 	return v
+}
+
+// hasCategory reports whether a notebook's model was trained with a cell such as NA as a category.
+func hasCategory(c ml.Column, cell string) bool {
+	for category := range c.Uses {
+		if strings.EqualFold(strings.TrimSpace(category), strings.TrimSpace(cell)) {
+			return true
+		}
+	}
+	return slices.Contains(c.Values, cell)
 }
 
 // askOne converts a row, and returns the server's answer to it.
