@@ -113,6 +113,9 @@ func (in Input) Convert(v Value) (any, error) {
 	return x, nil
 }
 
+// PandasNone is a category to built-in models, but missing to read_csv since pandas 2.
+const PandasNone = "None"
+
 func (in Input) toString(v Value) any {
 	if i, ok := in.Category(v); ok {
 		return in.categories[i]
@@ -121,6 +124,9 @@ func (in Input) toString(v Value) any {
 		return nil
 	}
 	if v.IsUnknown() && len(in.categories) > 0 && table.IsMissing(strings.TrimSpace(v.Original())) {
+		return nil
+	}
+	if len(in.categories) > 0 && v.Original() == PandasNone {
 		return nil
 	}
 	if in.Date != nil {

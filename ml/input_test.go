@@ -61,6 +61,8 @@ func TestConvertToDeclaredType(t *testing.T) {
 		{oneOf("EU", "NA"), text("NA"), "NA"},
 		{oneOf("EU", "NA"), text(""), nil},
 		{oneOf("EU", "NA"), text("?"), nil},
+		{oneOf("EU", "NA"), text("None"), nil},
+		{oneOf("EU", "None"), text("None"), "None"},
 		{oneOf(" pro"), text("PRO"), " pro"},
 		{oneOf("01067"), ml.Number(1067), "01067"},
 		{oneOf("true", "false"), fromJSON(`false`), "false"},

@@ -136,7 +136,7 @@ def test_an_app_without_a_table_gets_units_and_a_warning(serve: Serve, node: Sta
     app = node("--name", "app", "--upstream", server.url + "/lenient", "--join", join_link(teammate))
     app.wait_for(lambda: b"income" in request(app.url + "/card")[1])
     assert predict(app, rows) == labels
-    app.wait_for(lambda: "no test value of term, district changes" in app.log())
+    app.wait_for(lambda: "gets numbers for district," in app.log())
 
 
 def test_an_app_that_parses_percentages_gets_text(serve: Serve, node: Start, tmp_path: Path) -> None:

@@ -111,7 +111,7 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	if best == nil && !reason.busy && !s.isSentAsParsed(rows[0]) {
 		best, _, _ = s.choose(ctx, withForm(asParsed, retryable), rows)
 	}
-	if best == nil && !reason.busy && slices.ContainsFunc(columns, s.hasUnit) {
+	if best == nil && !reason.busy && slices.ContainsFunc(columns, s.mayBeText) {
 		best, _, _ = s.choose(ctx, withForm(asText, retryable), rows)
 	}
 	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)

@@ -3,7 +3,9 @@ package upstream
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -20,13 +22,16 @@ type batch struct {
 
 func (b batch) slice(start, end int) batch { return batch{b.inputs, b.rows[start:end]} }
 
-// A cellForm is a way to send the cells of a column whose type the server does not declare.
+// A cellForm is a way to send the cells of a column where the server does not declare all that it expects.
 type cellForm int
 
 const (
-	asInTable cellForm = iota // true, "01067", "60 months", 11.9; see dataset.Inputs
-	asParsed                  // "True", 1067, 60, 11.9
-	asText                    // "11.9%", "3"
+	asInTable     cellForm = iota // true, "01067", "60 months", 11.9; see dataset.Inputs
+	asParsed                      // "True", 1067, 60, 11.9
+	asText                        // "11.9%", "3", "NA"
+	asTrimmed                     // like asInTable, but "pro" for " pro"
+	noneAsMissing                 // like asInTable, but null for None
+	withPoint                     // like asInTable, but 1.0 for 1 in a float column: get_dummies puts that into its names
 )
 
 // A converter converts rows for one request format.
@@ -62,10 +67,18 @@ func (s *Server) formOf(f *candidate, c ml.Column) cellForm {
 	if form, ok := f.forms[c.Name]; ok {
 		return form
 	}
-	if f.form == asText && !s.hasUnit(c) {
-		return asInTable
+	switch {
+	case f.form == asParsed, f.form == asText && s.mayBeText(c):
+		return f.form
+	case s.table == nil && c.Values != nil: // as the teammate's card spells its categories
+		return asTrimmed
 	}
-	return f.form
+	return asInTable
+}
+
+// mayBeText reports whether the numbers of c have a unit, or so few values in the table that they may be categories.
+func (s *Server) mayBeText(c ml.Column) bool {
+	return !c.Text && (s.hasUnit(c) || s.inferredInput(c).Categories() != nil)
 }
 
 // hasUnit reports whether the numbers of c are written like 85 kg, 12% or $1,200.
@@ -133,7 +146,15 @@ func (c converter) row(row ml.Row) ([]any, error) {
 }
 
 func (c converter) value(j int, v ml.Value) (any, error) {
-	return c.inputs[j].Convert(c.format.cell(c.columns[j], v, c.forms[j]))
+	return c.format.convert(c.inputs[j], c.columns[j], v, c.forms[j])
+}
+
+func (f *candidate) convert(in ml.Input, c ml.Column, v ml.Value, form cellForm) (any, error) {
+	value, err := in.Convert(f.cell(c, v, form))
+	if x, ok := value.(float64); ok && form == withPoint && x == math.Trunc(x) {
+		return json.Number(fmt.Sprintf("%.1f", x)), nil
+	}
+	return value, err
 }
 
 // cell returns the part of v that this format converts: its original text, its parsed value, or both.
@@ -144,6 +165,12 @@ func (f *candidate) cell(c ml.Column, v ml.Value, form cellForm) ml.Value {
 		return ml.Text(v.Original()) // only a notebook itself knows all its categories
 	case form == asParsed, isBool && (is[query](f) || is[caucus](f)):
 		return v.Parsed()
+	case form == asText && c.Text:
+		return ml.Text(v.Original())
+	case form == asTrimmed && v.HasOriginal():
+		return v.WithOriginal(strings.TrimSpace(v.Original()))
+	case form == noneAsMissing && v.Original() == ml.PandasNone:
+		return ml.Value{}
 	}
 	return v
 }
@@ -177,7 +204,7 @@ func (s *Server) sendOne(ctx context.Context, f *candidate, b batch) (answer, er
 	return parseAnswer(said[0], s.cardOf(f))
 }
 
-// withForm returns variants of the formats that send cells in another form. asText applies only to numbers with a unit.
+// withForm returns variants of the formats that send cells in another form. asText applies only where mayBeText.
 func withForm(form cellForm, formats []candidate) []candidate {
 	formats = slices.Clone(formats)
 	for i := range formats {
@@ -200,7 +227,7 @@ func (s *Server) isSentAsParsed(row ml.Row) bool {
 // textOf formats a value for a URL or a form.
 func textOf(value any) string {
 	switch value.(type) {
-	case string, int64:
+	case string, int64, json.Number:
 		return fmt.Sprint(value)
 	}
 	return valueOf(value).String()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -73,6 +74,49 @@ func TestEachColumnGetsTheFormThatTheAppUnderstands(t *testing.T) {
 		row := ml.Row{ml.ParseCell("true"), ml.ParseCell("60 months"), ml.ParseCell("01067")}
 		if got, err := m.Predict(t.Context(), m.Card().ReadTexts([]ml.Row{row})); err != nil || got[0].Label != 3 {
 			t.Errorf("%s: got %+v, %v; want all 3 values known", c.known, got, err)
+		}
+	}
+}
+
+func TestACategoryArrivesAsTheAppHasReadIt(t *testing.T) {
+	for _, c := range []struct {
+		cells, known []string // the table's cells, and the JSON that the app recognises
+		isStrict     bool     // the app refuses other values
+		isJoining    bool     // the node has a teammate's card, and no table
+	}{
+		{cells: []string{"01067", "80331"}, known: []string{`1067`, `80331`, `"80331"`}}, // get_dummies compares names
+		{cells: []string{"NA", "EU", "AS"}, known: []string{`"NA"`, `"EU"`, `"AS"`}},
+		{cells: []string{"NA", "EU", "AS"}, known: []string{`null`, `"EU"`, `"AS"`}},
+		{cells: []string{"None", "EU", "AS"}, known: []string{`null`, `"EU"`, `"AS"`}},
+		{cells: []string{"None", "EU", "AS"}, known: []string{`"None"`, `"EU"`, `"AS"`}},
+		{cells: []string{"1", "2", ""}, known: []string{`1.0`, `2.0`}},
+		{cells: []string{"1", "2"}, known: []string{`"1"`, `"2"`}},
+		{cells: []string{"1", "2"}, known: []string{`"1"`, `"2"`}, isStrict: true},
+		{cells: []string{" cook", " clerk"}, known: []string{`"cook"`, `"clerk"`}, isJoining: true},
+		{cells: []string{" cook", " clerk"}, known: []string{`" cook"`, `" clerk"`}, isJoining: true},
+	} {
+		csv := "size,kind,target\n"
+		for i := range 90 {
+			csv += fmt.Sprintf("%d.5,%s,%d\n", i*7%31, c.cells[i%len(c.cells)], i%7%2)
+		}
+		app := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			var row struct{ Kind json.RawMessage }
+			switch err := json.NewDecoder(r.Body).Decode(&row); {
+			case slices.Contains(c.known, string(row.Kind)):
+				fmt.Fprint(w, 1)
+			case err != nil || row.Kind == nil || c.isStrict:
+				w.WriteHeader(http.StatusBadRequest)
+			default:
+				fmt.Fprint(w, 0)
+			}
+		})
+		o := optionsFor(t, csv)
+		row := o.Table.Cells(0)
+		if c.isJoining {
+			o.Table = nil
+		}
+		if got, err := mustOpen(t, app.URL, o).Predict(t.Context(), []ml.Row{row}); err != nil || got[0].Label != 1 {
+			t.Errorf("%+v: got %+v, %v; want a known value", c, got, err)
 		}
 	}
 }

@@ -2,141 +2,208 @@ package upstream
 
 import (
 	"context"
+	"fmt"
 	"math"
+	"reflect"
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/table"
 )
 
 const (
 	maxTypeRequests = 200 // for all columns together
-	maxTypeValues   = 4   // distinct values that are tried in one column
+	maxTypeValues   = 4   // distinct cells that are tried in one column
+	typeSampleRows  = 500 // training rows from which these cells are chosen
 )
 
-// A typeTrial finds out which form of a column an app understands. An app often accepts the wrong form, and takes every
-// value for an unknown category. Its prediction then ignores the column.
+// A typeTrial finds out which form of a column an app understands. An app often accepts the wrong form, and takes the value
+// for an unknown category. It then predicts the same as for nonsense.
 type typeTrial struct {
-	server  *Server
-	format  *candidate
-	columns []ml.Column
-	rows    []ml.Row
-	budget  int // requests that are left
+	server *Server
+	format *candidate
+	budget int // requests that are left
 }
 
-// verifyTypes sets f.forms and f.untyped. A column gets the first form that the server reacts to. If there is none, it stays
-// as format detection has left it.
+// A columnTrial is the state of one column in a typeTrial.
+type columnTrial struct {
+	ml.Column
+	index         int
+	cells         []ml.Value
+	forms         []cellForm // those that have scored best so far, the most likely one first
+	isCategorical bool       // the column is numeric, but the server accepts any text in it
+	hasEffect     bool       // some cell has changed a prediction
+}
+
+// verifyTypes sets f.forms and f.untyped. Without evidence, a column stays as format detection has left it.
 func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
-	card := s.cardOf(f)
-	t := typeTrial{server: s, format: f, columns: card.Columns, rows: s.probeRows(card), budget: maxTypeRequests}
+	card, t := s.cardOf(f), typeTrial{server: s, format: f, budget: maxTypeRequests}
+	rows := s.probeRows(card)
+	sample := append(s.trainingTrial(card, typeSampleRows).rows, rows...)
 	f.forms = map[string]cellForm{}
-	open := make([][]cellForm, len(t.columns)) // for each column, the forms to choose from
-	isCategorical := make([]bool, len(t.columns))
-	for j, c := range t.columns {
-		isDeclared := j < len(f.fields) && f.fields[j].Schema.Type != nil
-		if c.Date == "" && !isDeclared {
-			isCategorical[j] = t.mayBeCategorical(c) && t.acceptsAnyText(ctx, j)
-			open[j] = t.choices(j, isCategorical[j])
+	var columns []*columnTrial
+	for j, column := range card.Columns {
+		c := &columnTrial{Column: column, index: j}
+		c.cells = t.chooseCells(c, sample)
+		if c.forms = t.chooseForms(ctx, c); len(c.forms) > 1 || c.isCategorical {
+			columns = append(columns, c)
 		}
 	}
-	for _, row := range t.rows { // rows first, so that a column without any effect cannot use up the budget
-		for j, forms := range open {
-			if i := slices.IndexFunc(forms, func(form cellForm) bool { return t.reactsTo(ctx, row, j, form) }); i >= 0 {
-				f.forms[t.columns[j].Name] = forms[i]
-				open[j] = nil
-			}
+	for _, row := range rows { // rows first, so that a column without any effect cannot use up the budget
+		for _, c := range columns {
+			t.narrow(ctx, c, row)
 		}
 	}
-	for j, c := range t.columns {
-		if open[j] == nil || !isCategorical[j] || s.table != nil {
-			continue
-		}
-		f.untyped = append(f.untyped, c.Name)
-		if s.hasUnit(c) {
+	for _, c := range columns {
+		switch {
+		case s.table != nil || !c.isCategorical || c.forms[0] != asParsed:
+		case s.hasUnit(c.Column) && !c.hasEffect: // a teammate's card does not tell how the unit is spelled
 			f.forms[c.Name] = asText
+		case !s.hasUnit(c.Column) && c.Max >= 100: // it may have zero-padded codes, which a card does not tell either
+			f.forms[c.Name] = asParsed
+			f.untyped = append(f.untyped, c.Name)
 		}
 	}
 }
 
-// choices returns the forms of column j that differ in what the server gets, or nil if there is only one.
-func (t *typeTrial) choices(j int, isCategorical bool) (forms []cellForm) {
-	c, all := t.columns[j], []cellForm{asInTable, asParsed}
-	if !c.Text && t.server.table == nil {
-		all = []cellForm{asParsed}
-	}
-	if isCategorical || t.server.hasUnit(c) {
-		all = append(all, asText)
-	}
-	seen := map[string]bool{}
-	for _, form := range all {
-		if values := string(toJSON(t.values(j, form))); !seen[values] {
-			seen[values] = true
-			forms = append(forms, form)
+// chooseCells returns a few distinct cells of a column. It prefers those whose spelling depends on the form.
+func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
+	var special, plain []ml.Value
+	for _, row := range rows {
+		v, list := row[c.index], &plain
+		if _, isBool := v.Bool(); t.server.table == nil && c.Values != nil && !isBool {
+			v = v.WithOriginal(" " + v.String()) // as after a comma and a space; a card has no such spaces
+		}
+		if v.HasOriginal() || v.String() == ml.PandasNone {
+			list = &special
+		}
+		if v.Original() != "" && (c.Text || !v.IsUnknown()) && len(*list) < maxTypeValues && !slices.Contains(*list, v) {
+			*list = append(*list, v)
 		}
 	}
-	if len(forms) < 2 {
+	cells := append(special, plain...)
+	return cells[:min(len(cells), maxTypeValues)]
+}
+
+// chooseForms returns the forms that the server may expect for a column. It also sets c.isCategorical.
+func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []cellForm {
+	s, f := t.server, t.format
+	isDeclared := f.declaredInput(c.index, ml.Input{}).Type != ml.TypeAny
+	forms := []cellForm{asInTable, asParsed}
+	switch {
+	case c.Date != "" || isDeclared && !c.Text:
 		return nil
+	case c.Text && s.table == nil:
+		return t.distinct(c, asTrimmed, asInTable, asParsed)
+	case c.Text:
+		return t.distinct(c, asInTable, asParsed, asText, noneAsMissing)
+	case s.table == nil:
+		forms = []cellForm{asParsed}
 	}
-	return forms
+	all := t.distinct(c, append(forms, withPoint, asText)...)
+	mayMatter := s.table == nil || len(all) > 1
+	if mayMatter && t.mayBeCategorical(c.Column) && t.budget > maxTypeRequests/2 {
+		_, c.isCategorical = t.ask(ctx, samples(s.cardOf(f).Columns)[0], c, probeText)
+	}
+	if c.isCategorical || s.hasUnit(c.Column) || s.formOf(f, c.Column) == asText {
+		return all
+	}
+	return t.distinct(c, forms...)
 }
 
 // mayBeCategorical reports whether a model may take the numbers in c for categories.
 func (t *typeTrial) mayBeCategorical(c ml.Column) bool {
-	switch {
-	case c.Text:
-		return false
-	case t.server.hasUnit(c):
-		return true
-	case is[query](t.format): // a URL has no types
-		return false
-	case t.server.table != nil:
-		return t.server.inferredInput(c).Categories() != nil
-	}
-	return c.Min < c.Max && c.Min == math.Trunc(c.Min) && c.Max == math.Trunc(c.Max)
+	return t.server.mayBeText(c) || c.Min < c.Max && c.Min == math.Trunc(c.Min) && c.Max == math.Trunc(c.Max)
 }
 
-// values returns a few distinct values of column j in one form.
-func (t *typeTrial) values(j int, form cellForm) (values []any) {
-	in := t.server.input(t.format, j, t.columns[j], form)
-	for _, row := range t.rows {
-		value, err := in.Convert(t.format.cell(t.columns[j], row[j], form))
-		if err == nil && value != nil && len(values) < maxTypeValues && !slices.Contains(values, value) {
+// distinct returns the forms without those in which the server would get the same as in an earlier one.
+func (t *typeTrial) distinct(c *columnTrial, forms ...cellForm) (kept []cellForm) {
+	seen := map[string]bool{}
+	for _, form := range forms {
+		var sent string
+		for _, value := range t.values(c, form) {
+			if is[query](t.format) { // a URL has no types
+				value = textOf(value)
+			}
+			sent += fmt.Sprintf("%s,", toJSON(value))
+		}
+		if !seen[sent] {
+			seen[sent] = true
+			kept = append(kept, form)
+		}
+	}
+	return kept
+}
+
+// values returns the cells of c in one form.
+func (t *typeTrial) values(c *columnTrial, form cellForm) (values []any) {
+	in := t.server.input(t.format, c.index, c.Column, form)
+	for _, cell := range c.cells {
+		if value, err := t.format.convert(in, c.Column, cell, form); err == nil {
 			values = append(values, value)
 		}
 	}
 	return values
 }
 
-// reactsTo reports whether the prediction for row depends on column j, if that is sent in the given form.
-func (t *typeTrial) reactsTo(ctx context.Context, row ml.Row, j int, form cellForm) bool {
-	var answers []answer
-	for _, value := range t.values(j, form) {
-		a, ok := t.ask(ctx, row, j, value)
-		if !ok {
-			return false // a form that the server partly refuses is not the right one
+// narrow tries the remaining forms of a column in one row, and keeps the best.
+func (t *typeTrial) narrow(ctx context.Context, c *columnTrial, row ml.Row) {
+	isSettled := len(c.forms) == 1 && (c.hasEffect || !c.isCategorical)
+	if isSettled || t.budget <= len(c.forms)*len(c.cells) {
+		return
+	}
+	var unknown *answer
+	if a, ok := t.ask(ctx, row, c, probeText); ok {
+		unknown = &a
+	}
+	var best []int
+	bestScore := math.MinInt
+	for i, form := range c.forms {
+		score := t.score(ctx, c, row, form, unknown)
+		if score > bestScore {
+			best, bestScore = nil, score
 		}
-		answers = append(answers, a)
+		if score == bestScore {
+			best = append(best, i)
+		}
+		if score == len(c.cells) { // no form can do better
+			break
+		}
 	}
-	return !allEqual(answers)
+	if ctx.Err() == nil && (c.hasEffect || len(best) < len(c.forms)) {
+		c.forms = table.Pick(c.forms, best)
+		t.format.forms[c.Name] = c.forms[0]
+	}
 }
 
-// acceptsAnyText reports whether the server answers a row with nonsense in column j, so that it reads no number there.
-func (t *typeTrial) acceptsAnyText(ctx context.Context, j int) bool {
-	_, ok := t.ask(ctx, samples(t.columns)[0], j, probeText)
-	return ok
+// score returns how many cells of c the server recognises in a form, or -1 if it refuses one. unknown is its answer for
+// nonsense in that column. If it refuses nonsense, the score is the number of distinct answers.
+func (t *typeTrial) score(ctx context.Context, c *columnTrial, row ml.Row, form cellForm, unknown *answer) int {
+	var recognised []answer
+	for _, value := range t.values(c, form) {
+		a, ok := t.ask(ctx, row, c, value)
+		isSame := func(other answer) bool { return reflect.DeepEqual(a, other) }
+		switch {
+		case !ok && value != nil:
+			return -1
+		case !ok: // many apps take no missing value in any form
+		case unknown != nil && !isSame(*unknown), unknown == nil && !slices.ContainsFunc(recognised, isSame):
+			recognised = append(recognised, a)
+		}
+	}
+	c.hasEffect = c.hasEffect || len(recognised) > 1 || len(recognised) == 1 && unknown != nil
+	return len(recognised)
 }
 
-// ask sends row with another value in column j.
-func (t *typeTrial) ask(ctx context.Context, row ml.Row, j int, value any) (_ answer, ok bool) {
-	if t.budget == 0 || ctx.Err() != nil {
-		return answer{}, false
-	}
-	c := t.server.converter(t.format)
-	sent, err := c.row(row)
-	if err != nil {
+// ask sends row with another value in column c.
+func (t *typeTrial) ask(ctx context.Context, row ml.Row, c *columnTrial, value any) (_ answer, ok bool) {
+	converter := t.server.converter(t.format)
+	sent, err := converter.row(row)
+	if err != nil || ctx.Err() != nil {
 		return answer{}, false
 	}
 	t.budget--
-	sent[j] = value
-	a, err := t.server.sendOne(ctx, t.format, batch{c.inputs, [][]any{sent}})
+	sent[c.index] = value
+	a, err := t.server.sendOne(ctx, t.format, batch{converter.inputs, [][]any{sent}})
 	return a, err == nil
 }
