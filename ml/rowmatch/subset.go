@@ -35,11 +35,34 @@ func FindSubset(part, whole Version) map[int]int {
 	}
 	for start := range min(subsetStarts, len(pairs)) { // an imputed column fits alone, but with no other
 		found := uniqueMatches(pairs[start:], part.Len, whole.Len)
-		if distinct := Count(slices.Collect(maps.Values(found))); 2*len(distinct) >= part.Len {
+		if distinct := Count(slices.Collect(maps.Values(found))); 2*len(distinct) >= part.Len && namesAgree(columns, others, found) {
 			return found
 		}
 	}
 	return nil
+}
+
+// namesAgree reports whether most columns that have one name in both tables are mostly equal in the matched
+// rows. Two years of sales share their stores and weeks, but little else.
+func namesAgree(part, whole []valueSet, matches map[int]int) bool {
+	named, agreeing := 0, 0
+	for _, c := range part {
+		j := slices.IndexFunc(whole, c.hasNameOf)
+		if j < 0 {
+			continue
+		}
+		equal := 0
+		for i, k := range matches {
+			if c.cells[i] == whole[j].cells[k] {
+				equal++
+			}
+		}
+		named++
+		if 4*equal >= 3*len(matches) { // the rest may be imputed
+			agreeing++
+		}
+	}
+	return named == 0 || 2*agreeing > named
 }
 
 // A valueSet is a column with its distinct cells.
@@ -63,7 +86,7 @@ func valueSets(v Version) (sets []valueSet) {
 
 // pairings pairs c with the columns that have all its values: the one with its name, or else the most similar ones.
 func (c valueSet) pairings(others []valueSet) (pairs []commonColumn) {
-	if i := slices.IndexFunc(others, func(o valueSet) bool { return o.name == c.name }); i >= 0 {
+	if i := slices.IndexFunc(others, c.hasNameOf); i >= 0 {
 		others = others[i : i+1]
 	}
 	others = slices.DeleteFunc(slices.Clone(others), func(o valueSet) bool { return slices.ContainsFunc(c.values, o.lacks) })
@@ -76,6 +99,8 @@ func (c valueSet) pairings(others []valueSet) (pairs []commonColumn) {
 	}
 	return pairs
 }
+
+func (c valueSet) hasNameOf(other valueSet) bool { return c.name == other.name }
 
 func (c valueSet) lacks(value uint32) bool {
 	_, found := slices.BinarySearch(c.values, value)

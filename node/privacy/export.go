@@ -12,10 +12,13 @@ import (
 // An ExportPolicy decides which copies may leave a node. Lending, "caucus export", "caucus pack" and Python's node.save all
 // ask it. The zero value allows everything.
 type ExportPolicy struct {
-	Dropped    []string // features of this node's model that are dropped columns; see DroppedFeatures
-	OneHot     []string // those of Dropped whose name has a category, such as town_Oslo
-	Withdrawn  []string // dropped columns that students may have from a table that was handed out earlier
-	HiddenRows error    // set if the model is trained on rows of a hidden test, and the user has not agreed to share it
+	Dropped   []string // features of this node's model that are dropped columns; see DroppedFeatures
+	OneHot    []string // those of Dropped whose name has a category, such as town_Oslo
+	Withdrawn []string // dropped columns that students may have from a table that was handed out earlier
+
+	// CheckRows fails if the model is trained on rows of a hidden test, and the user has not agreed to share it. It may take
+	// seconds, and may be nil.
+	CheckRows func() error
 }
 
 // CheckModel returns an error if this node's model must not leave. A column cannot be removed from a trained model.
@@ -33,7 +36,10 @@ func (p ExportPolicy) CheckAnswers() error {
 		const text = "feature names reveal categories of a dropped column (%s), so no copy leaves. Train the model again without them"
 		return fmt.Errorf(text, question.ListNames(p.OneHot))
 	}
-	return p.HiddenRows
+	if p.CheckRows == nil {
+		return nil
+	}
+	return p.CheckRows()
 }
 
 // CheckBorrowed returns an error if the copy of a teammate with this card must not be passed on.

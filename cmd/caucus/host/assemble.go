@@ -21,6 +21,8 @@ type draft struct {
 	parent  fromParent // what a notebook has sent, if the model comes from one
 	notes   []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
 	notLent error      // why the model cannot be lent, although the user asked for it
+
+	isFileStale bool // File has changed since the model was trained
 }
 
 // note adds notes to d, and prints them unless a notebook will.

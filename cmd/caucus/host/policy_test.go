@@ -210,10 +210,22 @@ func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
 		ana.serve(train, "--model=tree", "--test", test, "--lend").want(200, "", "GET /export", "")
 		_, err := ana.Export("x", test, "--model=tree")
 		ana.has(fmt.Sprint(err), "30 rows matching the hidden test")
-		asked := fmt.Sprint(ana.try(all, "--model=tree", "--test", test, "--lend"))
+		ana.serve(all, "--model=tree", "--test", test, "--lend").want(409, "", "GET /export", "")
+		asked := ana.Terminal()
 		ana.has(asked, "30 rows matching the hidden test")
 		ana.serve(all, "--model=tree", "--test", test, "--lend", yesTo(asked))
 		ana.serve().want(200, "", "GET /export", "")
+	})
+}
+
+func TestAPackChecksTheTrainedRowsAndNotTheChangedFile(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana := newPerson(t, "ana")
+		ana.serve(ana.write("t.csv", plants(1)), "--model=tree", "--hand-out")
+		handedOut := ana.handsOut()
+		ana.serve("--hand-out=false")
+		ana.write("t.csv", []string{handedOut})
+		ana.has(ana.send("GET /pack", ""), "matching the hidden test")
 	})
 }
 

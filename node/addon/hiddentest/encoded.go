@@ -16,11 +16,14 @@ import (
 // imputed, or without column names.
 
 // countEncoded returns how many rows of known are in training and pass isSecret. One table must be a subset of the other.
-// source is the file that known was made from, or nil.
-func countEncoded(known *record, source, training *sheet, isSecret func(row) bool) int {
+// source returns the file that known was made from, or nil.
+func countEncoded(known *record, source func() *sheet, training TrainingRows, isSecret func(row) bool) int {
+	if slices.Equal(known.Names, training.cells.Names) { // a file with the same header, target included, is not encoded
+		return 0
+	}
 	known = known.pick(known.indexes(func(r row) bool { return !r.IsAbsent }))
-	old := withOneHot(asFloat32(known, source), training.names)
-	now := asFloat32(recordOf(training, training.counters()), training)
+	old := withOneHot(asFloat32(known, source()), training.cells.Names)
+	now := asFloat32(training.cells, training.sheet)
 	found := map[int]bool{}
 	add := func(i int) {
 		if isSecret(known.Rows[i]) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
@@ -18,6 +19,7 @@ type TrainingRows struct {
 	sheet   *sheet // nil if the rows were found by their fingerprints
 	surplus int    // how many of the rows only resemble a training row
 
+	Total    int  // the number of all training rows, if these are a sample
 	IsSource bool // they are read from the very file that was handed out, so no match is by chance
 }
 
@@ -82,9 +84,9 @@ func (s State) CountHidden(rows TrainingRows) (n int) {
 	if n > 0 || rows.sheet == nil {
 		return max(0, n-rows.surplus)
 	}
-	source := rereadSheet(s.File, s.Sheet)
+	source := sync.OnceValue(func() *sheet { return rereadSheet(s.File, s.Sheet) })
 	for _, known := range s.Tables {
-		n += countEncoded(known, source, rows.sheet, s.isKeptBack)
+		n += countEncoded(known, source, rows, s.isKeptBack)
 	}
 	return n
 }
@@ -97,10 +99,12 @@ func (s State) CountInTest(rows TrainingRows, path string) int {
 			continue
 		}
 		from := equalRows(test.Cells, rows.cells, test.Answer)
-		if n := len(from) - rowmatch.Count(from)[-1]; 2*n > test.Rows {
+		n := len(from) - rowmatch.Count(from)[-1]
+		if estimate := n * max(rows.Total, len(from)) / max(1, len(from)); 2*estimate > test.Rows {
 			return n
 		}
-		return countEncoded(test.Cells, rereadSheet(path, ""), rows.sheet, func(row) bool { return true })
+		source := func() *sheet { return rereadSheet(path, "") }
+		return countEncoded(test.Cells, source, rows, func(row) bool { return true })
 	}
 	return 0
 }
@@ -114,7 +118,12 @@ func (s State) countHiddenIn(known *record, now rowmatch.Version, isSource bool)
 	count := func(from []int) int {
 		return len(slices.DeleteFunc(from, func(i int) bool { return i < 0 || !s.isKeptBack(known.Rows[i]) }))
 	}
-	if n := count(rowmatch.EqualOrEditedRows(old, now, target, nil)); n > 0 {
+	test := known.indexes(func(r row) bool { return s.isKeptBack(r) && !r.IsAbsent })
+	byChance := 0
+	if !isSource && !hasColumns(now.Names, known.Names) { // in fewer columns, an imputed row can equal a hidden one
+		byChance = min(len(test), now.Len) / 20
+	}
+	if n := count(rowmatch.EqualOrEditedRows(old, now, target, nil)); n > byChance {
 		return n
 	}
 	// If rows are often equal by chance, single matches prove nothing. Then only the complete test counts.
@@ -122,11 +131,15 @@ func (s State) countHiddenIn(known *record, now rowmatch.Version, isSource bool)
 	if m.IsRelated() {
 		m.FindRows(target, nil)
 	}
-	test := known.indexes(func(r row) bool { return s.isKeptBack(r) && !r.IsAbsent })
 	if n := count(m.From); isSource || n >= len(test) {
 		return n
 	}
 	return 0
+}
+
+// hasColumns reports whether names includes all of wanted.
+func hasColumns(names, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(name string) bool { return !slices.Contains(names, name) })
 }
 
 // CopyQuestion returns what the user must confirm before a model leaves that is trained on some hidden rows of the named

@@ -1,11 +1,13 @@
 package hiddentest_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
+	"caucus/ml"
 	"caucus/node/addon/hiddentest"
 )
 
@@ -36,6 +38,19 @@ func TestHiddenRowsAreFoundInTrainingData(t *testing.T) {
 			if n := outcome.State.CountHidden(rows); (n > 0) != c.want {
 				t.Errorf("%s: %d hidden rows in %s", name, n, c.what)
 			}
+		}
+	}
+}
+
+func TestOneEqualRowInFewerColumnsIsChance(t *testing.T) {
+	k, hidden, out := handOutWithoutID(t)
+	for equal, want := range map[int]int{1: 0, 5: 5} {
+		all := slices.Concat(out, hidden[:equal])
+		rows := hiddentest.NewTrainingRows([]string{"amount", "age"}, len(all), func(i int) ml.Row {
+			return ml.Row{ml.Parse(fmt.Sprint(all[i].amount)), ml.Parse(fmt.Sprint(all[i].age))}
+		})
+		if n := k.state.CountHidden(rows); n != want {
+			t.Errorf("%d equal rows count as %d, want %d", equal, n, want)
 		}
 	}
 }
