@@ -114,6 +114,8 @@ func (d *draft) countHidden(ctx context.Context, settings configs.Model, contest
 		rows.Total = card.Rows
 	case d.Table == nil || settings.IsForeign: // the class has a handed-out table anyway
 		return n
+	case test != "" && settings.Sheet == "" && configs.IsSameFile(d.File, test):
+		return d.Table.Len()
 	default:
 		rows = d.tableRows(settings.Sheet)
 		rows.IsSource = configs.IsSameFile(d.File, contest.File) && settings.Sheet == contest.Sheet

@@ -243,6 +243,10 @@ func TestAnEditedTableWithManyEqualRowsKeepsItsHiddenRows(t *testing.T) {
 		ana.serve(ana.write("t.csv", lines), "--model=tree", "--hand-out")
 		_, err := ana.Export("x", ana.write("t.csv", slices.Delete(lines, 1, 11)), "--model=tree")
 		ana.has(fmt.Sprint(err), "matching the hidden test")
+		bo := newPerson(t, "bo")
+		bo.serve(bo.write("t.csv", lines[:50]), "--model=tree", "--test", bo.write("q.csv", lines[:290]))
+		_, err = bo.Export("x", bo.path("q.csv"), "--model=tree")
+		bo.has(fmt.Sprint(err), "matching the hidden test")
 	})
 }
 
