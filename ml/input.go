@@ -113,8 +113,8 @@ func (in Input) Convert(v Value) (any, error) {
 	return x, nil
 }
 
-// PandasNone is a category to built-in models, but missing to read_csv since pandas 2.
-const PandasNone = "None"
+// pandasNone is a category to built-in models, but missing to read_csv since pandas 2.
+const pandasNone = "None"
 
 func (in Input) toString(v Value) any {
 	if i, ok := in.Category(v); ok {
@@ -126,7 +126,7 @@ func (in Input) toString(v Value) any {
 	if v.IsUnknown() && len(in.categories) > 0 && table.IsMissing(strings.TrimSpace(v.Original())) {
 		return nil
 	}
-	if len(in.categories) > 0 && v.Original() == PandasNone {
+	if len(in.categories) > 0 && v.Original() == pandasNone {
 		return nil
 	}
 	if in.Date != nil {

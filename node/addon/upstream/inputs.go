@@ -26,12 +26,11 @@ func (b batch) slice(start, end int) batch { return batch{b.inputs, b.rows[start
 type cellForm int
 
 const (
-	asInTable     cellForm = iota // true, "01067", "60 months", 11.9; see dataset.Inputs
-	asParsed                      // "True", 1067, 60, 11.9
-	asText                        // "11.9%", "3", "NA"
-	asTrimmed                     // like asInTable, but "pro" for " pro"
-	noneAsMissing                 // like asInTable, but null for None
-	withPoint                     // like asInTable, but 1.0 for 1 in a float column: get_dummies puts that into its names
+	asInTable cellForm = iota // true, "01067", "60 months", 11.9; see dataset.Inputs
+	asParsed                  // "True", 1067, 60, 11.9
+	asText                    // "11.9%", "3", "NA"
+	asTrimmed                 // like asInTable, but "pro" for " pro"
+	withPoint                 // like asInTable, but 1.0 for 1 in a float column: get_dummies puts that into its names
 )
 
 // A converter converts rows for one request format.
@@ -169,8 +168,6 @@ func (f *candidate) cell(c ml.Column, v ml.Value, form cellForm) ml.Value {
 		return ml.Text(v.Original())
 	case form == asTrimmed && v.HasOriginal():
 		return v.WithOriginal(strings.TrimSpace(v.Original()))
-	case form == noneAsMissing && v.Original() == ml.PandasNone:
-		return ml.Value{}
 	}
 	return v
 }

@@ -87,7 +87,6 @@ func TestACategoryArrivesAsTheAppHasReadIt(t *testing.T) {
 		{cells: []string{"01067", "80331"}, known: []string{`1067`, `80331`, `"80331"`}}, // get_dummies compares names
 		{cells: []string{"NA", "EU", "AS"}, known: []string{`"NA"`, `"EU"`, `"AS"`}},
 		{cells: []string{"NA", "EU", "AS"}, known: []string{`null`, `"EU"`, `"AS"`}},
-		{cells: []string{"None", "EU", "AS"}, known: []string{`null`, `"EU"`, `"AS"`}},
 		{cells: []string{"None", "EU", "AS"}, known: []string{`"None"`, `"EU"`, `"AS"`}},
 		{cells: []string{"1", "2", ""}, known: []string{`1.0`, `2.0`}},
 		{cells: []string{"1", "2"}, known: []string{`"1"`, `"2"`}},
@@ -117,6 +116,31 @@ func TestACategoryArrivesAsTheAppHasReadIt(t *testing.T) {
 		}
 		if got, err := mustOpen(t, app.URL, o).Predict(t.Context(), []ml.Row{row}); err != nil || got[0].Label != 1 {
 			t.Errorf("%+v: got %+v, %v; want a known value", c, got, err)
+		}
+	}
+}
+
+func TestNeitherOneErrorNorRoundingChangesAColumnsForm(t *testing.T) {
+	csv := "size,kind,target\n"
+	for i := range 90 {
+		csv += fmt.Sprintf("%d.5,%d,%d\n", i*7%31, 1+i%3, i%7%2)
+	}
+	for failing := range int32(20) {
+		var requests atomic.Int32
+		app := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			var row struct{ Kind json.RawMessage }
+			if json.NewDecoder(r.Body).Decode(&row) != nil || row.Kind == nil || requests.Add(1) == 3+failing { // after detection
+				w.WriteHeader(http.StatusInternalServerError)
+				return
+			}
+			p := 0.1 + map[string]float64{"1": 0.8}[string(row.Kind)] + 1e-12*float64(requests.Load())
+			fmt.Fprintf(w, `{"probabilities":[%v,%v]}`, 1-p, p)
+		})
+		o := optionsFor(t, csv)
+		m := mustOpen(t, app.URL, o)
+		requests.Store(1000)
+		if got, err := m.Predict(t.Context(), []ml.Row{o.Table.Cells(0)}); err != nil || got[0].Label != 1 {
+			t.Errorf("request %d fails: got %+v, %v", failing, got, err)
 		}
 	}
 }

@@ -163,7 +163,7 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 		notes = append(notes, note)
 	}
 	if f.untyped != nil {
-		const text = "the server gets numbers for %s, such as 1067 for 01067. If its model takes strings there, give its training table with --data"
+		const text = "the server gets numbers for %s, without units or leading zeros. If its model takes strings there, give its training table with --data"
 		notes = append(notes, fmt.Sprintf(text, strings.Join(f.untyped[:min(len(f.untyped), 12)], ", ")))
 	}
 	if fixed := fixedColumns(s.base.URL, s.given.Columns); fixed != nil {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/ml"
-	"caucus/ml/table"
 )
 
 const (
@@ -49,17 +49,20 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 			columns = append(columns, c)
 		}
 	}
+	if columns != nil && !t.isDeterministic(ctx, columns[0], rows[0]) {
+		rows = nil
+	}
 	for _, row := range rows { // rows first, so that a column without any effect cannot use up the budget
 		for _, c := range columns {
 			t.narrow(ctx, c, row)
 		}
 	}
 	for _, c := range columns {
-		switch {
-		case s.table != nil || !c.isCategorical || c.forms[0] != asParsed:
-		case s.hasUnit(c.Column) && !c.hasEffect: // a teammate's card does not tell how the unit is spelled
-			f.forms[c.Name] = asText
-		case !s.hasUnit(c.Column) && c.Max >= 100: // it may have zero-padded codes, which a card does not tell either
+		mayLoseText := c.Max >= 100 // a card does not tell whether codes are zero-padded
+		if s.hasUnit(c.Column) {
+			mayLoseText = !c.hasEffect
+		}
+		if s.table == nil && c.isCategorical && c.forms[0] == asParsed && mayLoseText {
 			f.forms[c.Name] = asParsed
 			f.untyped = append(f.untyped, c.Name)
 		}
@@ -69,12 +72,19 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 // chooseCells returns a few distinct cells of a column. It prefers those whose spelling depends on the form.
 func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 	var special, plain []ml.Value
+	if t.server.table == nil && c.Form.Unit != "" { // a card has the unit in the singular
+		for _, x := range []float64{c.Typical, c.Max} {
+			for _, unit := range []string{c.Form.Unit + "s", c.Form.Unit} {
+				special = append(special, ml.Number(x).WithOriginal(fmt.Sprint(ml.Number(x), " ", unit)))
+			}
+		}
+	}
 	for _, row := range rows {
 		v, list := row[c.index], &plain
 		if _, isBool := v.Bool(); t.server.table == nil && c.Values != nil && !isBool {
 			v = v.WithOriginal(" " + v.String()) // as after a comma and a space; a card has no such spaces
 		}
-		if v.HasOriginal() || v.String() == ml.PandasNone {
+		if v.HasOriginal() {
 			list = &special
 		}
 		if v.Original() != "" && (c.Text || !v.IsUnknown()) && len(*list) < maxTypeValues && !slices.Contains(*list, v) {
@@ -96,7 +106,7 @@ func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []cellForm 
 	case c.Text && s.table == nil:
 		return t.distinct(c, asTrimmed, asInTable, asParsed)
 	case c.Text:
-		return t.distinct(c, asInTable, asParsed, asText, noneAsMissing)
+		return t.distinct(c, asInTable, asParsed, asText)
 	case s.table == nil:
 		forms = []cellForm{asParsed}
 	}
@@ -146,64 +156,103 @@ func (t *typeTrial) values(c *columnTrial, form cellForm) (values []any) {
 	return values
 }
 
+// isDeterministic reports whether the server repeats its prediction. Otherwise a difference proves nothing.
+func (t *typeTrial) isDeterministic(ctx context.Context, c *columnTrial, row ml.Row) bool {
+	value, _ := t.server.converter(t.format).value(c.index, row[c.index]) // after an error, ask fails too
+	var all []ml.Prediction
+	for range 5 {
+		if p, ok := t.ask(ctx, row, c, value); ok {
+			all = append(all, p)
+		}
+	}
+	return len(slices.CompactFunc(all, isSamePrediction)) <= 1
+}
+
 // narrow tries the remaining forms of a column in one row, and keeps the best.
 func (t *typeTrial) narrow(ctx context.Context, c *columnTrial, row ml.Row) {
-	isSettled := len(c.forms) == 1 && (c.hasEffect || !c.isCategorical)
-	if isSettled || t.budget <= len(c.forms)*len(c.cells) {
+	if len(c.forms) == 1 && (c.hasEffect || !c.isCategorical) {
 		return
 	}
-	var unknown *answer
-	if a, ok := t.ask(ctx, row, c, probeText); ok {
-		unknown = &a
+	best := t.bestForms(ctx, c, row)
+	if best == nil || !c.hasEffect && len(best) == len(c.forms) {
+		return
 	}
-	var best []int
+	if best[0] != t.server.formOf(t.format, c.Column) && !slices.Equal(best, t.bestForms(ctx, c, row)) {
+		return // a passing error has decided
+	}
+	c.forms = best
+	t.format.forms[c.Name] = best[0]
+}
+
+// bestForms returns the forms of c with the highest score in one row, or nil if the trial has ended.
+func (t *typeTrial) bestForms(ctx context.Context, c *columnTrial, row ml.Row) (best []cellForm) {
+	var unknown *ml.Prediction
+	if p, ok := t.ask(ctx, row, c, probeText); ok {
+		unknown = &p
+	}
 	bestScore := math.MinInt
-	for i, form := range c.forms {
+	for _, form := range c.forms {
 		score := t.score(ctx, c, row, form, unknown)
 		if score > bestScore {
 			best, bestScore = nil, score
 		}
 		if score == bestScore {
-			best = append(best, i)
+			best = append(best, form)
 		}
 		if score == len(c.cells) { // no form can do better
 			break
 		}
 	}
-	if ctx.Err() == nil && (c.hasEffect || len(best) < len(c.forms)) {
-		c.forms = table.Pick(c.forms, best)
-		t.format.forms[c.Name] = c.forms[0]
+	if t.budget == 0 {
+		return nil
 	}
+	return best
 }
 
-// score returns how many cells of c the server recognises in a form, or -1 if it refuses one. unknown is its answer for
-// nonsense in that column. If it refuses nonsense, the score is the number of distinct answers.
-func (t *typeTrial) score(ctx context.Context, c *columnTrial, row ml.Row, form cellForm, unknown *answer) int {
-	var recognised []answer
+// score returns how many cells of c the server recognises in a form, or -1 if it refuses one. unknown is its prediction for
+// nonsense in that column. If it refuses nonsense, the score is the number of distinct predictions.
+func (t *typeTrial) score(ctx context.Context, c *columnTrial, row ml.Row, form cellForm, unknown *ml.Prediction) int {
+	var recognised []ml.Prediction
 	for _, value := range t.values(c, form) {
-		a, ok := t.ask(ctx, row, c, value)
-		isSame := func(other answer) bool { return reflect.DeepEqual(a, other) }
+		p, ok := t.ask(ctx, row, c, value)
+		if !ok && value != nil {
+			p, ok = t.ask(ctx, row, c, value)
+		}
+		isSame := func(other ml.Prediction) bool { return isSamePrediction(p, other) }
 		switch {
 		case !ok && value != nil:
 			return -1
 		case !ok: // many apps take no missing value in any form
 		case unknown != nil && !isSame(*unknown), unknown == nil && !slices.ContainsFunc(recognised, isSame):
-			recognised = append(recognised, a)
+			recognised = append(recognised, p)
 		}
 	}
 	c.hasEffect = c.hasEffect || len(recognised) > 1 || len(recognised) == 1 && unknown != nil
 	return len(recognised)
 }
 
-// ask sends row with another value in column c.
-func (t *typeTrial) ask(ctx context.Context, row ml.Row, c *columnTrial, value any) (_ answer, ok bool) {
+// isSamePrediction ignores rounding errors, which vary if a model sums in parallel.
+func isSamePrediction(a, b ml.Prediction) bool {
+	numbers := func(p ml.Prediction) []float64 { return append([]float64{p.Number}, p.Probabilities...) }
+	return a.Label == b.Label && floats.EqualApprox(numbers(a), numbers(b), 1e-6)
+}
+
+// ask sends row with another value in column c. A timeout or a rate limit ends the trial.
+func (t *typeTrial) ask(ctx context.Context, row ml.Row, c *columnTrial, value any) (_ ml.Prediction, ok bool) {
 	converter := t.server.converter(t.format)
 	sent, err := converter.row(row)
-	if err != nil || ctx.Err() != nil {
-		return answer{}, false
+	if err != nil || t.budget == 0 {
+		return ml.Prediction{}, false
 	}
 	t.budget--
 	sent[c.index] = value
 	a, err := t.server.sendOne(ctx, t.format, batch{converter.inputs, [][]any{sent}})
-	return a, err == nil
+	if no := asRefusal(err); ctx.Err() != nil || no != nil && no.busy {
+		t.budget = 0
+	}
+	if err != nil {
+		return ml.Prediction{}, false
+	}
+	p := a.toPrediction(t.server.cardOf(t.format))
+	return p, p.Abstain == ""
 }
