@@ -14,11 +14,12 @@ from ._lend import NotLentError, make_copy
 from ._missing import Imputer
 from ._number import classes_of, errors_of, is_number, number_card, says_places
 from ._prepare import Prepare
-from ._proof import doubt
+from ._proof import doubt, is_same_vote
 from ._scores import Scores
 from ._table import Tables, count_of, null_of, step_of
 
 SAMPLE_CELLS = 1_000_000
+MAX_BATCHES = 8  # each pattern of missing integers is one call of the model
 
 
 class Model:
@@ -180,10 +181,23 @@ class Model:
 
     def vote(self, rows):
         votes = [None] * len(rows)
-        for places in self.tables.batches(rows):
+        for places in self.batches(rows):
             for place, vote in zip(places, self.votes_on(self.table([rows[place] for place in places]))):
                 votes[place] = {**_if_finite(vote), "trained": self.row_hash(rows[place]) in self.trained}
         return votes
+
+    def batches(self, rows: list[Any]) -> list[list[int]]:
+        """Return the indexes of the rows for each call. Many calls become one if the model takes 3.0 for 3."""
+        batches = self.tables.batches(rows)
+        if len(batches) <= MAX_BATCHES:
+            return batches
+        known = [self.read(row) for row in self.sample[:: 1 + len(self.sample) // 200]]
+        try:
+            as_floats = self.votes_on(self.table(known + [rows[batch[0]] for batch in batches]))
+            is_same = all(map(is_same_vote, self.votes_on(self.table(known)), as_floats))
+        except Exception:  # models raise what they like
+            return batches
+        return [list(range(len(rows)))] if is_same else batches
 
     def votes_on(self, table: Any) -> list[dict[str, Any]]:
         """Return a vote for each row of a table that the model takes."""

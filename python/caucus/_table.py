@@ -11,7 +11,6 @@ from ._frames import series_like, series_of, whole_number_range
 
 SPARSE_COLUMNS = 10_000  # a question has a value for each column, also for the zeros
 SPARSE_CELLS = 2_000_000  # of a sparse table, only so many are looked at
-MAX_BATCHES = 8  # with more patterns of missing values, the rows that have any share one call of the model
 
 
 def count_of(X: Any) -> int:
@@ -64,10 +63,7 @@ class Tables:
         for place, row in enumerate(rows):
             unfit = self._unfit(row)
             places[unfit if is_frame(self.like) else bool(unfit)].append(place)  # an array has one type
-        if len(places) <= MAX_BATCHES:
-            return list(places.values())
-        fit = places.pop(frozenset(), [])
-        return [batch for batch in (fit, [place for batch in places.values() for place in batch]) if batch]
+        return list(places.values())
 
     def __call__(self, rows: list[list[Any]]) -> Any:
         X = self.like

@@ -90,3 +90,11 @@ def test_missing_values_and_a_rejected_row_take_few_calls(share: Any) -> None:
         calls.clear()
         np.testing.assert_allclose(team.predict(rows)[1:], model(rows[1:]))
         assert len(calls) < 50
+
+
+def test_integers_stay_integers_for_a_model_that_tells_them_from_floats(share: Any) -> None:
+    random = np.random.default_rng(0)
+    train = pd.DataFrame(random.integers(0, 3, (200, 5)), columns=list("abcde"))
+    rows = train.mask(random.random(train.shape) < 0.2)
+    node = share(lambda rows: (rows.astype(str) == "1").sum(axis=1) + 0.5, train, random.random(200))
+    np.testing.assert_allclose(caucus.Regressor(node).predict(rows), (rows == 1).sum(axis=1) + 0.5)
