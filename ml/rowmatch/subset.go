@@ -19,8 +19,8 @@ const (
 // columns greedily by their cells, as long as every row of part still occurs in whole. The result maps each row of part that
 // then equals exactly one row of whole to that row.
 //
-// It returns nil unless half of part's rows get a match of their own. If part is no subset, only columns with few values can
-// be paired, and those single out few rows.
+// It returns nil unless half of part's distinct rows get a match of their own. If part is no subset, only columns with few
+// values can be paired, and those single out few rows.
 func FindSubset(part, whole Version) map[int]int {
 	columns, others := valueSets(part), valueSets(whole)
 	slices.SortStableFunc(columns, func(a, b valueSet) int { return len(b.values) - len(a.values) })
@@ -35,7 +35,7 @@ func FindSubset(part, whole Version) map[int]int {
 	}
 	for start := range min(subsetStarts, len(pairs)) { // an imputed column fits alone, but with no other
 		found := uniqueMatches(pairs[start:], part.Len, whole.Len)
-		if distinct := Count(slices.Collect(maps.Values(found))); 2*len(distinct) >= part.Len && namesAgree(columns, others, found) {
+		if distinct := Count(slices.Collect(maps.Values(found))); 2*len(distinct) >= len(Count(part.Keys())) && namesAgree(columns, others, found) {
 			return found
 		}
 	}
@@ -48,7 +48,7 @@ func namesAgree(part, whole []valueSet, matches map[int]int) bool {
 	named, agreeing := 0, 0
 	for _, c := range part {
 		j := slices.IndexFunc(whole, c.hasNameOf)
-		if j < 0 {
+		if j < 0 || len(c.values) == 2 { // a one-hot encoding must not count once for each category
 			continue
 		}
 		equal := 0

@@ -77,7 +77,7 @@ func (h *Host) protectHiddenRows(ctx context.Context, d *draft, settings configs
 	case settings.Lend && mayAsk && settings.Yes == "": // --yes can answer only one question
 		return q
 	default:
-		const text = `no copy leaves. %s Train without these rows: "caucus table" saves a handed-out table. In a terminal or a notebook, you can agree with --yes %s`
+		const text = `no copy leaves. %s Train without these rows. To agree, start or export again in a terminal or a notebook, with --yes %s`
 		d.Policy.CheckRows = func() error { return fmt.Errorf(text, q.Text, q.Code) }
 	}
 	return nil
@@ -86,14 +86,7 @@ func (h *Host) protectHiddenRows(ctx context.Context, d *draft, settings configs
 // countHidden returns how many of the model's training rows the contest of node l keeps back. It returns 0 if the training
 // rows are unknown, as for an ONNX file without --data.
 func (d *draft) countHidden(ctx context.Context, settings configs.Model, contest hiddentest.State, l *configs.Last) (n int) {
-	test, isPrivate := l.Effective["test"], l.Effective["here"] == "true"
-	if d.isNode(l) {
-		test, isPrivate = settings.Test, d.Here
-	}
-	if isPrivate { // no teammate is asked about such a test
-		test = ""
-	}
-	card := d.Model.Card()
+	card, test := d.Model.Card(), d.sharedTest(settings, l)
 	if contest.Tables == nil && test == "" || card.IsPictures() {
 		return 0
 	}
@@ -121,6 +114,18 @@ func (d *draft) countHidden(ctx context.Context, settings configs.Model, contest
 		rows.IsSource = configs.IsSameFile(d.File, contest.File) && settings.Sheet == contest.Sheet
 	}
 	return max(n, contest.CountHidden(rows), contest.CountInTest(rows, test))
+}
+
+// sharedTest returns the --test file of node l, if teammates are or will be scored on it.
+func (d *draft) sharedTest(settings configs.Model, l *configs.Last) string {
+	test, isLocal, hasTeam := l.Effective["test"], l.Effective["here"] == "true", len(l.Teammates) > 0
+	if d.isNode(l) {
+		test, isLocal, hasTeam = settings.Test, d.Here, hasTeam || settings.Lend
+	}
+	if isLocal || !hasTeam {
+		return ""
+	}
+	return test
 }
 
 // tableRows returns the rows of d.Table. It prefers the file, which also has ids, but a pipe cannot be read twice.

@@ -78,11 +78,16 @@ func (p *person) trainFile(table string) string {
 	return p.path("m.caucus")
 }
 
-// waysOut tries every way in which a model leaves, and returns the decoded bytes of each. A refusal has none.
-func (p *person) waysOut(t *sim.T, exportArgs ...string) map[string][]byte {
+func (p *person) gainTeammate(t *sim.T) *person {
 	mate := newPerson(t, "mate")
 	mate.serve(mate.garden(2), "--model=tree", "--join", p.link().String())
 	time.Sleep(time.Minute)
+	return mate
+}
+
+// waysOut tries every way in which a model leaves, and returns the decoded bytes of each. A refusal has none.
+func (p *person) waysOut(t *sim.T, exportArgs ...string) map[string][]byte {
+	mate := p.gainTeammate(t)
 	mate.Stop()
 	out, folder := map[string][]byte{}, os.DirFS(mate.folder())
 	p.check(fs.WalkDir(folder, ".", func(path string, _ fs.DirEntry, err error) error {
@@ -208,6 +213,8 @@ func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
 		all, test := ana.write("all.csv", lines), ana.write("q.csv", lines[:31])
 		train := ana.write("train.csv", slices.Concat(lines[:1], lines[28:])) // an honest split with three duplicates
 		ana.serve(train, "--model=tree", "--test", test, "--lend").want(200, "", "GET /export", "")
+		ana.export("a.caucus", all, "--model=tree") // without teammates, the test is a mere validation set
+		ana.gainTeammate(t)
 		_, err := ana.Export("x", test, "--model=tree")
 		ana.has(fmt.Sprint(err), "30 rows matching the hidden test")
 		ana.serve(all, "--model=tree", "--test", test, "--lend").want(409, "", "GET /export", "")
@@ -245,6 +252,7 @@ func TestAnEditedTableWithManyEqualRowsKeepsItsHiddenRows(t *testing.T) {
 		ana.has(fmt.Sprint(err), "matching the hidden test")
 		bo := newPerson(t, "bo")
 		bo.serve(bo.write("t.csv", lines[:50]), "--model=tree", "--test", bo.write("q.csv", lines[:290]))
+		bo.gainTeammate(t)
 		_, err = bo.Export("x", bo.path("q.csv"), "--model=tree")
 		bo.has(fmt.Sprint(err), "matching the hidden test")
 	})
