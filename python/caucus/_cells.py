@@ -138,7 +138,8 @@ class Column:
         if self.is_text and word(value) in self._spellings:
             return self._spellings[word(value)]
         if self.is_text:
-            return self._categories.get(_category_key(word(value)), word(value))
+            unseen = math.nan if value == "None" and self.has_missing else word(value)  # as pandas.read_csv has read X
+            return self._categories.get(_category_key(word(value)), unseen)
         if isinstance(value, str) and value.strip().lower() in MISSING:
             return math.nan
         try:

@@ -69,6 +69,12 @@ def test_a_marker_in_a_file_is_missing_unless_it_is_a_category(share: Any, count
     assert list(pd.read_csv("out.csv").prediction) == [0.5, 1.5, 0.5]
 
 
+def test_none_is_missing_where_pandas_may_have_read_it_so(share: Any) -> None:
+    train = pd.DataFrame({"garage": ["small", None] * 50, "roof": ["flat", "tiled"] * 50})
+    node = share(lambda rows: rows.garage.isna() + 2 * rows.roof.isna() + 0.5, train, np.arange(100) / 7)
+    assert list(caucus.Regressor(node).predict([["None", "None"]])) == [1.5]
+
+
 def test_an_empty_document_stays_empty(share: Any) -> None:
     documents = [f"review number {i}" for i in range(len(PRICE))]
     team = caucus.Regressor(share(lambda texts: [len(text) + 0.5 for text in texts], documents, PRICE))
