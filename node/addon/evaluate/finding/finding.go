@@ -129,6 +129,9 @@ func (k Kind) With(namesAndValues ...any) api.ExamFinding {
 	return f
 }
 
+// Is reports whether f is of this kind.
+func (k Kind) Is(f api.ExamFinding) bool { return f.Code == k.code }
+
 var formats = template.FuncMap{
 	"count": count, "percent": Percent, "off": FormatError,
 	"few": func(rows, least int) string { return api.Evaluation{MinRows: least}.Count(rows) },

@@ -92,18 +92,35 @@ var pages = template.Must(template.New("report").Funcs(template.FuncMap{
 }).Parse(reportText))
 
 // Page returns the scoreboard as an HTML page to print or send. For privacy, it leaves out the notes, which can quote
-// values of rows, and hides row counts below e.MinRows (set by --groups).
+// values of rows, and hides row counts below e.MinRows (set by --groups): see newConfusionTable.
 func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
 	e = redactSmallCounts(e)
+	confusion := newConfusionTable(e)
 	var page bytes.Buffer
 	err := pages.Execute(&page, struct {
 		api.Evaluation
 		Scoreboard
+		Matrix  confusionTable
 		Rare    []string
 		Version string
 		Now     time.Time
-	}{e, New(e, wanted), finding.Texts(metrics.Rare(e, e.MinRows)), version, now})
+	}{e, New(e, wanted), confusion, rareClasses(e, confusion), version, now})
 	return []byte(plain.Text(page.String())), err
+}
+
+// rareClasses returns the sentences on rare classes, except those whose exact counts would reveal a small count.
+func rareClasses(e api.Evaluation, confusion confusionTable) []string {
+	if confusion.HasRanges { // even "fewer than 5 rows have it" would narrow the ranges
+		return nil
+	}
+	if newMatrix(e.ConfusionAnyone, e.MinRows).hasSmall() {
+		e.ConfusionAnyone = nil
+	}
+	found := metrics.Rare(e, e.MinRows)
+	if confusion.IsHidden || newMatrix(e.Confusion, e.MinRows).hasSmall() {
+		found = slices.DeleteFunc(found, finding.RareLabel.Is)
+	}
+	return finding.Texts(found)
 }
 
 func redactSmallCounts(e api.Evaluation) api.Evaluation {

@@ -40,7 +40,8 @@ func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 	}{
 		{20, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 20 rows have it"},
 		{0, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 5 rows have it"},
-		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "found fewer than 20 of the 31 measured rows that have it, with fewer than 20 false alarms"},
+		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "Ranges keep counts below 20 private"},
+		{20, 400, 400, [][]int{{369, 0}, {3, 28}}, "Ranges keep counts below 20 private"},
 		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "found 0 of the 31 measured rows that have it, with 0 false alarms"},
 		{20, 400, 3, nil, "bo: answered fewer than 20 rows"},
 		{20, 12, 3, nil, "Measured on fewer than 20 rows"},
