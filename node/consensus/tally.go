@@ -67,6 +67,9 @@ func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
 	if voter == 0 {
 		f.OwnRowScore = r.ownRowScore(row)
 	}
+	if voter == 0 && r.locations != nil {
+		f.Foreignness = r.locations[row].Foreignness()
+	}
 	return weight.Weigh(r.options.Method, b, f)
 }
 
@@ -79,7 +82,7 @@ func (r *Round) ownRowScore(row int) float64 {
 	case r.options.For == api.ForMe:
 		return 1
 	}
-	return r.locations[row].OwnRowScore * r.Similarity().Within(r.Rows, row)
+	return r.OwnExam.Fading.OwnRowScore(r.locations[row]) * r.Similarity().Within(r.Rows, row)
 }
 
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {

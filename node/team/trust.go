@@ -56,6 +56,7 @@ type OwnExam struct {
 	Spread         ml.Spread                     `json:"spread,omitzero"`
 	FromGroupMeans bool                          `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
 	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
+	Fading         weight.Fading                 `json:"fading,omitzero"`
 	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet
 	Fingerprint    uint64                        `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
 }
@@ -123,6 +124,7 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 func (v *View) Formula() weight.Formula {
 	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Margin: v.Trust.Margin}
 	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnExam.SelfWeight, v.OwnExam.Spread, v.OwnExam.FromGroupMeans
+	f.Fading = v.OwnExam.Fading
 	for _, m := range v.Voters {
 		if m.CanVote() && m.Number != nil {
 			f.TargetRange = max(f.TargetRange, m.Number.Max-m.Number.Min)

@@ -139,7 +139,8 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 		all[k] = judge.NewRow(v, answers[k], votes[k], location)
 		all[k].Index, all[k].TableRow = k, inTable[k]
 		if asked.FromFile {
-			all[k].OwnRowScore = location.OwnRowScore * v.Similarity().Within(asked, k)
+			all[k].OwnRowScore = v.OwnExam.Fading.OwnRowScore(location) * v.Similarity().Within(asked, k)
+			all[k].Foreignness = location.Foreignness()
 		}
 		if inTable[k] >= 0 && e.Table.Units != nil {
 			all[k].Case = 1 + int(e.Table.Units[inTable[k]])

@@ -66,6 +66,10 @@ const (
 	// 81.8. With 0.2 instead of 0.03, one owner's error rises to 1.69.
 	minOwnDensity = 0.03
 
+	// In regression, the loss starts lower if more than outlierShare of this node's own training rows would suffer it. One
+	// owner's error then falls from 3.0 to 1.1: the team was far off on two of its unusual rows.
+	outlierShare = 0.01
+
 	// This node's vote loses its extra weight as a feature leaves its training range towards a teammate's. For a range of 0
 	// to 100, the loss starts at 110 (BorderNear) and is complete at 140 (BorderFar). That raises the "numbers" benchmark
 	// (rows split from small to large) from 0.45 to 0.71, but also one 30-row owner's error from 1.1 to 1.5.
@@ -77,9 +81,9 @@ const (
 	unseenFadeStart, unseenFadeEnd = 0.25, 0.5
 
 	// If teammates were tested only on cluster means, and not on real rows, the answer may differ from this node's predicted
-	// number by at most maxShift times its margin of error. In six splits, the worst owner with 300 rows has an error of 1.07
-	// (1.29 with a limit of 3; 1.72 with none). The "alike" benchmark is unchanged.
-	maxShift = 1.5
+	// number by at most maxShift times its margin of error. In three splits, the worst owner with 300 rows has an error of
+	// 1.19 (1.29 with a limit of 1.5). The "alike" benchmark is unchanged.
+	maxShift = 1
 
 	// MinRows is how many rows with known answers it takes to score or compare models and, in classification, to give this
 	// node's vote extra weight. With 10 instead of 20, the "joint" benchmark with unequal labels loses 0.6 points. But 10

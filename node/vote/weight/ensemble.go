@@ -22,7 +22,8 @@ type Formula struct {
 	SelfWeight     float64   // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
 	Spread         ml.Spread // margin of error on this node's rows
 	FromGroupMeans bool      // SelfWeight and Spread were fitted on cluster means of the training rows, not on real rows
-	ForMe          bool      // --for me: keep SelfWeight even if the team favours a label that this node was not trained on
+	ForMe          bool      // --for me: keep SelfWeight even on a foreign row, or if the team favours a label unknown here
+	Fading
 }
 
 // Ensemble combines the ballots with no extra weight for this node's own vote. Classification averages the probabilities
@@ -54,6 +55,7 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 	ownRowScore := ballots[own].OwnRowScore
 	if !f.ForMe {
 		ownRowScore *= seenLabelFactor(ballots[own], team)
+		f.SelfWeight *= 1 - f.ShiftShare*ballots[own].Foreignness
 	}
 	selfWeight, side := ownRowScore*f.SelfWeight, selfShares(ballots, own)
 	var r vote.Result

@@ -57,9 +57,9 @@ func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
 		mine, beyond, team float64
 		want               float64
 	}{
-		{"a usual difference", true, 1, 0, 110, 110},
-		{"a large one", true, 1, 0, 500, 115},
-		{"outside the own rows", true, 1, 90, 500, 250},
+		{"a usual difference", true, 1, 0, 108, 108},
+		{"a large one", true, 1, 0, 500, 110},
+		{"outside the own rows", true, 1, 90, 500, 200},
 		{"the row of somebody else", true, 0, 0, 500, 500},
 		{"real rows have shown the team's worth", false, 1, 0, 500, 500},
 	} {
@@ -74,8 +74,8 @@ func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
 func TestAWideIntervalOfALargeNumberGivesTheTeamNoMoreReach(t *testing.T) {
 	own := vote.Ballot{Number: 100, Margin: 200, OverallMargin: 10, OwnRowScore: 1, Weight: 1}
 	got := answer(weight.Formula{FromGroupMeans: true}, ballots{own, {Number: 500, Weight: 9}}).Number
-	if math.Abs(got-115) > 1e-9 {
-		t.Errorf("got %v, want 115", got)
+	if math.Abs(got-110) > 1e-9 {
+		t.Errorf("got %v, want 110", got)
 	}
 }
 

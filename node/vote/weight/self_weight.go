@@ -53,11 +53,7 @@ func (e Exam) FitSelfWeight(team []vote.Result) float64 {
 // priorZero returns the prior probability that this node's own vote deserves no extra weight. It is higher if this node's
 // rows look like the other members' rows, as after a random split.
 func (e Exam) priorZero() float64 {
-	nearer := make([]float64, len(e))
-	for k, row := range e {
-		nearer[k] = row.Density[0] - 1
-	}
-	if ZScore(nearer) < alikeUpTo {
+	if e.covariateShift() == 0 {
 		return priorZeroIfAlike
 	}
 	return priorZero

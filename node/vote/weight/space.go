@@ -34,10 +34,10 @@ type Cell struct {
 
 // A Location describes how close a row is to each member's training data.
 type Location struct {
-	Similarity  []float64 // each member's share of the nearby training rows, blended with its share of all rows; sums to 1
-	Weights     []float64 // vote weights: Similarity times the square of the member's score on nearby rows; sums to 1
-	Density     []float64 // each member's share of the nearby rows divided by its share of all rows; 1 if it has no clusters
-	OwnRowScore float64   // how much the row resembles this node's data, from 0 to 1
+	Similarity []float64 // each member's share of the nearby training rows, blended with its share of all rows; sums to 1
+	Weights    []float64 // vote weights: Similarity times the square of the member's score on nearby rows; sums to 1
+	Density    []float64 // each member's share of the nearby rows divided by its share of all rows; 1 if it has no clusters
+	OwnDensity float64   // this node's Density, by the columns that it has
 }
 
 // A Space estimates how many training rows each member has near a given row. It is a kernel density estimate over the
@@ -144,7 +144,7 @@ func (s *Space) Locate(rows [][]Cell, groups []int) []Location {
 			locations[i] = s.location(distances, rows[i])
 			if own := s.ownCells(rows[i]); own != nil {
 				s.distances(distances, own)
-				locations[i].OwnRowScore = s.location(distances, own).OwnRowScore
+				locations[i].OwnDensity = s.location(distances, own).OwnDensity
 			}
 		}
 	}
@@ -170,7 +170,7 @@ func (s *Space) leaveOut(distances []float64, row []Cell, group int) {
 	distances[group] = (distances[group]+squares)*further*further - squares
 }
 
-// ownCells blanks the columns that this node lacks, so that they cannot lower OwnRowScore. It returns nil if nothing changes.
+// ownCells blanks the columns that this node lacks, so that they cannot lower OwnDensity. It returns nil if nothing changes.
 func (s *Space) ownCells(row []Cell) (own []Cell) {
 	for c, cell := range row {
 		if s.lacks && cell.Known && !s.members[0].Has[c] {
@@ -248,7 +248,7 @@ func (s *Space) location(distances []float64, row []Cell) Location {
 		}
 		floats.Scale(1/floats.Sum(p.Weights), p.Weights)
 	}
-	p.OwnRowScore = min(1, p.Density[0]/minOwnDensity)
+	p.OwnDensity = p.Density[0]
 	return p
 }
 

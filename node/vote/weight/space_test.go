@@ -150,7 +150,7 @@ func TestColumnsOfOthersMakeNoRowUnlikeMine(t *testing.T) {
 		return []weight.Cell{{Known: true, X: a}, {Known: true, Feature: 1, X: b}}
 	}
 	got := weight.NewSpace([]int{0, 1}, []weight.MemberData{mine, other}).Locate([][]weight.Cell{row(0.5, 0), row(1, 1)}, nil)
-	if got[0].OwnRowScore != 1 || got[1].OwnRowScore != 0 {
+	if score := (weight.Fading{}).OwnRowScore; score(got[0]) != 1 || score(got[1]) != 0 {
 		t.Errorf("got %v, want 1 and 0", got)
 	}
 }

@@ -28,13 +28,14 @@ type Factors struct {
 	Similarity  float64 // the member's entry in Location.Weights: similarity x credit² in the package comment
 	Trust       float64
 	TrustCap    float64 // caps Trust if the question lacks columns that the model relies on; 0 means no cap
-	OwnRowScore float64 // this field and the next are copied to the vote.Ballot
+	OwnRowScore float64 // this field and the next two are copied to the vote.Ballot
+	Foreignness float64
 	OtherCodes  bool
 }
 
 // Weigh returns b with its Weight set for a voting method, such as api.Auto. Live predictions and evaluations both use it.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
-	b.Weight, b.OwnRowScore, b.OtherCodes = 1, f.OwnRowScore, f.OtherCodes
+	b.Weight, b.OwnRowScore, b.Foreignness, b.OtherCodes = 1, f.OwnRowScore, f.Foreignness, f.OtherCodes
 	if b.MissingLoss > 0 && f.TrustCap > 0 {
 		f.Trust = min(f.Trust, f.TrustCap)
 	}

@@ -52,6 +52,7 @@ type Row struct {
 	Answer      string    // the true answer, in the team's spelling
 	Similarity  []float64 // how much the row resembles each voter's training data; see weight.Factors
 	OwnRowScore float64   // resemblance to this node's training rows, 0 to 1; scales the extra weight of this node's vote
+	Foreignness float64   // see weight.Location.Foreignness; 0 for a row that is taken as this node's own
 	TableRow    int       // index in this node's table, or -1 if the row is not in it
 }
 
@@ -121,7 +122,7 @@ func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Fa
 	votes := slices.Repeat([]vote.Ballot{NoVote}, len(row.Votes))
 	for j, f := range factors {
 		if j == 0 {
-			f.OwnRowScore = row.OwnRowScore
+			f.OwnRowScore, f.Foreignness = row.OwnRowScore, row.Foreignness
 		}
 		if f.Similarity = row.Similarity[j]; r.isUsable(use, row, j) {
 			votes[j] = weight.Weigh(method, row.Votes[j], f)
@@ -158,5 +159,6 @@ func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 func (r *Result) newCombiner(method, audience string) weight.Combiner {
 	f := r.View.Formula()
 	f.Power, f.SelfWeight, f.FromGroupMeans = r.Trust.Power, r.Own.SelfWeight, r.Own.FromGroupMeans
+	f.Fading = r.Own.Fading
 	return weight.Combiner{Formula: f, Method: cmp.Or(method, api.Auto), For: cmp.Or(audience, r.View.For)}
 }

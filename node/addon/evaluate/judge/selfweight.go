@@ -91,7 +91,7 @@ func (r *Result) measure() team.OwnExam {
 func (r *Result) keepLastResult(own team.OwnExam) team.OwnExam {
 	v := r.View
 	if v.OwnExam.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsFitting()) {
-		own.Worth = v.OwnExam.Worth
+		own.Worth, own.Fading = v.OwnExam.Worth, v.OwnExam.Fading
 		return own
 	}
 	own.Worth, own.NoTeamVotes = notMeasured(r.whyNobody(own)).Worth, r.Failed
@@ -142,8 +142,7 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 		f.Power, own.FromGroupMeans = 0, apart
 	}
 	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.MinRows || v.Self.Number != nil) {
-		exam := r.exam(vote.Answer, all, 1, factors)
-		f.SelfWeight = exam.FitSelfWeight(exam.Answers(f))
+		f.SelfWeight, own.Fading = r.fitSelfWeight(r.exam(vote.Answer, all, 1, factors), f, onMeans)
 	}
 	exam := r.exam(vote.Answer, figures, 1, factors)
 	anyone := exam.Answers(f)
@@ -158,6 +157,20 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 		own.Spread = spread(exam, mine)
 	}
 	return own
+}
+
+// fitSelfWeight returns the extra weight of this node's vote, and how it fades on rows unlike this node's. Regression needs
+// more caution than classification, because the error on a single row has no bound.
+func (r *Result) fitSelfWeight(exam weight.Exam, f weight.Formula, onMeans bool) (selfWeight float64, fading weight.Fading) {
+	selfWeight = exam.FitSelfWeight(exam.Answers(f))
+	if r.View.Self.Number == nil {
+		return selfWeight, fading
+	}
+	if onMeans {
+		selfWeight, fading.ShiftShare = exam.RaiseForShift(selfWeight)
+	}
+	fading.OutlierDensity = r.exam(vote.Answer, r.table, 0, r.equalTrust()).OutlierDensity()
+	return selfWeight, fading
 }
 
 // findDoubts finds teammates whose predictions seem to mean something different from this node's, as with swapped labels.
