@@ -1,6 +1,6 @@
 // Command owners measures whether people are better off with their team than alone, with real nodes:
 //
-//	owners [-rows 300] [-alike] [-lend] [-mail] FOLDER
+//	owners [-rows 300] [-alike] [-lend] [-mail] [-swap] FOLDER
 //
 // FOLDER has tables called NAME.labels.csv or NAME.number.csv, also with .gz. Each has the columns owner and answer.
 // Every owner learns from half of its rows, and asks its own node about the other half.
@@ -66,10 +66,15 @@ func main() {
 	alike := flag.Bool("alike", false, "first deal the rows out by chance")
 	lend := flag.Bool("lend", false, "all lend their models")
 	mail := flag.Bool("mail", false, "the nodes never meet, but send files: with -lend their models, or else their answers")
+	swap := flag.Bool("swap", false, "measure only how often swapped classes are found, on the tables with two classes")
 	flag.Parse()
 	files, _ := filepath.Glob(filepath.Join(flag.Arg(0), "*.*.csv*"))
 	if len(files) == 0 {
 		log.Fatal("usage: owners [flags] FOLDER, which has tables called NAME.labels.csv or NAME.number.csv")
+	}
+	if *swap {
+		measureSwaps(files, teams.Setup{Kinds: []string{"auto"}, As: "labels", Lend: *lend}, *maxRows)
+		return
 	}
 	var tables []*table
 	v := &verdicts{said: map[string]int{}, confirmed: map[string]int{}}
@@ -109,15 +114,20 @@ func ownersOf(all teams.Rows, alike bool) (owners []*owner) {
 	return owners
 }
 
-func (t *table) measure(setup teams.Setup, byMail bool, seed uint64, maxRows int, v *verdicts) {
+// split returns each owner's training rows and test rows.
+func split(owners []*owner, seed uint64, maxRows int) (learnt, asked []teams.Rows) {
 	random := rand.New(rand.NewPCG(seed, 1))
-	var learnt, asked []teams.Rows
-	for _, o := range t.owners {
+	for _, o := range owners {
 		order := random.Perm(len(o.rows.Cells))
 		half := len(order) / 2
 		learnt = append(learnt, o.rows.Pick(order[half:min(half+maxRows, len(order))]))
 		asked = append(asked, o.rows.Pick(order[:half]))
 	}
+	return learnt, asked
+}
+
+func (t *table) measure(setup teams.Setup, byMail bool, seed uint64, maxRows int, v *verdicts) {
+	learnt, asked := split(t.owners, seed, maxRows)
 	var nodes []teams.Node
 	var stop func()
 	if byMail {

@@ -73,7 +73,14 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 
 func (s *Server) rounds(*gin.Context) (any, error) { return s.Recent.List(s.Team.Now()), nil }
 
-func (s *Server) compare(*gin.Context) (any, error) { return s.Team.Now().Compare(), nil }
+// compare waits briefly for a running evaluation, which finds swapped labels. A student's node does not start one for that.
+func (s *Server) compare(c *gin.Context) (any, error) {
+	v := s.Team.Now()
+	if v.Role != api.Student {
+		v = s.Await(c, weightsTimeout, func(v *team.View) bool { return v.Measured })
+	}
+	return v.Compare(), nil
+}
 
 // weightsTimeout is how long a request that should be quick waits for a running evaluation. After that, GET /weights
 // replies that the node is still measuring.

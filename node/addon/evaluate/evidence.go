@@ -19,7 +19,7 @@ import (
 // gatherEvidence collects the votes on all rows with known answers: this node's table, labelled rows and hidden test.
 func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.Evidence) {
 	e.mu.Lock()
-	ev.View, ev.FileResults = v, maps.Clone(e.results.Tests)
+	ev.View, ev.FileResults, ev.FileSwaps = v, maps.Clone(e.results.Tests), maps.Clone(e.results.Swaps)
 	e.mu.Unlock()
 	ev.HasCells = map[identity.ID]bool{}
 	for _, m := range v.Voters {

@@ -79,6 +79,7 @@ type results struct {
 	team.OwnExam
 	Trust team.Trust                       `json:"trust"`
 	Tests map[identity.ID]judge.FileResult `json:"tests,omitempty"`
+	Swaps map[identity.ID]judge.FileSwap   `json:"swaps,omitempty"`
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
@@ -214,6 +215,7 @@ func (e *Examiner) updateResults(change func(*results)) {
 	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ judge.FileResult) bool {
 		return !e.team.Knows(id)
 	})
+	maps.DeleteFunc(e.results.Swaps, func(id identity.ID, _ judge.FileSwap) bool { return !e.team.Knows(id) })
 	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
 		if err := e.team.Folder.WriteOrRetry(resultsFile, text); err != nil {
 			e.team.Log.Warn("cannot write down what the team is worth, so it is measured again", "error", err)

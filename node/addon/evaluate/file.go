@@ -61,6 +61,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 		return nil, errors.New("the table has no row with a right answer")
 	}
 	e.addFile(ctx, board, waiting)
+	e.saveSwaps(board)
 	var found []api.ExamFinding
 	if missing != "" {
 		found = append(found, finding.MissingVotes.With("who", missing))
@@ -100,6 +101,16 @@ func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge
 		maps.Copy(tests, kept.Tests)
 		if maps.Copy(tests, settled); !maps.Equal(tests, kept.Tests) {
 			kept.Tests = tests
+			e.team.Update(func(f *team.Facts) { f.Labelled++ })
+		}
+	})
+}
+
+// saveSwaps saves whose classes the whole test file shows to be swapped. If that is news, the exam runs again.
+func (e *Examiner) saveSwaps(board *judge.Board) {
+	e.updateResults(func(kept *results) {
+		if swaps := board.UpdateSwaps(kept.Swaps); !maps.Equal(swaps, kept.Swaps) {
+			kept.Swaps = swaps
 			e.team.Update(func(f *team.Facts) { f.Labelled++ })
 		}
 	})

@@ -18,6 +18,10 @@ const (
 	minZScore     = 3.2 // the correction must reduce the error by this many standard errors
 	maxErrorRatio = 0.5 // the corrected error must be below this fraction of the original error
 
+	// With two classes, a member's labels count as swapped if the upper end of its AUC's 95% interval is below this. Honest
+	// owners can be a little below 0.5. On the ten tables, 2 of 264 honest pairs of members are below 0.4, and 8 below 0.5.
+	maxInvertedAUC = 0.4
+
 	// minCodesDensity tells a member with other names for the same classes (0/1 for no/yes) from one with other classes. Take
 	// this node's rows whose label the member lacks: only the first kind of member has training data near them. So its mean
 	// weight.Location.Density on those rows must reach this value. Members with the same classes mostly reach 0.5 to 0.95.

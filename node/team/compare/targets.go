@@ -17,9 +17,10 @@ import (
 
 // A Doubt records that a member's labels or numbers seem to mean something different from this node's.
 type Doubt struct {
-	Text       string `json:"text"`            // message, shown after the member's name
-	Swapped    bool   `json:"stops,omitempty"` // the member's labels are swapped, so its vote does not count
-	OtherCodes bool   `json:"coded,omitempty"` // it codes labels differently (1/2 for 0/1); its vote counts only with --for anyone
+	Text       string `json:"text"`                // message, shown after the member's name
+	Swapped    bool   `json:"stops,omitempty"`     // the member's labels are swapped, so its vote does not count
+	OtherCodes bool   `json:"coded,omitempty"`     // it codes labels differently (1/2 for 0/1); its vote counts only with --for anyone
+	FromFile   bool   `json:"from_file,omitempty"` // a test file showed it, and not this node's rows
 
 	Says, Where string `json:",omitempty"` // an example of a swap: it predicts Says where the true label is Where
 }
@@ -82,6 +83,17 @@ func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
 	if !isSwap(pairs) || !fitsBetter(before, after, pairsZScore(exam, voter, pairs)) {
 		return Doubt{}
 	}
+	return swapDoubt(labels, pairs)
+}
+
+// IsInverted reports whether the 95% confidence interval of a binary AUC lies far below 0.5. That finds swapped classes
+// which Labels misses, as when one class is rare. The interval may be nil.
+func IsInverted(aucRange []float64) bool { return len(aucRange) == 2 && aucRange[1] < maxInvertedAUC }
+
+// Inverted returns the Doubt about a member that swaps the team's two classes.
+func Inverted(labels []string) Doubt { return swapDoubt(labels, []pair{{0, 1}, {1, 0}}) }
+
+func swapDoubt(labels []string, pairs []pair) Doubt {
 	says := []string{fmt.Sprintf("says %.40s where your rows have %.40s", labels[pairs[0].predicted], labels[pairs[0].truth])}
 	if len(pairs) > 1 {
 		says = append(says, fmt.Sprintf("%.40s where they have %.40s", labels[pairs[1].predicted], labels[pairs[1].truth]))

@@ -72,6 +72,7 @@ var (
 	Leak        = Kind{"leak", "no rank: {{if .frozen}}its model is frozen, so it cannot be tested on rows that it has learnt from" +
 		"{{else}}one of its columns gives away the answers of its own rows{{end}}." +
 		"{{if .silenced}} Its vote has hardly any weight.{{end}} {{if .measured}}Its weight comes from new rows{{else}}" + newRows + "{{end}}"}
+	Swapped = Kind{"swapped", "its labels seem swapped, compared with these rows: its AUC is far below 0.5"}
 	Refuted = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
 )
 

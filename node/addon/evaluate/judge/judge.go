@@ -8,6 +8,7 @@
 //	leak.go        lowers the trust of notebooks with leakage
 //	trust.go       estimates each voter's trust
 //	selfweight.go  estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
+//	swap.go        finds swapped classes by an AUC far below 0.5
 //	worth.go       tests whether the team beats this node's model
 //	outoffold.go   cross-validates the joint answer
 //	scoreboard.go  scores each member
@@ -38,6 +39,7 @@ type Evidence struct {
 
 	Baseline    map[int]vote.Ballot        // out-of-fold votes of a reference model (--model auto), by row: see NeedsBaseline
 	FileResults map[identity.ID]FileResult // results of earlier evaluations on test files, by member
+	FileSwaps   map[identity.ID]FileSwap   // the members whose classes were swapped on a test file
 	HasCells    map[identity.ID]bool       // by member: passed its own leakage check, on cells that this node's table also has
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
@@ -90,7 +92,9 @@ func Judge(e Evidence) *Result {
 	if r.Trust = r.learn(); e.Test != nil {
 		r.Trust = withTwoDigits(r.Trust)
 	}
-	r.Own = r.measure()
+	if r.Own = r.measure(); r.Own.Doubts == nil { // without own rows, only test files can raise a doubt
+		r.Own.Doubts = r.fileDoubts()
+	}
 	r.Weights = r.weights()
 	return r
 }

@@ -14,6 +14,7 @@ import (
 	"caucus/node/addon/evaluate/metrics"
 	"caucus/node/api"
 	"caucus/node/team"
+	"caucus/node/team/compare"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
@@ -264,6 +265,8 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		silenced := isSilenced(b.Trust.Learnt(m.ID))
 		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
+	case compare.IsInverted(s.AUCRange) && !origin.IsLearnt():
+		return finding.Swapped, nil
 	case origin == vote.OtherColumns:
 		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
 		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}

@@ -103,7 +103,7 @@ func (r *Result) keepLastResult(own team.OwnExam) team.OwnExam {
 // alone. The result's State is api.Measured if a teammate took part.
 func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 	v, unweighed := r.View, r.exam(vote.Answer, all, 1, r.equalTrust())
-	own.Doubts = findDoubts(v, unweighed)
+	own.Doubts = r.findDoubts(unweighed)
 	factors := r.equalTrust()
 	// Find out which sorts of teammates voted. stacked is true if a teammate's trust is learnt from this node's training
 	// table. apart is true if a teammate's trust cannot be learnt there; only then does this node's vote get a self weight.
@@ -175,16 +175,22 @@ func (r *Result) fitSelfWeight(exam weight.Exam, f weight.Formula, onMeans bool)
 
 // findDoubts finds teammates whose predictions seem to mean something different from this node's, as with swapped labels.
 // For a teammate that did not answer, the previous finding is kept.
-func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
-	doubts, known := map[identity.ID]compare.Doubt{}, [][]int{v.Self.LabelIndexes}
+func (r *Result) findDoubts(exam weight.Exam) map[identity.ID]compare.Doubt {
+	v := r.View
+	doubts, known := r.fileDoubts(), [][]int{v.Self.LabelIndexes}
+	scored, _ := r.rankingRows()
 	for j, m := range v.Voters[1:] {
 		known = append(known, m.LabelIndexes)
 		doubt := compare.Numbers(exam, j+1, v.Self.Target)
 		if v.Self.Number == nil {
 			doubt = compare.Labels(exam, j+1, v.Labels, m.LabelIndexes)
 		}
-		if !slices.ContainsFunc(exam, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" }) {
-			doubt = v.OwnExam.Doubts[m.ID]
+		hasVoted := slices.ContainsFunc(exam, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" })
+		if previous := v.OwnExam.Doubts[m.ID]; !hasVoted && !previous.FromFile {
+			doubt = previous
+		}
+		if !doubt.Swapped && (r.isInverted(scored, j+1) || r.isInverted(r.Means, j+1)) {
+			doubt = compare.Inverted(v.Labels)
 		}
 		if doubt.Text != "" {
 			doubts[m.ID] = doubt

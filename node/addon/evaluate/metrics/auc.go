@@ -2,6 +2,9 @@ package metrics
 
 import (
 	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
 
 	"caucus/node/api"
 )
@@ -86,6 +89,28 @@ func (c *probabilityScores) addTo(s *api.Score, designEffect float64) {
 	if c.rows > 0 {
 		s.LogLoss = new(c.loss / float64(c.rows))
 	}
+}
+
+// A BinaryVote is one vote on a row whose true label is 0 or 1.
+type BinaryVote struct {
+	Label         int
+	Case          int // equal for dependent rows, such as one person's; 0 for an independent row
+	Probabilities []float64
+}
+
+// AUCRange returns the 95 % confidence interval of the votes' AUC, as on the scoreboard. It is nil without both labels.
+func AUCRange(votes []BinaryVote) []float64 {
+	p, cases, previous := newScorer("", 2, allBins), 0, 0
+	for _, v := range slices.SortedStableFunc(slices.Values(votes), func(a, b BinaryVote) int { return a.Case - b.Case }) {
+		if v.Case == 0 || v.Case != previous {
+			cases++
+		}
+		p.add(truth{label: v.Label, caseID: cases}, floats.MaxIdx(v.Probabilities), 0, v.Probabilities)
+		previous = v.Case
+	}
+	var s api.Score
+	p.probabilities.addTo(&s, p.designEffect())
+	return s.AUCRange
 }
 
 // aucRange returns the 95 % confidence interval of an AUC. few and many are the row counts of the two labels. It is a
