@@ -5,7 +5,7 @@ MARKS_current = not pretrained
 MARKS_oldest = not current
 MARKS_pretrained = pretrained
 
-.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners bench compose-scene
+.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners contest bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -92,6 +92,9 @@ joint: ## measure joint answers of people whose rows differ, with the tables of 
 
 owners: ## measure whether owners of rows are better off together than alone: make owners TABLES=FOLDER [LEND=1] [MAIL=1] [ROWS=30] [ALIKE=1]
 	go run ./bench/owners -lend=$(or $(LEND),0) -mail=$(or $(MAIL),0) -rows=$(or $(ROWS),300) -alike=$(or $(ALIKE),0) $(TABLES)
+
+contest: build ## compare a team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
+	PYTHONPATH=python CAUCUS_BIN="$(CURDIR)/bin/caucus" python3 bench/contest.py $(TABLES) $(if $(WITHOUT_ID),--without-id)
 
 bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 30m -v ./bench

@@ -39,6 +39,7 @@ type Data struct {
 	Drop   []string
 	Ignore []string
 	Sheet  string
+	ID     string // the column by which rows are matched with teammates
 
 	InTeam     bool // InTeam, IsForeign and TeamLabels are passed on to dataset.Options
 	IsForeign  bool
@@ -65,7 +66,7 @@ type Model struct {
 	LabelNames    []string
 	Lend          bool     // leave a copy of the model with each teammate
 	Answers       string   // with Lend: lend only the answers to the rows of this file
-	AllowGuessing bool     // lend answers even with --here or --members-only
+	AllowGuessing bool     // lend answers and match by ID even with --here or --members-only
 	With          []string // files whose models vote as members
 	Groups        int      // teammates get the means of clusters of at least this many training rows; 0 sends none
 	Test          string   // a file or folder with rows on which each member is measured

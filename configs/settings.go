@@ -38,7 +38,7 @@ func (s Settings) over(earlier Settings) Settings {
 		if value != earlier[source] {
 			end("params")
 			if source == "model-file" { // a trained model does not use the earlier table
-				end("data", "label", "as", "drop", "ignore", "sheet", "hand-out")
+				end("data", "label", "as", "drop", "ignore", "sheet", "hand-out", "id")
 			}
 		}
 		// A different model invalidates the settings for the old model's server. Keep them if no old model was saved: it
@@ -63,6 +63,9 @@ func (s Settings) over(earlier Settings) Settings {
 		}
 	}
 	if value, ok := s["answers"]; ok && value != earlier["answers"] {
+		end("allow-guessing")
+	}
+	if s["id"] != "" && s["id"] != earlier["id"] { // an id is far easier to guess than a row
 		end("allow-guessing")
 	}
 	if value, ok := s["tunnel"]; ok && value != earlier["tunnel"] {

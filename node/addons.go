@@ -35,7 +35,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	pack.Start(s, c.LentCopy, c.Policy)
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.leadsToOtherTeam))
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
-	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent})
+	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent, RowIDs: c.RowIDs})
 	if err := lend.Start(s, c.lendConfig(heldOut)); err != nil {
 		return err
 	}

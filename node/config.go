@@ -21,6 +21,7 @@ import (
 	"caucus/node/addon/uploads"
 	"caucus/node/privacy"
 	"caucus/node/server"
+	"caucus/node/team"
 )
 
 // Config describes a node. Only Model is required.
@@ -35,6 +36,7 @@ type Config struct {
 	MinRows     int                          // categories in fewer rows are kept private; Groups must be built with the same minimum
 	File        string                       // path of the training data, for messages; may be empty
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
+	RowIDs      *team.RowIDs                 // set to match rows with teammates by an id column; Table must then have IDs
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
 	LentCopy    []byte                       // the serialised Model (lend.Pack) or its predictions, for teammates; nil shares neither
 	Policy      privacy.ExportPolicy         // which copies may leave; LentCopy has passed it

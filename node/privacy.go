@@ -30,7 +30,7 @@ func (c Config) RedactedCard() ml.Card {
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.RedactedCard(), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
-	card.LentAnswers = answers.Count(c.LentCopy)
+	card.LentAnswers, card.RowIDs = answers.Count(c.LentCopy), c.RowIDs
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
@@ -52,6 +52,9 @@ func (c Config) InCopy() string {
 		return privacy.InCopy(c.Model.Card(), c.MinRows)
 	}
 	text := privacy.InAnswers(answers.Count(c.LentCopy))
+	if c.RowIDs != nil {
+		text += fmt.Sprintf(" Whoever guesses a value of %s can read its answer, too, and your out-of-fold prediction for it.", c.RowIDs.Column)
+	}
 	if c.Groups != nil {
 		text += fmt.Sprintf(" It also has your answers to the means of your %d groups of rows.", len(c.Groups.Rows))
 	}
@@ -63,7 +66,7 @@ func (c Config) InCopy() string {
 func (c Config) Export(key *identity.Key) ([]byte, error) {
 	card := c.card()
 	card.Format = team.CardFormat
-	return lend.WriteFile(key, c.Name, card, c.LentCopy, heldout.New(heldout.Config{Table: c.Table}, c.Model, card.Least))
+	return lend.WriteFile(key, c.Name, card, c.LentCopy, heldout.New(heldout.Config{Table: c.Table, RowIDs: c.RowIDs}, c.Model, card.Least))
 }
 
 // PrivacyFacts returns the facts for the report on what data leaves this node, as far as they are known before it starts.

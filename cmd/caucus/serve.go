@@ -85,7 +85,7 @@ func parseArgs(cmd *cobra.Command, words []string) error {
 var flagGroups = []struct{ title, flags string }{
 	{"Common", "data label model join name tunnel lend"},
 	{"What leaves your machine", "drop groups here members-only"},
-	{"If you are not online together", "answers allow-guessing with"},
+	{"If you are not online together", "answers id allow-guessing with"},
 	{"A contest", "hand-out test new-contest yes"},
 	{"Your table and its model", "as sheet ignore params for labels-from"},
 	{"A model that you have already", "model-file upstream llm llm-model llm-key-file feature-names label-names"},

@@ -28,6 +28,7 @@ type Dataset struct {
 	LeftOut  []int       // indexes of the file's unused columns, not counting the target
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
 	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
+	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
 	// Where the target and the rows are in the source file. Both fields are empty for pictures.
 	AnswerName string // the file's spelling of Target
@@ -121,7 +122,13 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 			t.InFile = append(t.InFile, i)
 		}
 	}
+	if t.IDs, err = f.readIDs(label); err != nil {
+		return nil, err
+	}
 	if err := f.readTarget(t, label); err != nil {
+		return nil, err
+	}
+	if err := f.checkIDs(t); err != nil {
 		return nil, err
 	}
 	if f.selectFeatures(t); len(t.Columns) == 0 {

@@ -17,6 +17,7 @@ type Options struct {
 	As     string       // AsNumber or AsLabels, for a numeric target; by default, labels if it has few distinct values
 	Drop   []string     // columns to leave out
 	Ignore []string     // columns that the model does not use; unlike those in Drop, they still count for Dataset.Keys
+	ID     string       // the column that identifies rows; see Dataset.IDs
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
 

@@ -16,6 +16,9 @@
 //	ShortHash            nothing                          labels: sampling, transfers        sent
 //	SecretID             the label, later drops           labels: rows with dropped columns  stored
 //	QuestionHash         number format, last digits       lent answers, sealed votes         sent, hashed again
+//	IDHash, IDKey        all cells but the id             --id: lent answers, held-out votes sent, hashed again
+//	Sketch               row order, scale, a few edits    --id: same training rows?          sent
+//	Association          which of the rows are asked      --id: same lent rows?              sent
 //	TableDigest          row order                        heldout: same table?               sent, hashed again
 //	OrderDigest          all features                     heldout: same target column?       sent, hashed again
 //	ColumnDigest         other columns, column order      heldout: same features?            sent

@@ -74,7 +74,8 @@ type Card struct {
 	Choice  bool   `json:"choice,omitempty"` // answers depend on Options.For, so clients should offer the choice
 	Role    string `json:"role,omitempty"`   // since 0.7.0: Teacher or Student, if a member hands out a table
 	// External says that a voter is a model server or language model, for which each row may cost a request. Since 0.8.0.
-	External bool `json:"external,omitempty"`
+	External bool   `json:"external,omitempty"`
+	ID       string `json:"id_column,omitempty"` // since 0.8.0: the column by which rows are matched (--id)
 	ml.Card
 	Classes []string `json:"classes"` // all members' labels; the "prediction" of a joint answer is an index into this list
 	// Others lists the columns that only teammates' models use. Those that are constant in this node's table come first. The

@@ -125,6 +125,10 @@ func (r *Round) unmeasuredNote() []string {
 	if names == nil {
 		return nil
 	}
+	advice := "In a contest, all should share the same rows, or each set --id COLUMN"
+	if own := r.Self.IDColumn(); own != "" {
+		advice = "To match rows by id, each must set --id " + own + ", and equal ids must mean the same rows"
+	}
 	return []string{"your training table differs from that of " + withAnd(names) + ", so a better model gets no more weight. " +
-		"In a contest, all should share the same rows, in the same order"}
+		advice}
 }

@@ -12,6 +12,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"caucus/ml"
@@ -59,6 +60,7 @@ type Round struct {
 	notes     []string // warnings for the reply
 	combiner  weight.Combiner
 	locations []weight.Location // each row's similarity to the voters' data; nil unless the method is auto
+	ids       func() []string   // the result of View.IDsOf
 	expert    string            // name of an offline member that owns most of the training rows similar to the asked row
 	justGone  int               // number of offline teammates, not among voters, that were online today or yesterday
 }
@@ -66,15 +68,15 @@ type Round struct {
 // A voter is a member in a round, and what it answered.
 type voter struct {
 	*team.Member
-	outcome        string // api.OK, api.Timeout and so on; empty while the answer is pending
-	reason         string
-	down           bool          // it did not vote, and its model server is down
-	notNeeded      bool          // the round ended early, since this vote could not change the label
-	ballots        []vote.Ballot // one for each row, if the outcome is api.OK
-	took           time.Duration
-	lacks          []string // the model's columns that no row has a value for, the most important first
-	notLent        int      // number of rows that its stored predictions (team.Answers) don't cover
-	lacksKeyColumn bool     // the model is much worse without the columns listed in lacks
+	outcome   string // api.OK, api.Timeout and so on; empty while the answer is pending
+	reason    string
+	down      bool          // it did not vote, and its model server is down
+	notNeeded bool          // the round ended early, since this vote could not change the label
+	ballots   []vote.Ballot // one for each row, if the outcome is api.OK
+	took      time.Duration
+	lacks     []string // the model's columns that no row has a value for, the most important first
+	lookup
+	lacksKeyColumn bool // the model is much worse without the columns listed in lacks
 }
 
 // voted reports whether v voted on a row, and did not fail or abstain.
@@ -92,6 +94,10 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
+	r.ids = func() []string { return nil }
+	if view.Self.RowIDs != nil {
+		r.ids = sync.OnceValue(func() []string { return view.IDsOf(asked) })
+	}
 	r.combiner = weight.Combiner{Formula: view.Formula(), Method: o.Method, For: o.For}
 	if !slices.ContainsFunc(view.Voters[1:], r.canAsk) {
 		r.options.MinTimeout = max(o.MinTimeout, ownModelTimeout)
@@ -222,6 +228,10 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 		v.outcome, v.reason = api.Error, err.Error()
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
+	case v.byID && m.Lacking(r.Rows.Filled()) != nil: // its model had all its columns when it gave these answers
+		for k := range ballots {
+			ballots[k].MissingShare = 0
+		}
 	default:
 		var loss float64
 		v.lacks, loss = m.Importance.MissingColumns(given)
@@ -236,17 +246,17 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 // prepare chooses who answers for v's member, and reports whether to ask. If not, v says why.
 func (r *Round) prepare(v *voter, given []ml.Row) bool {
 	m, whyNot := r.answerer(v.Member)
-	m, notLent := r.beyondAnswers(m, given)
+	m, found := r.beyondAnswers(m, given)
 	switch {
 	case whyNot != "":
 		*v = voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}
-	case notLent > 0 && notLent == len(given):
-		*v = r.withoutAnswers(m)
+	case found.notLent > 0 && found.notLent == len(given):
+		*v = r.withoutAnswers(m, found)
 	case !m.CanVote():
-		*v = voter{Member: m, notLent: notLent}
+		*v = voter{Member: m, lookup: found}
 		v.outcome, v.reason = m.Absence()
 	default:
-		*v = voter{Member: m, outcome: api.OK, notLent: notLent}
+		*v = voter{Member: m, outcome: api.OK, lookup: found}
 		return true
 	}
 	return false

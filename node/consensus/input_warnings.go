@@ -20,6 +20,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	var unused []string
 	for j, name := range asked.List {
 		switch {
+		case view.Self.RowIDs != nil && j == asked.Find(view.Self.IDColumn()): // new ids are expected
 		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip empty columns, except a file's that no model uses
 		case view.HasColumn(name):
 			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
@@ -50,7 +51,7 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 	var needs []string
 	who := map[string][]string{}
 	for _, m := range view.Voters {
-		if m.Profile == nil {
+		if m.Profile == nil || m.Copy.IsAnswers() && m.RowIDs != nil && view.Self.RowIDs != nil { // an id needs no other column
 			continue
 		}
 		need := asked.MissingFor(m.Card.Card, m.Names)

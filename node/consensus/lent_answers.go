@@ -1,31 +1,51 @@
 package consensus
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
+	"caucus/node/vote"
 )
 
-// beyondAnswers handles a member that has lent stored predictions (team.Answers) instead of a model. If they don't cover all
-// rows and the member's node can be asked, it returns the member set up to ask that node. Otherwise it returns m, and the
-// number of rows that are not covered.
-func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, notLent int) {
-	if answers, ok := m.Model.(team.Answers); ok {
-		notLent = answers.CountUnknown(rows)
-	}
-	if notLent > 0 && !r.options.Here && m.AnsweredBy(nil).CanVote() {
-		return m.AnsweredBy(nil), 0
-	}
-	return m, notLent
+// A lookup is the result of searching a member's lent answers (team.Answers) for the asked rows.
+type lookup struct {
+	notLent   int    // number of rows that are not found
+	byID      bool   // rows were also matched by id
+	otherRows bool   // its answers for the asked ids belong to another table
+	differing string // the column that keeps rows from being found, if known
 }
+
+// beyondAnswers handles a member that has lent stored predictions instead of a model. If they don't cover all rows and the
+// member's node can be asked, it returns the member set up to ask that node.
+func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, found lookup) {
+	if _, ok := m.Model.(team.Answers); !ok {
+		return m, found
+	}
+	matched := m
+	if !r.options.Internal { // a made-up variant of a row keeps the row's id
+		matched, found.otherRows = m.MatchedByID(rows, r.ids())
+	}
+	answers := matched.Model.(team.Answers)
+	found.byID, found.notLent = matched != m, answers.CountUnknown(rows)
+	if found.notLent > 0 && !r.options.Here && m.AnsweredBy(nil).CanVote() {
+		return m.AnsweredBy(nil), lookup{}
+	}
+	if found.notLent > 0 && r.isBatch() {
+		found.differing = answers.DifferingColumn(rows)
+	}
+	return matched, found
+}
+
+func (r *Round) isBatch() bool { return (r.Rows.FromFile || r.Rows.Len() > 1) && !r.options.Internal }
 
 // withoutAnswers returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
 // rows.
-func (r *Round) withoutAnswers(m *team.Member) voter {
-	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "it has lent its answers only for other rows"}
+func (r *Round) withoutAnswers(m *team.Member, found lookup) voter {
+	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "it has lent its answers only for other rows", lookup: found}
 	lacking := m.Lacking(r.Rows.Filled())
 	if i := slices.IndexFunc(lacking, m.Model.(team.Answers).Needs); i >= 0 {
 		v.reason += fmt.Sprintf(", or needs the column %.60s to find them", m.Columns[lacking[i]].Name)
@@ -36,11 +56,70 @@ func (r *Round) withoutAnswers(m *team.Member) voter {
 	return v
 }
 
-// notLentNotes names the members whose lent answers cover only a part of the rows.
+// notLentNotes names the members whose lent answers miss some rows of a batch, with the likely cause and its remedy.
 func (r *Round) notLentNotes() (notes []string) {
+	if !r.isBatch() {
+		return nil
+	}
+	var texts []string
+	names := map[string][]string{}
 	for _, v := range r.voters {
-		if v.notLent > 0 {
-			notes = append(notes, v.Name+" has lent no answer for some of these rows, so its vote is missing there")
+		if v.notLent == 0 {
+			continue
+		}
+		rows := "these rows"
+		if v.notLent < r.Rows.Len() {
+			rows = "some of these rows"
+		}
+		text := " lent no answer for " + rows + scoreboardCaveat(v.Member) + ". " + r.lookupAdvice(v)
+		if names[text] == nil {
+			texts = append(texts, text)
+		}
+		names[text] = append(names[text], v.Name)
+	}
+	for _, text := range texts {
+		verb := " has"
+		if len(names[text]) > 1 {
+			verb = " have"
+		}
+		notes = append(notes, withAnd(names[text])+verb+text)
+	}
+	return notes
+}
+
+// isOnScoreboard reports whether the scoreboard's ensemble counts m's out-of-fold predictions.
+func isOnScoreboard(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
+
+func scoreboardCaveat(m *team.Member) string {
+	if isOnScoreboard(m) {
+		return ", so these predictions lack votes that the scoreboard counts"
+	}
+	return ", so votes are missing there"
+}
+
+// lookupAdvice says why rows were not found in v's lent answers, and what to do.
+func (r *Round) lookupAdvice(v voter) string {
+	own, cause := r.Self.IDColumn(), ""
+	if v.differing != "" {
+		cause = fmt.Sprintf("The column %.60s differs from the lent rows. ", v.differing)
+	}
+	switch {
+	case v.otherRows:
+		return fmt.Sprintf("The lent rows have the same values in %s, but are evidently another table", own)
+	case v.byID:
+		return fmt.Sprintf("Their %s is not among the lent ids, or they are training rows", own)
+	case own != "" && r.ids() == nil:
+		return fmt.Sprintf("%sTo match rows by id, include the column %s", cause, own)
+	}
+	return fmt.Sprintf("%sTo match rows by id instead of by their cells, each member sets --id %s", cause, cmp.Or(own, "COLUMN"))
+}
+
+// abstentionNotes names the members that the scoreboard counts, but whose models have abstained on rows of a batch.
+func (r *Round) abstentionNotes() (notes []string) {
+	for _, v := range r.voters[1:] {
+		i := slices.IndexFunc(v.ballots, func(b vote.Ballot) bool { return b.Abstain != "" })
+		if i >= 0 && v.notLent == 0 && isOnScoreboard(v.Member) && len(notes) < maxNotes/2 {
+			notes = append(notes, fmt.Sprintf("%s did not vote on every row%s: %.200s", v.Name, scoreboardCaveat(v.Member), v.ballots[i].Abstain))
 		}
 	}
 	return notes

@@ -157,7 +157,7 @@ func roundToPercent(x float64) float64 { return math.Round(x*100) / 100 }
 func (r *Round) Batch() api.Batch {
 	b := api.Batch{
 		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
-		Invited: len(r.voters), Missing: r.offline(), Notes: slices.Concat(r.notes, r.rareNote(""), r.unmeasuredNote()),
+		Invited: len(r.voters), Missing: r.offline(), Notes: slices.Concat(r.notes, r.abstentionNotes(), r.rareNote(""), r.unmeasuredNote()),
 		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed), NotJoined: r.options.NotJoined,
 	}
 	unanimous, tallies := 0, r.countAll()

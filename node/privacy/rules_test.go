@@ -53,9 +53,13 @@ var rules = map[string]map[string]rule{
 		"Format": setting, "Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
 		"Order": digest, "Spare": name, "HandsOut": digest, "LentAnswers": ofAll,
 	},
-	"team.Edition":   {"Run": setting, "Change": setting},
-	"team.LeakCheck": {"Leak": setting, "Cells": digest}, // see also TestWhatChangesTheDigestOfColumns
-	"api.Card":       {"Name": name, "Version": setting, "For": setting, "Role": setting, "Classes": label},
+	"team.RowIDs":          {"Column": name},
+	"rowmatch.Sketch":      {"Target": digest, "Columns": digest},
+	"rowmatch.Association": {"Class": label, "Pivot": answer, "High": digits(2)},
+	"rowmatch.Split":       {"Column": name, "Category": common, "Inside": digits(2), "Outside": digits(2)},
+	"team.Edition":         {"Run": setting, "Change": setting},
+	"team.LeakCheck":       {"Leak": setting, "Cells": digest}, // see also TestWhatChangesTheDigestOfColumns
+	"api.Card":             {"Name": name, "Version": setting, "For": setting, "Role": setting, "ID": name, "Classes": label},
 	"ml.Card": {
 		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,
 		"Target": name, "LeftOut": name, "Labels": label,

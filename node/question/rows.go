@@ -193,6 +193,19 @@ func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	return v
 }
 
+// Texts returns the cells of a column as they were given, or nil if no row has a value in it.
+func (r Rows) Texts(column string) []string {
+	j := r.Find(column)
+	if j < 0 || !r.HasValue(j) {
+		return nil
+	}
+	texts := make([]string, len(r.Values))
+	for i, row := range r.Values {
+		texts[i] = row.At(j).Original()
+	}
+	return texts
+}
+
 // HasValue reports whether some row has a value in column j.
 func (r Rows) HasValue(j int) bool {
 	return slices.ContainsFunc(r.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })

@@ -27,7 +27,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 		card = card.Rounded() // Widen merged in teammates' column ranges, which releases before 0.4.0 send unrounded
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
-	reply.Role = v.Role
+	reply.Role, reply.ID = v.Role, v.Self.IDColumn()
 	reply.External = v.Asked.HasExternalVoter()
 	reply.Here, reply.Choice = s.Here, v.Asked.OwnExam.Choice != ""
 	if isOwner && !card.IsPictures() { // clients without the password must not learn other members' columns

@@ -10,6 +10,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/groups"
+	"caucus/ml/rowmatch"
 )
 
 // A Copy is a snapshot of a teammate's model, or of its predictions for some rows (Answers), which the teammate has lent to
@@ -38,6 +39,9 @@ type CopyTable struct {
 type Answers interface {
 	ml.Model
 	CountUnknown(rows []ml.Row) int
+	DifferingColumn(rows []ml.Row) string // names the column that keeps rows from being found, if that is known
+	// WithIDs returns Answers for exactly these rows, which also match by id. ok is false if the ids mean other rows.
+	WithIDs(rows []ml.Row, ids []string, lent rowmatch.Association) (_ ml.Model, ok bool)
 	Needs(column int) bool               // reports whether this column is part of the key for looking up a row
 	ByNearestGroup(*groups.Set) ml.Model // predicts the answer for the nearest cluster mean, for evaluation; may be nil
 }
@@ -127,7 +131,7 @@ func (f Facts) cardsWithCopies() map[identity.ID]*Profile {
 		if c.Table.SameOrder {
 			p.Order = self.Order
 		}
-		if sent == nil && c.Table.SameOrder && c.Table.HeldOut == nil { // no out-of-fold votes from the copy or its owner
+		if sent == nil && (c.Table.SameOrder || p.RowIDs.Matches(self.RowIDs)) && c.Table.HeldOut == nil { // no out-of-fold votes from the copy or its owner
 			p.Folds = ""
 		}
 		p.MembersOnly = p.MembersOnly || c.Mailed && sent != nil && sent.MembersOnly

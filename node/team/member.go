@@ -35,6 +35,7 @@ type Member struct {
 	Unseen       []int    // indexes of the Classes that it was not trained on
 	CardPending  bool     // the member's current card has not arrived yet
 	restarted    bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
+	tableDigest  string   // Digest, or this node's if Match is SameIDs
 	hasUnfitCopy bool     // Lent is nil because the copy has other columns or labels than the card
 }
 
@@ -92,6 +93,8 @@ type Card struct {
 	LentAnswers int       `json:"lent_answers,omitempty"` // number of rows whose predictions it lends instead of its model
 	Edition     Edition   `json:"edition,omitzero"`
 
+	RowIDs *RowIDs `json:"row_ids,omitempty"` // since format 8; nil without --id
+
 	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
 	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
@@ -108,6 +111,9 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	}
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
 	card.Card, card.Digest = card.Canonical(), card.Digest[:min(len(card.Digest), 32)]
+	if card.RowIDs != nil && card.RowIDs.Table.IsTooLarge() {
+		card.RowIDs = nil
+	}
 	card.Order = card.Order[:min(len(card.Order), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
 	p.builtIn = p.IsBuiltIn()

@@ -20,6 +20,7 @@ const (
 	OtherColumns       // the target columns are equal, but a feature is missing or differs: see MismatchedColumn
 	SameGroups         // equal cluster means (Card.Groups); the best evidence that releases before 0.5.0 send
 	SameOrder          // the tables have equal target columns, row by row
+	SameIDs            // both have an id column, and equal ids mean the same rows; each may lack some rows of the other
 	SameCells          // all their cells are equal, in any order of the rows
 )
 
@@ -30,6 +31,8 @@ func (p *Profile) MatchOf(other *Profile) Match {
 		return OtherTable
 	case p == other || isSameDigest(p.Digest, other.Digest):
 		return SameCells
+	case p.RowIDs.Matches(other.RowIDs) && (other.LentAnswers > 0 || other.Lacks(p.Names) == ""): // answers need no column
+		return SameIDs
 	}
 	inOrder := isSameDigest(p.Order, other.Order)
 	if !inOrder && !p.Groups.SameTable(other.Groups) {
@@ -125,6 +128,9 @@ func matchTables(team []*Member, trust Trust) {
 	canPool := func(m *Member) bool { return m.HasFolds() && !slices.Contains(trust.Disbelieved, m.ID) }
 	for i, m := range team {
 		m.Match = team[0].Profile.MatchOf(m.Profile)
+		if m.Match == SameIDs {
+			m.tableDigest = team[0].Digest
+		}
 		if !m.CanVote() {
 			continue
 		}

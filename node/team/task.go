@@ -65,7 +65,7 @@ func differentKinds(a, b *Profile) string {
 }
 
 func otherColumns(a, b *Profile) string {
-	if isSameDigest(a.Digest, b.Digest) { // the models use different columns of one table
+	if isSameDigest(a.Digest, b.Digest) || a.RowIDs.Matches(b.RowIDs) { // the models use different columns of one table
 		return ""
 	}
 	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // picture models need no common column

@@ -29,6 +29,8 @@ type Facts struct {
 	For          string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
 	Schema       *Profile // the columns that questions have; nil means those of this node's model
 	LookUp       LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
+
+	IsTrainingRow IsTrainingRow // nil without a table or an id column
 }
 
 // A View is an immutable snapshot of the team, with everything precomputed that does not depend on the question.
@@ -63,6 +65,8 @@ type View struct {
 	missed   []*Member                // offline members whose vote is lost, as no copy of their model is here
 	withAway func() *similarity.Index // like Similarity, but with missed first, to tell if an offline member knows a row best
 	replaced chan struct{}
+
+	isTrainingRow IsTrainingRow
 }
 
 // Packed is a model that contains a whole team, saved as one ensemble.
@@ -76,7 +80,7 @@ func Build(f Facts) *View {
 	f.Cards = f.cardsWithCopies()
 	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnExam: f.OwnExam, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
-	v.Notes = slices.Clone(f.CopyNotes)
+	v.Notes, v.isTrainingRow = slices.Clone(f.CopyNotes), f.IsTrainingRow
 	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
 		uses[m.Name]++
@@ -163,7 +167,8 @@ func SimilarityIndex(members []*Member, include func(*Member) bool) *similarity.
 	summaries := make([]*similarity.Summary, len(members))
 	for i, m := range members {
 		if include(m) {
-			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Scores: m.groupScores(members, include)}
+			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Scores: m.groupScores(members, include)}
+			summaries[i].Digest = cmp.Or(m.tableDigest, m.Digest)
 		}
 	}
 	return similarity.NewIndex(summaries)

@@ -13,6 +13,7 @@ from typing import Any
 from ._advice import in_python
 from ._cells import names_of, rows_of
 from ._child import program, sentence
+from ._ids import require_ids
 from ._table import count_of
 
 PART_CELLS = 50_000  # the node gets the rows in parts of about this size
@@ -30,7 +31,8 @@ def is_table(lend: Any) -> bool:
 class LentRows:
     """The rows for which a model lends its answers, in the order of its columns."""
 
-    def __init__(self, rows: Any, X: Any, card: dict[str, Any]) -> None:
+    def __init__(self, rows: Any, X: Any, card: dict[str, Any], id: str | None = None) -> None:
+        self.ids = None if id is None else require_ids(rows, id, "lend")
         self.rows = rows.tocsr() if hasattr(rows, "tocsr") else rows
         self.count: int = count_of(self.rows)
         if not self.count:
@@ -56,7 +58,8 @@ class LentRows:
             if time.monotonic() - told > PROGRESS_EVERY:
                 print(f"Your model has answered {start:,} of {self.count:,} rows ...", flush=True)
                 told = time.monotonic()
-            yield [[row[j] for j in self.indexes] for row in rows_of(by_position[start : start + size])]
+            rows = [[row[j] for j in self.indexes] for row in rows_of(by_position[start : start + size])]
+            yield rows if self.ids is None else [[*row, id] for row, id in zip(rows, self.ids[start : start + size])]
         yield []
 
 

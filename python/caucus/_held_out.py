@@ -17,6 +17,7 @@ from . import _folds
 from ._agreement import Trial, Vote, label_orders_of, loss, orders_of, why_too_good, why_unrelated
 from ._answers import as_list
 from ._clone import clone_model, is_catboost
+from ._ids import pick
 from ._leak_check import LeakCheck
 from ._rare import facts_if_missed
 
@@ -162,7 +163,7 @@ def _pack(voter: Any, X: Any, y: Any, clone_any: bool) -> bytes:
     changes = {name: NO_FILES[last] for name, last in last_names.items() if last in NO_FILES}
     for prefix, part in [("", model), *((f"{name}__", value) for name, value in params.items())]:
         changes.update({prefix + name: value for name, value in _in_place_of_early_stopping(part).items()})
-    places = list(range(0, voter.card["rows"], voter.every))
+    places = list(voter.indexes)
     try:
         fresh = clone_model(model)
         if changes:
@@ -247,14 +248,14 @@ def _as_vote(voter: Any, said: dict[str, Any], labels: list[str]) -> Vote:
 
 def _for_node(voter: Any, votes: list[Vote]) -> list[Vote]:
     """Return the votes for the rows that the node has in its table."""
-    sample = votes[:: voter.sample_step]
+    sample = pick(votes, voter.sample_indexes)
     return [vote for vote, answer in zip(sample, voter.sample_answers) if answer is not None]
 
 
 def _own_votes(voter: Any) -> dict[int, Vote]:
     """Return what the model itself says about some of its rows, by their places."""
     step = 1 + len(voter.sample) // (10 if "patience_s" in voter.card else TRIED_ROWS)
-    places = range(0, len(voter.right), step * voter.sample_step)
+    places = voter.sample_indexes[::step] if voter.right else []
     said = zip(places, voter.predict(voter.sample[::step]))
     return {place: _as_vote(voter, vote, voter.labels) for place, vote in said if "error" not in vote}
 
@@ -273,7 +274,7 @@ def read_reported(voter: Any, held_out: Any) -> list[Vote]:
     said = as_list(held_out)
     if len(said) != voter.card["rows"]:
         raise ValueError(f"held_out has {len(said)} predictions, but X has {voter.card['rows']} rows")
-    said = [x[0] if isinstance(x, list) and len(x) == 1 else x for x in said[:: voter.every]]
+    said = [x[0] if isinstance(x, list) and len(x) == 1 else x for x in pick(said, voter.indexes)]
     are_labels = all(not isinstance(x, (list, tuple)) and (x != x or x in voter.meant) for x in said)
     votes = [_read(voter, x, are_labels) for x in said]
     advice = "Each must come from a model that has not seen its row, as with cross_val_predict(method='predict_proba')"

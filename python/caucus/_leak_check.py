@@ -50,7 +50,7 @@ class LeakCheck:
                 "If it is a rule that you have written by hand, add held_out=False, and its vote counts."
             )
         for table in probe.get("tables", []):
-            places = list(range(0, len(self.answers), self.voter.every))  # the rows that the clones have got
+            places = list(self.voter.indexes)  # the rows that the clones have got
             rows, answers = take(self.raw, places), take(self.answers, places)
             self._search("a step of the Pipeline", lambda name: name not in self.unused, table, rows, answers)
 

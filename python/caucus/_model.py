@@ -10,6 +10,7 @@ from ._agreement import label_orders_of
 from ._answers import answers_of, as_list, target_name
 from ._cells import Column, cells_of, names_of, plain, rows_of, word
 from ._frames import is_frame, select
+from ._ids import pick, sample_indexes
 from ._lend import NotLentError, make_copy
 from ._missing import Imputer
 from ._number import classes_of, errors_of, is_number, number_card, says_places
@@ -25,7 +26,7 @@ MAX_BATCHES = 8  # each pattern of missing integers is one call of the model
 class Model:
     """A fitted model with its card, which says what it predicts and from what (see ml/card.go)."""
 
-    def __init__(self, model, X, y=None, columns=None, labels=None, test=None, as_=None, prepare=None):
+    def __init__(self, model, X, y=None, columns=None, labels=None, test=None, as_=None, prepare=None, ids=None):
         self.model = model
         self.prepare = None if prepare is None else Prepare(prepare, X, y)
         if self.prepare:
@@ -33,8 +34,9 @@ class Model:
         self.label_of, self.shares_of = _predict_method(model), getattr(model, "predict_proba", None)
         self.values = {}  # the classes are known after the first predictions
         X = X.tocsr() if hasattr(X, "tocsr") else X  # other sparse tables have no slices
-        count, every = count_of(X), step_of(X)
-        cells = cells_of(X[::every])
+        count = count_of(X)
+        self.indexes = sample_indexes(count, step_of(X), ids)  # the rows of X that are read
+        cells = cells_of(pick(X, self.indexes))
         rows = [[plain(cell) for cell in row] for row in cells]
         names = names_of(X) if columns is None else list(columns)
         names = names or [f"feature{i}" for i in range(len(rows[0]))]
@@ -45,14 +47,15 @@ class Model:
         if self.tables.is_texts and self.columns[0].names:  # an empty document, and not somebody else's
             self.columns[0].fill_value = ""
         # The node gets all rows if that is quick: then it finds the members with the same table, in any order.
-        self.every, self.sample_step = every, 1 + len(rows) // max(10_000, SAMPLE_CELLS // len(names))
-        self.sample = rows[:: self.sample_step]
+        ids = ids and pick(ids, self.indexes)
+        self.sample_indexes = sample_indexes(len(rows), 1 + len(rows) // max(10_000, SAMPLE_CELLS // len(names)), ids)
+        self.sample, self.sample_ids = pick(rows, self.sample_indexes), ids and pick(ids, self.sample_indexes)
         self.trial_rows = rows[:: 1 + len(rows) // 10]
         self.imputer = Imputer(self.columns, self.read(rows[0]), self.vote)
         self.trained = {self.row_hash(self.read(row)) for row in rows}
 
         truth, one_hot = answers_of([] if y is None else y)
-        right = truth[::every] if len(truth) == count else []  # else y only tells the labels
+        right = pick(truth, self.indexes) if len(truth) == count else []  # else y only tells the labels
         if truth and not right:
             print(f"X has {count} rows, but y has {len(truth)}. So the team is not measured on your rows.")
         labels = [] if labels is None else as_list(labels)
@@ -90,13 +93,13 @@ class Model:
             self.card["patience_s"] = 60
             print("prepare computes each row from all others, as a scaler does. So it gets one row at a time.")
             print("That is slow for large files: move such steps into a Pipeline with your model.")
-        self.right, sample = right, right[:: self.sample_step]
+        self.right, sample = right, right and pick(right, self.sample_indexes)
         self.sample_answers = [x if math.isfinite(x) else None for x in sample] if self.number else self.named(sample)
         self.scores = None if self.number else self.find_scores(tried, right[::step])
         self.vote([self.read(rows[0])])  # if the model does not work, people should see it now
         self.own_step = 1 + len(rows) // (10 if "patience_s" in self.card else 200)
         self.own_votes = []
-        self.doubt = doubt(X[:: every * self.own_step], self.tables, self.try_on)
+        self.doubt = doubt(pick(X, self.indexes[:: self.own_step]), self.tables, self.try_on)
         if test is not None:
             self.measure(self.predict(rows_of(_with_columns_of(X, test[0]))), answers_of(test[1])[0])
 

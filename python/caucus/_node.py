@@ -19,6 +19,7 @@ from ._advice import forget, in_python
 from ._child import Child
 from ._copies import LentRows, await_copies, is_table, paths_of, save, tell_holders, with_flag
 from ._held_out import HeldOut
+from ._ids import training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._pictures import PictureModel, are_pictures
@@ -34,7 +35,8 @@ shared = []  # the nodes of this notebook, the last one last
 
 def share(
     model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
-    here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None, **settings,
+    here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None,
+    id: str | None = None, **settings,
 ):
     """Let a fitted model vote from now on, until the notebook ends.
 
@@ -55,6 +57,9 @@ def share(
     lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
         package skl2onnx, but not for XGBoost. Or give rows like X, such as lend=test: then teammates get only the
         answers to these rows, which works with any model. With here or members_only, add allow_guessing=True
+    id: the column or index of X that identifies a row, such as id="Id". Among members that set it, lent answers and
+        out-of-fold predictions are matched by id, so each may parse, fill, sort or drop rows in their own way.
+        Whoever guesses an id can read your prediction for it. With here or members_only, add allow_guessing=True
     with_: files of teammates, from node.save or "caucus export". Each model in them votes as a member
     here: let no question and no labelled row leave this machine. The model still votes for others
     members_only: answer nobody without a password, also at the nodes of teammates
@@ -65,17 +70,20 @@ def share(
         raise ValueError(f'lend takes the rows, and not the name of their file: lend=pandas.read_csv("{lend}")')
     if are_pictures(X) and is_table(lend):
         raise ValueError("answers can be lent for the rows of a table, but not for pictures")
+    ids = None if id is None else training_ids(X, y, id)
+    if id is not None and prepare is None:
+        X = without_unused_id(model, X, id)
     if are_pictures(X):
         voter = PictureModel(model, X, labels, y=y, columns=columns, test=test, prepare=prepare)
         settings["data"] = X
     else:
-        voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
+        voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare, ids)
     voter.card["facts"] = facts_if_missed(voter)
     apply_settings = copy_settings()
     voter.doubt = doubt_in_thread(voter, apply_settings) or voter.doubt
     folds = HeldOut(voter, X, y, held_out)
     copy, not_lent = b"", ""
-    lent_rows = LentRows(lend, X, voter.card) if is_table(lend) else None
+    lent_rows = LentRows(lend, X, voter.card, id) if is_table(lend) else None
     if not lent_rows and lend:
         try:
             copy = voter.make_copy()
@@ -89,8 +97,9 @@ def share(
     server.folds, server.apply_settings = folds, apply_settings
     threading.Thread(target=server.serve_forever, daemon=True).start()
     settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
-    sent = {"rows": voter.sample, "answers": voter.sample_answers, "copy": base64.b64encode(copy).decode()}
-    settings.update(here=here, members_only=members_only)
+    sent = {"rows": voter.sample, "answers": voter.sample_answers, "ids": ids and voter.sample_ids}
+    sent["copy"] = base64.b64encode(copy).decode()
+    settings.update(here=here, members_only=members_only, id=id)
     with_ = paths_of(with_)
     settings.update(with_=with_flag(with_), child_lent_rows=lent_rows and lent_rows.count)
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]

@@ -26,6 +26,7 @@ def share(
     members_only: bool | None = None,
     held_out: Any = None,
     with_: _Path | Iterable[_Path] | None = None,
+    id: str | None = None,
     **settings: object,
 ) -> Node: ...
 

@@ -32,7 +32,7 @@ def _count_found(voter: Any, label: str, held_out: list[Any] | None) -> dict[str
     """Return how many rows with a label were tried, and how many of them got that label."""
     rows = [place for place, answer in enumerate(voter.sample_answers) if answer == label]
     if held_out:
-        votes = [held_out[place * voter.sample_step] for place in rows]
+        votes = [held_out[voter.sample_indexes[place]] for place in rows]
         said = [voter.labels[vote["label"]] for vote in votes if "label" in vote]
     else:
         spread = rows[:: math.ceil(len(rows) / MOST_ROWS)]  # the first rows of a sorted table are not typical

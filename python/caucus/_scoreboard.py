@@ -8,6 +8,7 @@ from typing import Any
 from ._advice import CONTROL, in_python
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
+from ._ids import ids_in_index
 
 # codes of findings
 NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}
@@ -113,6 +114,8 @@ def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:
     writer = csv.writer(text)
     names = names_of(X) or [column["name"] for column in card["columns"]]
     label = card["target"] if card.get("target") and card["target"] not in names else ANSWER
+    if ids := ids_in_index(X, card):
+        names, rows = [*names, card["id_column"]], [[*row, id] for row, id in zip(rows, ids)]
     writer.writerow([*names, label])
     writer.writerows([*row, word(answer)] for row, answer in zip(rows, answers))
     return {"csv": text.getvalue(), "label": label}

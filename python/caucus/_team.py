@@ -14,6 +14,7 @@ from ._advice import in_python, warn_about, warn_each_time
 from ._answers import answers_of, as_list
 from ._cells import names_of, rows_of
 from ._child import program, sentence
+from ._ids import ids_in_index
 from ._node import Node, shared
 from ._pictures import questions_of
 from ._progress import Progress
@@ -147,6 +148,8 @@ def _questions_of_table(X: Any, card: dict[str, Any]) -> list[list[Any]]:
     nameless = [f"feature{i}" for i in range(len(card["columns"]))]
     if names and ([column["name"] for column in card["columns"]] != nameless or set(names) & set(nameless)):
         rows = [dict(zip(names, row)) for row in rows]
+        for row, id in zip(rows, ids_in_index(X, card)):
+            row[card["id_column"]] = id
     return [rows[start : start + 1000] for start in range(0, len(rows), 1000)]
 
 

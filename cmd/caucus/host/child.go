@@ -30,15 +30,16 @@ import (
 
 // parentSends says which lines of JSON the parent process (such as a notebook) writes to standard input, in this order.
 type parentSends struct {
-	rows, answers, file bool
-	lentRows            int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
-	heldOut             bool // the held-out votes arrive later, while the node runs
+	rows, answers, ids, file bool
+	lentRows                 int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
+	heldOut                  bool // the held-out votes arrive later, while the node runs
 }
 
 // fromParent is the data that the parent process sends on standard input.
 type fromParent struct {
 	rows    []ml.Row   // the model's training rows
 	answers []ml.Value // the target of each row: a label from the card, or a number
+	ids     []string   // the id of each row; nil without --id
 	file    []byte     // an exported model file that predicts like the parent's model
 
 	lentRows int           // the number of rows whose predictions are lent
@@ -58,7 +59,10 @@ func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 		}
 		return json.Unmarshal(text, to)
 	}
-	err = cmp.Or(line(s.rows, &p.rows), line(s.answers, &p.answers), line(s.file, &p.file))
+	err = cmp.Or(line(s.rows, &p.rows), line(s.answers, &p.answers), line(s.ids, &p.ids), line(s.file, &p.file))
+	if err == nil && s.ids && len(p.ids) != len(p.rows) {
+		err = fmt.Errorf("there are %d rows, but %d ids", len(p.rows), len(p.ids))
+	}
 	return p, err
 }
 
@@ -116,9 +120,16 @@ func readParts(stdin *bufio.Reader, parts chan<- []ml.Row) {
 	}
 }
 
-// lentBatches returns a function that yields the rows whose predictions are lent, and then io.EOF.
+// parentID names the id in the lent rows of a parent. The id column may also be a feature, under its own name.
+const parentID = "the id of the row"
+
+// lentBatches returns a function that yields the rows whose predictions are lent, and then io.EOF. If the parent sends ids,
+// each row ends with one.
 func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
 	names, missing := question.NamesOf(card.Columns), p.lentRows
+	if p.ids != nil {
+		names.Add(parentID)
+	}
 	return func() (question.Rows, error) {
 		part, ok := <-p.parts
 		missing -= len(part)

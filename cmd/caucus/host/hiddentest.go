@@ -179,7 +179,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, settings); err != nil {
 			return d, err
 		}
-		model.Data = configs.Data{IsQuiet: true, Ignore: model.Ignore}
+		model.Data = configs.Data{IsQuiet: true, Ignore: model.Ignore, ID: model.ID}
 		if err := learnFrom(d.HiddenTest.Offered, past.dir, &model); err != nil {
 			return d, err
 		}
@@ -198,6 +198,9 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 	}
 	h.addParentTable(&d, model.Drop)
 	if err := h.openMailed(ctx, &d, model); err != nil {
+		return d, err
+	}
+	if err := h.addRowIDs(&d, model); err != nil {
 		return d, err
 	}
 	if err := h.addTest(ctx, &d, model, past.state, settings); err != nil {

@@ -132,7 +132,7 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 	}
 	defer h.lowerGCTarget()()
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
-	o.InTeam, o.IsForeign, o.TeamLabels = d.InTeam, d.IsForeign, d.TeamLabels
+	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
 	t, err := dataset.Open(d.File, o)
 	if err != nil && o.As != d.As { // the team's choice of classification or regression may not suit this target: retry without it
 		o.As = ""

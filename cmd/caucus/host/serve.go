@@ -43,11 +43,12 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 	flags.BoolVar(&s.child, "child", false, "for programs: print where the node is as JSON, and stop when standard input ends")
 	flags.BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
 	flags.BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the right answer of each row")
+	flags.BoolVar(&s.sends.ids, "child-ids", false, "with --child-rows and --id: the next line has the id of each row; lent rows end with theirs")
 	flags.BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a file that says the same as the model, to lend it")
 	flags.IntVar(&s.sends.lentRows, "child-lent-rows", 0, "with --child-rows: the next lines have this many rows, to lend their answers; an empty list ends them")
 	flags.BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the held-out votes of the model")
 	flags.BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
-	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy", "child-lent-rows", "child-held-out"} {
+	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-ids", "child-copy", "child-lent-rows", "child-held-out"} {
 		_ = flags.MarkHidden(flag) // cannot fail: the flag is declared above
 	}
 }

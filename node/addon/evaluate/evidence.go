@@ -111,7 +111,7 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 			b := &votes[k][j]
 			// m says only that it was trained on some of the rows. If it has this node's table, isOwnRow tells which ones, so
 			// drop that claim and let OriginOf decide below.
-			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound {
+			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && m.Match != team.SameIDs && anyFound {
 				b.Origin = vote.NewRow
 			}
 			if j == 0 { // this node: the row is its own if its table has it, or its model recognises it as a training row

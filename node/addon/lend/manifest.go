@@ -131,6 +131,6 @@ func (p *Parcel) asCopy(own *heldout.Votes) *team.Copy {
 	version := uint32(p.Card.Edition.Run) + uint32(p.Card.Edition.Change)
 	return &team.Copy{
 		Name: p.Name, Version: version, Time: p.Time, File: p.file, Model: p.model,
-		Profile: team.NewProfile(p.Card, version, p.model), Table: own.Unseal(p.votes, p.owner),
+		Profile: team.NewProfile(p.Card, version, p.model), Table: own.Unseal(p.votes, p.owner, p.Card.RowIDs),
 	}
 }

@@ -73,7 +73,12 @@ func Write(v *team.View, own []byte, policy privacy.ExportPolicy) (*api.Pack, er
 			minVersion = 4 // release 0.3.0 would mix up the members' different units
 		}
 		ids[m.ID] = idOf(len(members))
-		members = append(members, member{m.Name, m.Original(), copied.Time, copied.File})
+		card := m.Original()
+		card.RowIDs = nil // a pack has no table to match, and the sketch is private
+		if m.Match == team.SameIDs {
+			card.Digest = v.Self.Digest
+		}
+		members = append(members, member{m.Name, card, copied.Time, copied.File})
 		set := cmp.Or(m.Groups, &groups.Set{})
 		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(set.Rows)})
 		for _, c := range m.Columns {

@@ -156,7 +156,9 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 		}
 		return all, nil
 	}
-	isUnfit := func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 }
+	if m.Match == team.SameIDs {
+		return h.askByID(ctx, m, rows)
+	}
 	for part := range slices.Chunk(rows, maxPerMessage(len(m.Labels))) {
 		r := request{Positions: part, InOrder: m.Match == team.SameOrder, Version: self.Version}
 		r.Proof = h.proof(self.ID, r.InOrder)
@@ -169,8 +171,8 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 			return nil, err
 		}
 		votes, err := team.DecodePredictions(reply, len(part))
-		if err != nil || slices.ContainsFunc(votes, isUnfit) {
-			return nil, errors.New("its votes don't fit to its card")
+		if err != nil || !fitCard(votes, m) {
+			return nil, errUnfit
 		}
 		all = append(all, votes...)
 	}

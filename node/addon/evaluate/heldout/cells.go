@@ -12,7 +12,7 @@ import (
 )
 
 // HasCellsOf reports whether m cross-validated its model on exactly the values in this node's table, or in some of the
-// table's columns. h may be nil.
+// table's columns. For rows that are matched by id, nearly the same values are enough. h may be nil.
 func (h *Votes) HasCellsOf(m *team.Member) bool {
 	switch {
 	case h == nil || m.Match < team.SameOrder:
@@ -25,6 +25,11 @@ func (h *Votes) HasCellsOf(m *team.Member) bool {
 		if _, isSpare := slices.BinarySearch(m.Spare, j); !isSpare {
 			used = append(used, c.Name)
 		}
+	}
+	if m.Match == team.SameIDs {
+		return !slices.ContainsFunc(used, func(name string) bool {
+			return ml.FindName(ml.Names(h.Table.Columns), name) < 0 || h.RowIDs.Table.Differs(m.RowIDs.Table, name)
+		})
 	}
 	return m.LeakCheck.Cells != "" && m.LeakCheck.Cells == h.digestOfColumns(m.ID, used)
 }

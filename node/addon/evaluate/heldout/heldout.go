@@ -3,6 +3,7 @@
 //
 //	by position  Members with the same table number its rows alike, and ask for votes without sending a row: ask.go
 //	by content   A member that is sent test rows or labelled rows looks them up in its table: lookup.go
+//	by id        Members with --id get each other's votes keyed by id, and use the rows in common: by_id.go
 //	sealed       A copy carries its owner's votes, encrypted with a hash of the table: seal.go
 package heldout
 
@@ -41,6 +42,8 @@ type Config struct {
 	Table *dataset.Dataset                // the training data of this node's model; nil if unknown
 	Given <-chan ExternalVotes            // delivers the votes of an external model; may be nil
 	Sent  func(to identity.ID, votes int) // reports how many held-out votes a member got for rows that it sent; see lookUp
+
+	RowIDs *team.RowIDs // nil unless rows are matched by id
 }
 
 // Votes has the held-out votes of this node.
@@ -58,6 +61,7 @@ type Votes struct {
 	// Lookup tables, built on first use because that takes a second for a large table.
 	positions func() positions
 	index     func() *index
+	rowByID   func() map[string]int
 	byHash    func() map[uint64]ml.Prediction
 }
 
@@ -72,6 +76,7 @@ func New(c Config, m ml.Model, minRows int) *Votes {
 	h.modelColumns = slices.DeleteFunc(ml.Names(c.Table.Columns), func(name string) bool { return !names.Has(name) })
 	h.positions = sync.OnceValue(func() positions { return newPositions(c.Table) })
 	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
+	h.rowByID = sync.OnceValue(h.indexIDs)
 	h.byHash = sync.OnceValue(h.votesByHash)
 	if c.Table.Len() >= max(weight.MinRows, minRows) { // a smaller table could be guessed from its hash
 		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
@@ -98,6 +103,10 @@ func Start(t *team.Team, c Config) *Votes {
 	t.SetTable(h.hashes)
 	t.Cluster.Handle(topic, h.answer)
 	t.Update(func(f *team.Facts) { f.LookUp = h.lookUp })
+	if c.RowIDs != nil {
+		t.Cluster.Handle(topicByID, h.answerByID)
+		t.Update(func(f *team.Facts) { f.IsTrainingRow = h.isTrainingRow })
+	}
 
 	switch {
 	case h.own.Load() != nil:

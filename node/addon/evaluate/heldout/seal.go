@@ -22,6 +22,7 @@ type sealed struct {
 	ByOrder []byte   `json:"by_order,omitempty"` // the votes by row, for whoever has the target and Columns in the same order
 	Columns []string `json:"columns,omitempty"`
 	Order   string   `json:"order,omitempty"` // shows that the target columns are equal, even if ByOrder cannot be opened
+	ByID    []byte   `json:"by_id,omitempty"` // with --id: see encodeByID; not encrypted, so whoever guesses an id can read its vote
 }
 
 // maxSealed returns how many votes travel with a copy: about 3 MB of them.
@@ -39,6 +40,7 @@ func (h *Votes) Seal(owner identity.ID) []byte {
 		rows = rows[:min(len(rows), maxSealed(len(h.Table.Labels)))]
 	}
 	s := sealed{ByCells: keyOf(h.hashes.Cells, owner).SealStable(h.encode(rows, table.Pick(h.positions().of, rows)))}
+	s.ByID = h.encodeByID(owner)
 	if h.hashes.Order != nil {
 		slices.Sort(rows) // use file order: the order by hash depends on columns that the reader may not have
 		s.Columns = h.modelColumns
@@ -50,8 +52,8 @@ func (h *Votes) Seal(owner identity.ID) []byte {
 }
 
 // Unseal reads the output of another node's Seal, which is untrusted. It reports whether that node's table matches this
-// node's, and decrypts the votes if they are for the same rows. h may be nil.
-func (h *Votes) Unseal(text []byte, owner identity.ID) (found team.CopyTable) {
+// node's, and decrypts the votes if they are for the same rows. ids is from that node's card. It and h may be nil.
+func (h *Votes) Unseal(text []byte, owner identity.ID, ids *team.RowIDs) (found team.CopyTable) {
 	var s sealed
 	if h == nil || h.hashes.Cells == nil || json.Unmarshal(text, &s) != nil {
 		return found
@@ -61,6 +63,10 @@ func (h *Votes) Unseal(text []byte, owner identity.ID) (found team.CopyTable) {
 		found.SameCells = true
 		if votes := decode(plain); votes != nil {
 			found.HeldOut = func(row int) ml.Prediction { return votes.of(h.positions().of[row]) }
+		}
+	} else if h.RowIDs.Matches(ids) {
+		if votes := h.decodeByID(s.ByID, owner); votes != nil {
+			found.HeldOut = votes.of
 		}
 	} else if found.SameOrder && len(s.Columns) <= len(h.Table.Columns) {
 		plain, _ := keyOf(h.hashOfColumns(s.Columns), owner).Open(s.ByOrder) // fails if a column is missing or differs

@@ -44,7 +44,7 @@ func TestOnlyWhoHasTheRowsReadsSealedVotes(t *testing.T) {
 	if !bytes.Equal(sealed, votesOf(t, false, same).Seal("cy")) {
 		t.Error("after a restart, teammates must fetch the same votes again")
 	}
-	want := owner.Unseal(sealed, "cy").HeldOut
+	want := owner.Unseal(sealed, "cy", nil).HeldOut
 	for name, c := range map[string]struct {
 		isReversed, reads bool
 		edit              func([]string) []string
@@ -54,7 +54,7 @@ func TestOnlyWhoHasTheRowsReadsSealedVotes(t *testing.T) {
 		"a column less":   {false, false, func(cells []string) []string { return cells[1:] }},
 		"other values":    {false, false, func(cells []string) []string { cells[0] = strings.ReplaceAll(cells[0], "99", "98"); return cells }},
 	} {
-		got := votesOf(t, c.isReversed, c.edit).Unseal(sealed, "cy")
+		got := votesOf(t, c.isReversed, c.edit).Unseal(sealed, "cy", nil)
 		if (got.HeldOut != nil) != c.reads || got.SameCells != c.isReversed || got.SameOrder == c.isReversed {
 			t.Fatalf("%s: %+v", name, got)
 		}
@@ -68,7 +68,7 @@ func TestOnlyWhoHasTheRowsReadsSealedVotes(t *testing.T) {
 			}
 		}
 	}
-	if got := owner.Unseal(sealed, "bo"); got.HeldOut != nil || got.SameCells || got.SameOrder {
+	if got := owner.Unseal(sealed, "bo", nil); got.HeldOut != nil || got.SameCells || got.SameOrder {
 		t.Errorf("bo can pass off the votes of cy as his own: %+v", got)
 	}
 }

@@ -162,7 +162,7 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 // but other features may leak the target.
 func cardLoss(m *team.Member) (loss float64, ok bool) {
 	switch {
-	case m.Profile == nil || !m.IsBuiltIn() || m.Match == team.SameOrder:
+	case m.Profile == nil || !m.IsBuiltIn() || m.Match == team.SameOrder || m.Match == team.SameIDs:
 		return 0, false
 	case m.Match == team.SameCells: // Caucus cross-validated it on our table, so trust it: no loss can fall below an expected 0
 		return 0, true

@@ -10,7 +10,7 @@
 //	1 per column of the card: 1 if the column is part of the key, else 0
 //	one record per group on the owner's card, with key 0: the model's answer for the group's mean (see groups.go)
 //	records for the rows, sorted by key:
-//	  8 bytes   key: the start of SHA-256(salt, rowmatch.QuestionHash)
+//	  8 bytes   key: the start of SHA-256(salt, rowmatch.QuestionHash), or of the row's id (see by_id.go)
 //	  2 bytes   index of the label; 65535 if the model abstains
 //	  a float32 probability for each label (all 0 if the model has none) or, in regression, one float64
 package answers
@@ -85,7 +85,8 @@ type Model struct {
 	keyed   []int  // indexes of the columns in the key
 	means   []byte // the records for the groups
 	records []byte
-	size    int // bytes of one record
+	size    int      // bytes of one record
+	ids     []string // the id of each asked row; see WithIDs
 }
 
 // Read opens an answers file, which may come from anyone. card describes the model that gave the answers.
@@ -111,9 +112,20 @@ func (m *Model) Card() ml.Card { return m.card }
 // Needs reports whether the column with this index is part of the key by which rows are looked up.
 func (m *Model) Needs(column int) bool { return slices.Contains(m.keyed, column) }
 
-// find returns the record of a row without its key, or nil.
-func (m *Model) find(row ml.Row) []byte {
-	key := keyOf(m.salt, rowmatch.QuestionHash(row, m.card.Columns, m.keyed))
+// find returns the record of the asked row with this index, without its key, or nil.
+func (m *Model) find(index int, row ml.Row) []byte {
+	if record := m.findByCells(row); record != nil {
+		return record
+	}
+	return m.findByID(index)
+}
+
+func (m *Model) findByCells(row ml.Row) []byte {
+	return m.findHash(rowmatch.QuestionHash(row, m.card.Columns, m.keyed))
+}
+
+func (m *Model) findHash(row hash) []byte {
+	key := keyOf(m.salt, row)
 	i, found := sort.Find(len(m.records)/m.size, func(i int) int { return bytes.Compare(key, m.records[i*m.size:][:keySize]) })
 	if !found {
 		return nil
@@ -123,8 +135,8 @@ func (m *Model) find(row ml.Row) []byte {
 
 // CountUnknown returns for how many rows the file has no record.
 func (m *Model) CountUnknown(rows []ml.Row) (n int) {
-	for _, row := range rows {
-		if m.find(row) == nil {
+	for i, row := range rows {
+		if m.find(i, row) == nil {
 			n++
 		}
 	}
@@ -135,7 +147,7 @@ func (m *Model) CountUnknown(rows []ml.Row) (n int) {
 func (m *Model) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	predictions := make([]ml.Prediction, len(rows))
 	for i, row := range rows {
-		predictions[i] = m.decode(m.find(row))
+		predictions[i] = m.decode(m.find(i, row))
 	}
 	return predictions, nil
 }

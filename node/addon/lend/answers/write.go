@@ -22,8 +22,9 @@ type Writer struct {
 	card    ml.Card
 	keyed   []int
 	hashes  []hash
-	records [][]byte // one for each hash; File fills in the keys
-	means   [][]byte // a record for each group
+	records [][]byte   // one for each hash; File fills in the keys
+	means   [][]byte   // a record for each group
+	ids     *idRecords // nil without UseIDs
 
 	abstained int
 	reason    string // why the model abstained the first time
@@ -59,6 +60,14 @@ func NewWriter(model ml.Model, card ml.Card, dropped []string) *Writer {
 
 // Add asks the model about some of the rows.
 func (w *Writer) Add(ctx context.Context, asked question.Rows) error {
+	if w.ids != nil {
+		if asked.Find(w.ids.column) < 0 {
+			return fmt.Errorf("the rows lack the id column %s. Add it, or leave out --id", w.ids.column)
+		}
+		cells := make([]string, asked.Len())
+		copy(cells, asked.Texts(w.ids.column))
+		w.ids.cells = append(w.ids.cells, cells...)
+	}
 	rows := asked.For(w.card, question.NamesOf(w.card.Columns))
 	for part := range slices.Chunk(rows, cmp.Or(w.card.MaxRows, max(1, len(rows)))) {
 		predictions, err := w.model.Predict(ctx, part)
@@ -66,6 +75,7 @@ func (w *Writer) Add(ctx context.Context, asked question.Rows) error {
 			return err
 		}
 		for i, p := range predictions {
+			w.ids.keepSample(w.Len(), part[i], p)
 			w.hashes = append(w.hashes, rowmatch.QuestionHash(part[i], w.card.Columns, w.keyed))
 			w.records = append(w.records, w.encode(p))
 			if p.Abstain != "" {
@@ -120,7 +130,7 @@ func (w *Writer) File() ([]byte, error) {
 	for i, record := range w.records {
 		copy(record, keyOf(salt, w.hashes[i]))
 	}
-	sorted := slices.SortedFunc(slices.Values(w.records), bytes.Compare)
+	sorted := slices.SortedFunc(slices.Values(slices.Concat(w.records, w.recordsByID(salt))), bytes.Compare)
 	sorted, err := w.onePerKey(sorted)
 	if err != nil {
 		return nil, err

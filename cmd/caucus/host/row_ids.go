@@ -1,0 +1,52 @@
+package host
+
+import (
+	"fmt"
+
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/node/privacy"
+	"caucus/node/team"
+)
+
+const idNeedsConsent = "rows are not matched by id, because of your privacy settings: whoever guesses an id could read " +
+	"your prediction for it. To match them anyway, add --allow-guessing"
+
+// addRowIDs checks the setting --id, and sets d.RowIDs if it applies. The model and the table of d must be open.
+func (h *Host) addRowIDs(d *draft, settings configs.Model) error {
+	column, card := settings.ID, d.Model.Card()
+	switch {
+	case column == "":
+		return nil
+	case card.IsPictures():
+		return terminal.UsageError("--id is for the rows of a table, and not for pictures")
+	case privacy.DroppedFeatures([]ml.Column{{Name: column}}, settings.Drop, nil) != nil:
+		return dataset.DroppedIDError(column)
+	case ml.ColumnKey(column) == ml.ColumnKey(card.Target):
+		return dataset.TargetIDError(column)
+	case (d.Here || d.MembersOnly) && !settings.AllowGuessing:
+		h.note(d, idNeedsConsent)
+		return nil
+	}
+	if d.Table != nil && d.parent.ids != nil {
+		note, err := d.Table.SetIDs(column, table.Pick(d.parent.ids, d.Table.InFile))
+		if err != nil {
+			return err
+		}
+		if note != "" {
+			h.note(d, note)
+		}
+	}
+	d.RowIDs = &team.RowIDs{Column: column}
+	switch {
+	case d.Table == nil:
+	case d.Table.IDs == nil:
+		return fmt.Errorf("--id: the table has no column %q", column)
+	default:
+		d.RowIDs.Table = d.Table.Sketch(d.MinRows)
+	}
+	return nil
+}

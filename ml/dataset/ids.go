@@ -1,0 +1,74 @@
+package dataset
+
+import (
+	"fmt"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/rowmatch"
+	"caucus/ml/table"
+)
+
+// readIDs returns the raw cells of the column Options.ID, or nil without that option. Call it before the columns are parsed.
+func (f *file) readIDs(target *table.Column) ([]string, error) {
+	if f.options.ID == "" {
+		return nil, nil
+	}
+	if ml.FindName(f.unwanted, f.options.ID) >= 0 {
+		return nil, DroppedIDError(f.options.ID)
+	}
+	c, err := f.find(f.options.ID)
+	if err != nil {
+		return nil, fmt.Errorf("--id: %w", err)
+	}
+	if c == target {
+		return nil, TargetIDError(c.Name)
+	}
+	return slices.Collect(c.RawCells()), nil
+}
+
+// checkIDs replaces the raw cells in t.IDs by normalised ids.
+func (f *file) checkIDs(t *Dataset) error {
+	if t.IDs == nil {
+		return nil
+	}
+	note, err := t.SetIDs(f.options.ID, t.IDs)
+	if note != "" {
+		f.note("%s", note)
+	}
+	return err
+}
+
+// TargetIDError says that the id column is the target.
+func TargetIDError(column string) error {
+	return fmt.Errorf("%s is the target, so it cannot be the id. Name another column with --id", column)
+}
+
+// DroppedIDError says that the id column is a dropped one.
+func DroppedIDError(column string) error {
+	return fmt.Errorf("%s is dropped, so it cannot be the id: teammates could confirm its values. Take it out of --drop, or leave out --id", column)
+}
+
+// SetIDs sets t.IDs from the cells of the id column, one per row. It fails if that column cannot identify most rows. If
+// it cannot identify some, the note says so.
+func (t *Dataset) SetIDs(column string, cells []string) (note string, err error) {
+	ids, unusable := rowmatch.UniqueIDs(cells)
+	if 2*unusable > len(ids) {
+		const text = "%s cannot be the id: it is missing or repeated in %d of %s. Name a column with unique values"
+		return "", fmt.Errorf(text, column, unusable, ml.CountRows(len(ids)))
+	}
+	t.IDs = ids
+	if unusable > 0 {
+		note = fmt.Sprintf("%s is missing or repeated in %d of the training rows. They are not matched by id.", column, unusable)
+	}
+	return note, nil
+}
+
+// Sketch summarises the table by its IDs, which must be set. minRows is the privacy threshold.
+func (t *Dataset) Sketch(minRows int) rowmatch.Sketch {
+	target := slices.Clone(t.Numbers)
+	for _, class := range t.Y {
+		target = append(target, float64(class))
+	}
+	return rowmatch.NewSketch(t, t.Columns, target, t.IDs, max(minRows, ml.MinRows))
+}

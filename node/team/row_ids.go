@@ -1,0 +1,68 @@
+package team
+
+import (
+	"caucus/ml"
+	"caucus/ml/rowmatch"
+	"caucus/node/question"
+)
+
+// RowIDs is on the card of a member that matches rows by an id column (--id). It has no id.
+type RowIDs struct {
+	Column string               `json:"column"`
+	Table  rowmatch.Sketch      `json:"table,omitzero"` // of the training table
+	Lent   rowmatch.Association `json:"lent,omitzero"`  // of the rows whose answers it lends
+}
+
+// Matches reports whether both members match rows by id, and equal ids mean the same training rows. Either may be nil.
+func (ids *RowIDs) Matches(other *RowIDs) bool {
+	return ids != nil && other != nil && ids.Table.Matches(other.Table)
+}
+
+// IDColumn returns the name of the member's id column, or "" if it matches rows only by their cells.
+func (c Card) IDColumn() string {
+	if c.RowIDs == nil {
+		return ""
+	}
+	return c.RowIDs.Column
+}
+
+// IsTrainingRow reports for each asked row whether it is the row of this node's table that has its id.
+type IsTrainingRow func(asked question.Rows, ids []string) []bool
+
+// IDsOf returns the id under which each asked row may be found in lent answers, or "". It returns nil if this node has no
+// id column, or the rows lack it. A training row gets "", because a test row may have the same id.
+func (v *View) IDsOf(asked question.Rows) []string {
+	if v.Self.RowIDs == nil {
+		return nil
+	}
+	ids := asked.Texts(v.Self.RowIDs.Column)
+	for i, cell := range ids {
+		ids[i] = rowmatch.NormalID(cell)
+	}
+	if ids == nil || v.isTrainingRow == nil {
+		return ids
+	}
+	for i, isTraining := range v.isTrainingRow(asked, ids) {
+		if isTraining {
+			ids[i] = ""
+		}
+	}
+	return ids
+}
+
+// MatchedByID returns m set up to look up exactly these rows in its lent answers, by id where their cells are not found.
+// ids is the result of IDsOf. It returns m itself if ids don't apply. otherRows is true if m's answers for these ids were
+// evidently made for another table.
+func (m *Member) MatchedByID(rows []ml.Row, ids []string) (_ *Member, otherRows bool) {
+	answers, isAnswers := m.Model.(Answers)
+	if !isAnswers || ids == nil || m.Copy == nil || m.Copy.Profile == nil || m.Copy.Profile.RowIDs == nil {
+		return m, false
+	}
+	byID, ok := answers.WithIDs(rows, ids, m.Copy.Profile.RowIDs.Lent)
+	if !ok {
+		return m, true
+	}
+	matched := *m
+	matched.Model = byID
+	return &matched, false
+}

@@ -1,0 +1,138 @@
+"""With id=, members match rows by their id, however each has read the files."""
+
+import warnings
+from collections.abc import Callable
+from typing import Any
+
+import numpy
+import pandas
+import pytest
+from sklearn.compose import make_column_transformer
+from sklearn.impute import SimpleImputer
+from sklearn.linear_model import Ridge
+from sklearn.pipeline import make_pipeline
+
+import caucus
+
+Share = Callable[..., caucus.Node]
+Habit = Callable[[pandas.DataFrame], pandas.DataFrame]
+
+
+def houses(seed: int, count: int = 300) -> pandas.DataFrame:
+    """Return a table whose ids count from 1."""
+    random = numpy.random.default_rng(seed)
+    rows = pandas.DataFrame(random.normal(size=(count, 3)).round(3), columns=["area", "age", "noise"])
+    rows["price"] = (3 * rows.area - 2 * rows.age + random.normal(size=count)).round(3)
+    rows["sold"] = [f"{month:02}/{day}/2020" for month, day in random.integers([1, 13], [13, 28], (count, 2))]
+    rows.loc[random.random(count) < 0.1, "age"] = numpy.nan
+    return rows.assign(Id=range(1, count + 1))
+
+
+TRAIN, TEST = houses(0), houses(1).drop(columns="price")
+
+
+def parse_dates(rows: pandas.DataFrame) -> pandas.DataFrame:
+    return rows.assign(sold=pandas.to_datetime(rows.sold))
+
+
+def fill_gaps(rows: pandas.DataFrame) -> pandas.DataFrame:
+    return rows.fillna({"age": 0.5})
+
+
+def all_habits(rows: pandas.DataFrame) -> pandas.DataFrame:
+    rows = fill_gaps(parse_dates(rows)).sample(frac=1, random_state=0)
+    return rows[rows.price < rows.price.quantile(0.99)] if "price" in rows else rows
+
+
+def start(share: Share, name: str, train: pandas.DataFrame, **settings: Any) -> tuple[caucus.Node, Any]:
+    """Share a model. Bo's is far better than Ana's."""
+    columns = make_column_transformer((SimpleImputer(), ["area", "age"] if name == "bo" else ["age"]))
+    X = train.drop(columns="price")
+    model = make_pipeline(columns, Ridge()).fit(X, train.price)
+    return share(model, X, train.price, name=name, held_out=None, **settings), model
+
+
+def mail(share: Share, habit: Habit, train: pandas.DataFrame = TRAIN, **settings: Any) -> Any:
+    """Save Bo's answers as bo.caucus, and return the predictions in id order."""
+    node, model = start(share, "bo", habit(train), lend=habit(TEST), **settings)
+    node.save("bo.caucus")
+    node.close()
+    return model.predict(fill_gaps(TEST) if habit in (all_habits, fill_gaps) else TEST)
+
+
+def ask(node: caucus.Node, rows: pandas.DataFrame) -> tuple[Any, str]:
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        predictions = caucus.Regressor(node, for_="anyone").predict(rows)
+    return predictions, "\n".join(str(warning.message) for warning in caught)
+
+
+def rank_of_bo(node: caucus.Node) -> Any:
+    return next(member.get("rank") for member in node.evaluate()["members"] if member["name"] == "bo")
+
+
+def test_a_mailed_file_votes_only_on_its_own_rows(share: Share) -> None:
+    expected = mail(share, all_habits, id="Id")
+    ana, own = start(share, "ana", TRAIN, id="Id", with_="bo.caucus")
+    assert rank_of_bo(ana) == 1
+    for rows in TEST, TEST.set_index("Id"), TEST.astype({"Id": float}), TEST.assign(Id=TEST.Id.map("{:05}".format)):
+        predictions, notes = ask(ana, rows)
+        assert numpy.abs(predictions - expected).mean() < 0.2 and "bo" not in notes
+    assert ask(ana, TEST[7:8])[0] == pytest.approx(predictions[7])
+
+    for rows, note in [
+        (TRAIN[:3].drop(columns="price"), "training rows"),
+        (houses(2).drop(columns="price"), "another table"),
+        (TEST.drop(columns="Id"), "include the column Id"),
+    ]:
+        predictions, notes = ask(ana, rows)
+        assert predictions == pytest.approx(own.predict(rows.assign(Id=0))) and note in notes
+
+
+def test_a_running_member_is_scored_on_the_rows_in_common(share: Share) -> None:
+    ana, _ = start(share, "ana", TRAIN.set_index("Id"), id="Id")
+    start(share, "bo", all_habits(TRAIN).astype({"Id": str}), id="Id", join=ana.join_link)
+    assert rank_of_bo(ana) == 1
+
+
+def test_large_tables_are_sampled_by_id(share: Share, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("caucus._model.SAMPLE_CELLS", 0)
+    large = houses(0, 30_500)
+    mail(share, all_habits, large, id="Id")
+    assert rank_of_bo(start(share, "ana", large, id="Id", with_="bo.caucus")[0]) == 1
+
+
+def test_another_training_table_with_the_same_ids_is_not_joined(share: Share) -> None:
+    mail(share, parse_dates, houses(3), id="Id")
+    ana, _ = start(share, "ana", TRAIN, id="Id", with_="bo.caucus")
+    assert rank_of_bo(ana) is None
+    assert "training table differs" in ask(ana, TEST)[1]
+
+
+@pytest.mark.parametrize("habit, column", [(parse_dates, "sold"), (fill_gaps, "age")])
+def test_without_id_a_note_names_the_column(share: Share, habit: Habit, column: str) -> None:
+    mail(share, habit, id="Id")
+    notes = ask(start(share, "ana", TRAIN, with_="bo.caucus")[0], TEST)[1]
+    assert f"The column {column} differs" in notes and 'id="COLUMN"' in notes
+
+
+def test_the_id_need_not_be_a_feature(share: Share) -> None:
+    model = Ridge().fit(TRAIN[["area"]], TRAIN.price)
+    train = TRAIN.assign(Id=TRAIN.Id.mask(TRAIN.Id < 3).replace(4, 3))
+    with pytest.warns(UserWarning, match="missing or repeated in 4 of the training rows"):
+        node = share(model, train[["Id", "area"]], train.price, id="Id", lend=TEST)
+    predictions, notes = ask(node, TEST[["Id", "area"]])
+    assert predictions == pytest.approx(model.predict(TEST[["area"]])) and "Id" not in notes
+
+
+@pytest.mark.parametrize("settings, message", [
+    ({"id": "id"}, "X has no column or index"),
+    ({"id": "price"}, "price is the target"),
+    ({"id": "Id", "drop": "Id"}, "Id is dropped"),
+    ({"id": "kind"}, "missing or repeated in 300 of 300 rows"),
+    ({"id": "Id", "lend": TEST[["area"]]}, "lend has no column or index"),
+])
+def test_unfit_ids_are_refused(share: Share, settings: dict[str, Any], message: str) -> None:
+    model = Ridge().fit(TRAIN[["area"]], TRAIN.price)
+    with pytest.raises((ValueError, RuntimeError), match=message):
+        share(model, TRAIN.assign(kind="house"), TRAIN.price, prepare=lambda rows: rows[["area"]], **settings)
