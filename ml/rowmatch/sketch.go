@@ -33,7 +33,7 @@ const (
 )
 
 // NewSketch summarises a table. ids is the result of UniqueIDs, and target has each row's number or class index. For privacy,
-// a column gets one bit per minRows steps that differ from its most common step.
+// a column gets one bit per minRows rows, and fewer if most of its steps are the same.
 func NewSketch(t Rows, columns []ml.Column, target []float64, ids []string, minRows int) Sketch {
 	pairs := neighbours(ids)
 	s := Sketch{Columns: map[string][]byte{}}
@@ -109,7 +109,7 @@ func simHash(name string, pairs []pair, steps []float64, minRows int) []byte {
 		return nil
 	}
 	_, usual := stat.Mode(steps, nil)
-	hash := make([]byte, min(sketchBits, (len(steps)-int(usual))/minRows)/8)
+	hash := make([]byte, min(sketchBits, len(steps)/minRows, 2*(len(steps)-int(usual))/minRows)/8)
 	mean, salt := stat.Mean(steps, nil), table.Hash(0, name)
 	for i := range hash {
 		var sums [8]float64

@@ -11,6 +11,7 @@ import (
 
 	"caucus/configs"
 	"caucus/node/api"
+	"caucus/node/vote"
 	"caucus/sim/laptop"
 )
 
@@ -67,7 +68,7 @@ func (s *story) askedPath(p *person) string {
 }
 
 // fileSettings are typed only with a working disk, since the story reads them back from the state folder.
-var fileSettings = []string{"answers", "allow-guessing", "with"}
+var fileSettings = []string{"answers", "id", "allow-guessing", "with"}
 
 // addFileSettings adds the settings that a node has saved, and that the page does not show.
 func (p *person) addFileSettings(now settings) settings {
@@ -159,6 +160,42 @@ func (s *story) expectCopies(p *person, names []string) {
 	if !slices.Equal(got, names) {
 		s.broken("other copies vote than the story says", "%s has %v, and not %v: %+v", p.Name, got, names, answer)
 	}
+}
+
+// expectRanked is the step "ana ranks bo cy": exactly these teammates are ranked by their out-of-fold predictions.
+func (s *story) expectRanked(p *person, names []string) {
+	scoreboard, _ := get[api.Evaluation](s, p, "/evaluate")
+	var got []string
+	for _, m := range scoreboard.Members {
+		if m.Name != p.Name && m.Rank > 0 && m.Origin == vote.HeldOut.String() {
+			got = append(got, m.Name)
+		}
+	}
+	if slices.Sort(got); !slices.Equal(got, names) {
+		s.broken("other members are ranked than the story says", "%s ranks %v, and not %v", p.Name, got, names)
+	}
+}
+
+func TestRowsAreMatchedByIDAmongThoseWhoAgree(t *testing.T) {
+	play(t, `
+		all have numbers ids
+		ana types data=shared model=tree id=id
+		bo types data=shared model=linear id=id lend=true join=ana
+		cy types data=own model=linear id=id join=ana
+		bo edits delete
+		bo types
+		all calm
+		ana ranks bo
+		bo stops
+		ana types
+		all calm
+		ana ranks bo
+		bo types here=true
+		all calm
+		ana ranks
+		bo types allow-guessing=true
+		all calm
+		ana ranks bo`)
 }
 
 // Cy lends to Bo and Di, and Di goes to sleep with that copy. Each of the other stories goes on from here.

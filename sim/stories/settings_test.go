@@ -155,7 +155,7 @@ func (s *story) click(p *person, words []string) {
 	s.members(p)
 	token := p.token()
 	asked, saysYes := s.wish(p, words)
-	asked.deleteAll([]string{"labels-from", "answers", "allow-guessing"}) // the page does not have them
+	asked.deleteAll([]string{"labels-from", "answers", "id", "allow-guessing"}) // the page does not have them
 	body, request, mustWork := s.pageBody(p, asked), "PATCH /settings", s.mustWork(p, asked, saysYes)
 	_, err := laptop.Call[api.Setup](p.Laptop, request, body)
 	for tries := 0; statusOf(err) == http.StatusConflict && saysYes && tries < 3; tries++ {
@@ -252,7 +252,7 @@ func (s *story) confirm(p *person, asked settings, mustWork bool) {
 		case isAsked && fileName(now[name]) != fileName(strings.TrimSuffix(want, "none")):
 			s.broken("a setting is not as it was asked for", "%s has %s=%s, and asked for %s", p.Name, name, now[name], want)
 		case isAsked || isUnsure || p.settings == nil || otherTable && goesWithTable:
-		case name == "allow-guessing" && asked["answers"]+p.unsure["answers"] != "":
+		case name == "allow-guessing" && asked["answers"]+p.unsure["answers"]+asked["id"] != "":
 		case now[name] != p.settings[name]:
 			s.broken("a setting is lost", "%s has %s=%s, and had %s", p.Name, name, now[name], p.settings[name])
 		}

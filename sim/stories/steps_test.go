@@ -24,7 +24,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 
 	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
 	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
-	// In the terminal there are also answers=asked|none, allow-guessing=true, and with=PERSON|none for an exported file.
+	// In the terminal there are also answers=asked|none, id=id|none, allow-guessing=true, and with=PERSON|none for an exported file.
 	"types":      (*story).typeCommand,          // stops the node, and types "caucus serve" with some settings
 	"clicks":     whileRunning((*story).click),  // changes settings on the page
 	"renames":    whileRunning((*story).rename), // takes another name on the page, and then the old one
@@ -39,6 +39,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	"removes": whileRunning((*story).remove), // ana removes bo
 	"exports": whileRunning((*story).export),
 	"has":     whileRunning((*story).expectCopies), // ana has bo cy; only in written stories
+	"ranks":   whileRunning((*story).expectRanked), // ana ranks bo cy; only in written stories
 	"asks":    whileRunning((*story).ask),          // ana asks [here]
 	"labels":  whileRunning((*story).label),        // ana labels 5|undo|clear
 	"edits":   (*story).edit,                       // ana edits sort|shuffle|delete|add|answers|ages|unit|case|swap|undo
@@ -58,10 +59,10 @@ var verbs = map[string]func(s *story, p *person, words []string){
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
-	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|has( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
+	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
-	 answers=(asked|none)| with=(none|PERSON)|
+	 answers=(asked|none)| id=(id|none)| with=(none|PERSON)|
 	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|allow-guessing|here|members-only|hand-out)=(true|false))*))$`))
 
 func whileRunning(do func(*story, *person, []string)) func(*story, *person, []string) {
