@@ -228,7 +228,7 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 		v.outcome, v.reason = api.Error, err.Error()
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
-	case v.byID && m.Lacking(r.Rows.Filled()) != nil: // its model had all its columns when it gave these answers
+	case v.byID && m.Lacking(r.Rows.Names) != nil: // its model had all its columns when it gave these answers
 		for k := range ballots {
 			ballots[k].MissingShare = 0
 		}
