@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
+	"caucus/cluster/replog"
 )
 
 // isOffline is the only place that decides whether a member is offline. A member with an open connection (a session) counts
@@ -46,8 +47,9 @@ func (c *Cluster) memberlistConfig() *memberlist.Config {
 	m := memberlist.DefaultLANConfig()
 	m.Name, m.RequireNodeNames = string(c.self), true
 	m.Transport = c.gossip
-	m.Delegate, m.Events, m.Alive = delegate{c}, delegate{c}, delegate{c}
-	m.Logger = slog.NewLogLogger(c.config.Log.Handler(), slog.LevelDebug)
+	d := delegate{c.records, c}
+	m.Delegate, m.Events, m.Alive = d, d, d
+	m.Logger = slog.NewLogLogger(c.config.Log.With("component", "memberlist").Handler(), slog.LevelDebug)
 	m.EnableCompression = false // the transport drops compressed messages
 	m.DisableTcpPings = true    // packets and streams share one session, so a TCP ping adds nothing
 	m.ProbeInterval, m.ProbeTimeout = c.config.Pace, c.config.Pace*3/5
@@ -63,8 +65,12 @@ func (c *Cluster) memberlistConfig() *memberlist.Config {
 	return m
 }
 
-// delegate implements memberlist's callbacks. They run under memberlist's lock, so they must not call memberlist.
-type delegate struct{ c *Cluster }
+// delegate implements memberlist's callbacks. They run under memberlist's lock, so they must not call memberlist. The
+// replicated log supplies those for user data: NotifyMsg, GetBroadcasts, LocalState and MergeRemoteState.
+type delegate struct {
+	*replog.Log
+	c *Cluster
+}
 
 var errNotMet = errors.New("no session with this node yet")
 
@@ -120,8 +126,4 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 	}
 }
 
-func (d delegate) NodeMeta(int) []byte             { return d.c.metadata() }
-func (d delegate) NotifyMsg([]byte)                {}
-func (d delegate) GetBroadcasts(int, int) [][]byte { return nil }
-func (d delegate) LocalState(bool) []byte          { return nil }
-func (d delegate) MergeRemoteState([]byte, bool)   {}
+func (d delegate) NodeMeta(int) []byte { return d.c.metadata() }

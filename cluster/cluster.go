@@ -19,12 +19,14 @@
 // ([Cluster.Handle]). If the session is gone, a new one is opened first, perhaps through another relay.
 // [Cluster.Fetch] downloads large data on a separate stream, so it does not delay votes, and can be resumed.
 //
+// [Cluster.Records] is a log that gossip replicates among the members, also to those that are offline now (package replog).
+//
 // An idle cluster does not poll: changes notify the observers ([Cluster.OnChange]), and redials wait on timers.
 //
 // Files: alive.go detects offline members, members.go lists members, news.go spreads their metadata, join.go joins and
 // leaves a team, reconnect.go dials missing members, nearby.go discovers new addresses, contacts.go saves addresses,
-// remove.go removes a member and changes the token, absent.go adds members that only a teammate has met, and gate.go
-// filters outgoing messages.
+// remove.go removes a member and changes the token, absent.go adds members that only a teammate has met, records.go connects
+// the replicated log, and gate.go filters outgoing messages.
 package cluster
 
 import (
@@ -45,6 +47,7 @@ import (
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/cluster/replog"
 	"caucus/cluster/session"
 	"caucus/cluster/state"
 )
@@ -72,6 +75,7 @@ type Config struct {
 	// Metered says that all traffic of this node probably goes through another member's tunnel, which has a traffic quota.
 	// To save traffic, this node then probes and gossips rarely, and relies on that member to notice who is offline.
 	Metered bool
+	Records RecordsConfig
 }
 
 // Cluster is this node's view of the cluster.
@@ -83,6 +87,7 @@ type Cluster struct {
 	gate     Gate
 	gossip   *gossip.Transport
 	list     *memberlist.Memberlist
+	records  *replog.Log
 	started  time.Time
 	released chan struct{}   // closed by Release; see Config.Held
 	ctx      context.Context // cancelled by Close
@@ -126,8 +131,11 @@ func New(config Config) (*Cluster, error) {
 		Dial:   c.dial,
 		Tap:    config.Machine.Tap,
 		Met:    c.onSessionStart,
-		Lost:   c.onSessionEnd,
-		Stream: func(_ identity.ID, stream net.Conn) { c.gossip.TakeStream(stream) },
+		Lost: func(id identity.ID) {
+			c.onSessionEnd(id)
+			c.records.Lost(id)
+		},
+		Stream: func(from identity.ID, stream net.Conn) { c.gossip.TakeStream(from, stream) },
 	})
 	c.gossip = gossip.New(c.self, c.sessions)
 	c.sessions.Handle(gossip.Topic, noAnswer(c.gossip.TakePacket))
@@ -137,6 +145,7 @@ func New(config Config) (*Cluster, error) {
 		return nil, c.onNewToken(from, body)
 	})
 	c.sessions.Handle(topicTeam, c.serveTeamList)
+	c.openRecords()
 	var err error
 	c.list, err = memberlist.Create(c.memberlistConfig())
 	return c, err
@@ -188,15 +197,6 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have [
 		return nil, err
 	}
 	return c.sessions.Fetch(ctx, id, topic.Name, have)
-}
-
-// Broadcast sends a message to each member's handler for the topic. There is no reply, and offline members miss it.
-func (c *Cluster) Broadcast(topic Topic, news []byte) {
-	for id := range c.sessions.Peers() {
-		if body, err := c.applyGate(c.ctx, topic, Message{To: id, Body: news}); err == nil {
-			c.sessions.Tell(id, topic.Name, body)
-		}
-	}
 }
 
 // Handle registers the handler for other members' requests on a topic. Call it before Start.
@@ -267,8 +267,9 @@ func (c *Cluster) Link() identity.Link {
 // url returns the URL at which other members can dial this node.
 func (c *Cluster) url() string { return cmp.Or(c.config.Public(), c.config.Local()) }
 
-// Close says goodbye and ends all sessions.
+// Close hands the newest records to a peer, says goodbye, and ends all sessions.
 func (c *Cluster) Close() error {
+	c.handOverRecords()
 	c.sayBye("")
 	return c.stop()
 }
@@ -287,6 +288,8 @@ func (c *Cluster) stop() error {
 	c.cancel()
 	err := c.list.Shutdown()
 	c.sessions.Close()
+	c.records.Close()
 	c.running.Wait()
+	c.saveRecords()
 	return errors.Join(err, c.save())
 }

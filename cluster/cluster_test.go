@@ -223,7 +223,9 @@ func testTell(t *sim.T) {
 	})
 	ben := start(t, root, "ben")
 	ben.join(ana)
-	ben.Broadcast(cluster.Topic{Name: "voted"}, []byte(" voted yes"))
+	if _, err := ben.Ask(t.Context(), ana.Self().ID, cluster.Topic{Name: "voted"}, []byte(" voted yes")); err != nil {
+		t.Fatal(err)
+	}
 	if got := <-heard; got != string(ben.Self().ID)+" voted yes" {
 		t.Error(got)
 	}

@@ -165,7 +165,8 @@ func (s *roster) forgetRefusals() {
 
 // Leave takes this node out of its team permanently. Both sides forget each other, and the node gets a new token.
 func (c *Cluster) Leave() error {
-	c.forgetAll() // do this first, or a crash after the token change leaves the node waiting for a team that refuses it
+	c.handOverRecords()
+	c.forgetAll() // do this before the rest, or a crash after the token change leaves the node waiting for a team that refuses it
 	token := identity.NewToken()
 	c.config.Folder.SetToken(token, 0) // set it now, or a dial in progress could rejoin; adoptToken reports a failed save
 	c.sayBye(forGood)

@@ -35,7 +35,7 @@ func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
 	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{"bo": {met: true}}}}
 	gossip := func(version int) func() {
 		meta := fmt.Appendf(nil, `{"version":%d}`, version)
-		return func() { delegate{c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
+		return func() { delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
 	}
 	for _, step := range []struct {
 		what string
@@ -77,7 +77,7 @@ func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
 func TestLateGossipBringsBackNoOldURL(t *testing.T) {
 	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{"bo": {met: true}}}}
 	c.onNews("bo", []byte(`{"version":1,"url":"https://bo.tunnel.test"}`))
-	delegate{c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
+	delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
 	if url := c.known["bo"].URL; url != "https://bo.tunnel.test" {
 		t.Errorf("its URL is %s", url)
 	}

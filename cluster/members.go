@@ -28,6 +28,7 @@ type Member struct {
 	Problem  error     // why the last dial failed; nil if the member is connected or was not dialled yet
 
 	ModelDown bool // the member says that its model server does not respond
+	Metered   bool // see Config.Metered
 }
 
 // shownOffline is how long Members still lists a member that went offline.
@@ -47,6 +48,7 @@ type roster struct {
 	modelDown     bool
 	observers     []func()
 	woken         time.Time       // when all missing members were last scheduled for dialling; see wake
+	isWakeDue     bool            // Wake has scheduled the next call of wake
 	listsReceived int             // number of member lists received from peers; see Cluster.exchange
 	typed         map[string]bool // URLs that the user typed; only these may be dialled through a web proxy
 }
@@ -219,6 +221,7 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 		c.Changed()
 		c.gossip.Introduce(id, c.metadata())
 		c.sessions.Tell(id, topicNews, c.metadata()) // the peer's memberlist may have metadata from before a restart
+		c.records.Repair(id)
 	})
 }
 

@@ -79,12 +79,13 @@ type metadata struct {
 	URL     string `json:"url,omitempty"`
 	Version uint32 `json:"version"`
 	News    News   `json:"news,omitzero"`
-	Down    bool   `json:"down,omitempty"` // since 0.8.0
+	Down    bool   `json:"down,omitempty"`    // since 0.8.0
+	Metered bool   `json:"metered,omitempty"` // since 0.8.0
 }
 
 func (c *Cluster) metadata() []byte {
 	self := c.Self()
-	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News, self.ModelDown})
+	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News, self.ModelDown, c.config.Metered})
 	if len(b) > memberlist.MetaMaxSize { // memberlist would panic
 		b, _ = json.Marshal(metadata{Version: self.Version})
 	}
@@ -99,7 +100,7 @@ func parseMetadata(n *memberlist.Node) Member {
 	if err != nil || len(link.URL) > 250 {
 		link.URL = ""
 	}
-	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News, ModelDown: data.Down}
+	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News, ModelDown: data.Down, Metered: data.Metered}
 }
 
 func printable(s string) string { return reach.Printable(s, 64) }
@@ -111,7 +112,7 @@ func (c *Cluster) onNews(from identity.ID, metadata []byte) {
 	defer c.unlockAndNotify()
 	if k := c.known[m.ID]; k != nil {
 		m.Since, k.sentMetadata = k.Since, true
-		k.ModelDown = m.ModelDown // not taken from gossip, which may be stale or forged
+		k.ModelDown, k.Metered = m.ModelDown, m.Metered // not taken from gossip, which may be stale or forged
 		k.applyMetadata(m)
 	}
 }

@@ -64,23 +64,25 @@ func (c *Cluster) pause(d time.Duration) {
 	}
 }
 
-// Wake dials all missing members now, at most once in 30 s. The node calls it when a question finds members offline.
+// Wake dials all missing members within 5 s. The node calls it when a request finds members offline, and when its web UI
+// opens. Calls that follow each other closely share one round of dials, since each dial may count against a tunnel's quota.
 func (c *Cluster) Wake() {
 	c.mu.Lock()
-	rested := time.Since(c.woken) > 12*c.config.Pace
-	c.mu.Unlock()
-	if rested {
-		c.wake()
+	defer c.mu.Unlock()
+	if !c.isWakeDue {
+		c.isWakeDue = true
+		time.AfterFunc(2*c.config.Pace-min(time.Since(c.woken), 2*c.config.Pace), c.wake)
 	}
 }
 
 // wake makes all missing members due for dialling. It runs at the start, after a network change, and from Wake.
 func (c *Cluster) wake() {
+	connected := c.sessions.Peers()
 	c.mu.Lock()
 	defer c.unlockAndNotify()
-	c.woken = time.Now()
+	c.woken, c.isWakeDue = time.Now(), false
 	for id, k := range c.known {
-		if _, alive := c.alive[id]; !alive {
+		if _, isConnected := connected[id]; !isConnected {
 			k.nextDial = time.Time{}
 		}
 	}

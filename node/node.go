@@ -131,6 +131,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.cluster, err = cluster.New(cluster.Config{
 		Machine: c.Machine, Folder: n.folder, Kind: c.Model.Card().Kind, Local: n.public.Local, Public: n.public.URL, Nearby: find, Advertise: advertise,
 		Log: n.log, Held: cluster.HasMembers(n.folder) && slices.ContainsFunc(c.Join, n.leadsToOtherTeam), Metered: c.isRemoteStudent(),
+		Records: consensus.Records(c.Here),
 	})
 	if err != nil {
 		return err

@@ -78,7 +78,13 @@ func (t *Transport) DialTimeout(string, time.Duration) (net.Conn, error) { retur
 // WriteToAddress sends a packet, or drops it if there is no session. It never returns an error: memberlist would take that
 // for a fault of this node, and would not mark the receiver as dead.
 func (t *Transport) WriteToAddress(packet []byte, to memberlist.Address) (time.Time, error) {
-	if usesShortPackets(t.sessions.Program(identity.ID(to.Name))) {
+	program := t.sessions.Program(identity.ID(to.Name))
+	if !Replicates(program) {
+		if packet = withoutUserMessages(packet); packet == nil {
+			return time.Now(), nil
+		}
+	}
+	if usesShortPackets(program) {
 		packet = shorten(packet)
 	}
 	t.sessions.Tell(identity.ID(to.Name), Topic, packet)
@@ -92,7 +98,15 @@ func (t *Transport) DialAddressTimeout(to memberlist.Address, timeout time.Durat
 	if err != nil {
 		return nil, err
 	}
-	return &checkedStream{Conn: stream}, nil
+	return t.wrap(identity.ID(to.Name), stream), nil
+}
+
+// wrap returns a stream with a peer as memberlist may use it.
+func (t *Transport) wrap(peer identity.ID, stream net.Conn) net.Conn {
+	if !Replicates(t.sessions.Program(peer)) {
+		stream = legacyStream{stream}
+	}
+	return &checkedStream{Conn: stream}
 }
 
 // TakePacket gives memberlist a packet that another node sent.
@@ -111,9 +125,9 @@ func (t *Transport) TakePacket(from identity.ID, packet []byte) {
 }
 
 // TakeStream gives memberlist a stream that another node opened.
-func (t *Transport) TakeStream(stream net.Conn) {
+func (t *Transport) TakeStream(from identity.ID, stream net.Conn) {
 	select {
-	case t.streams <- &checkedStream{Conn: stream}:
+	case t.streams <- t.wrap(from, stream):
 	case <-t.done:
 		stream.Close()
 	}

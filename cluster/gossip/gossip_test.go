@@ -2,6 +2,7 @@ package gossip_test
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"net"
 	"strings"
@@ -41,7 +42,7 @@ func TestDangerousMessages(t *testing.T) {
 	}
 
 	here, there := net.Pipe()
-	go transport.TakeStream(here)
+	go transport.TakeStream(peer, here)
 	go func() {
 		there.Write([]byte{pushPull})
 		codec.NewEncoder(there, &codec.MsgpackHandle{}).Encode(map[string]any{"Nodes": 1_000_000})
@@ -70,6 +71,50 @@ func next[T any](t *testing.T, what string, c <-chan T) (value T) {
 		t.Fatalf("no %s: memberlist's packets have changed, see wire.go", what)
 	}
 	return value
+}
+
+// userData is a memberlist.Delegate that always has something to gossip.
+type userData struct{ memberlist.Delegate }
+
+func (userData) NodeMeta(int) []byte             { return nil }
+func (userData) GetBroadcasts(int, int) [][]byte { return [][]byte{[]byte("user message")} }
+func (userData) LocalState(bool) []byte          { return []byte("user state") }
+
+// Releases before 0.8.0 drop a packet or push/pull with user data, so the transport removes that data for them.
+func TestUserDataReachesOnlyNewReleases(t *testing.T) {
+	for program, getsUserData := range map[string]bool{"0.2.0": false, "0.7.0": false, "0.8.0": true, "1.0.0": true} {
+		wire := line{program: program, sent: make(chan []byte, 10)}
+		ana, config := gossip.New("ana", wire), memberlist.DefaultLANConfig()
+		config.Name, config.Transport, config.Delegate = "ana", ana, userData{}
+		config.ProbeInterval, config.GossipInterval, config.PushPullInterval = 0, 0, 0
+		config.ProbeTimeout, config.EnableCompression, config.LogOutput = 1, false, io.Discard
+		list, err := memberlist.Create(config)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer list.Shutdown()
+
+		list.Ping("ben", &net.UDPAddr{IP: net.IPv6loopback, Port: 1})
+		if ping := string(next(t, "ping", wire.sent)); strings.Contains(ping, "user message") != getsUserData || !strings.Contains(ping, "SeqNo") {
+			t.Errorf("%s gets the ping %q", program, ping)
+		}
+
+		here, there := net.Pipe()
+		go ana.TakeStream("ben", here)
+		const pushPull = 6
+		there.Write([]byte{pushPull})
+		codec.NewEncoder(there, &codec.MsgpackHandle{}).Encode(map[string]any{"Nodes": 0})
+		reply, _ := io.ReadAll(there)
+		var header struct{ Nodes, UserStateLen int }
+		var node struct{ Name string }
+		decoder := codec.NewDecoderBytes(reply[1:], &codec.MsgpackHandle{})
+		if err := cmp.Or(decoder.Decode(&header), decoder.Decode(&node)); err != nil || node.Name != "ana" {
+			t.Fatalf("%s gets the push/pull %q: %v", program, reply, err)
+		}
+		if state := reply[1+decoder.NumBytesRead():]; len(state) != header.UserStateLen || (string(state) == "user state") != getsUserData {
+			t.Errorf("%s gets the push/pull %q", program, reply)
+		}
+	}
 }
 
 // A real memberlist understands the packets that we make, and sends those that released nodes know.

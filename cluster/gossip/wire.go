@@ -9,10 +9,12 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
 	"github.com/hashicorp/memberlist"
 
+	"caucus"
 	"caucus/cluster/identity"
 )
 
@@ -23,6 +25,7 @@ const (
 	lastSimple   = 5 // types 0 to 5 each concern a single node
 	pushPull     = 6 // a full member list; only sent on streams
 	compound     = 7 // several messages in one
+	userMessage  = 8 // from the replicated log
 	nackResponse = 11
 	withChecksum = 12
 )
@@ -30,6 +33,50 @@ const (
 // usesShortPackets reports whether a release omits checksums and reduces pings to their sequence number. Later releases
 // send memberlist's packets unchanged.
 func usesShortPackets(program string) bool { return program == "0.1.0" || program == "0.2.0" }
+
+// Replicates reports whether a release takes part in the replicated log. Earlier ones drop a whole packet that has a user
+// message in it, and refuse a push/pull with user state.
+func Replicates(program string) bool {
+	return program == caucus.Version || caucus.CompareVersions(program, "0.8.0") >= 0 // the first test is for speed
+}
+
+// withoutUserMessages returns a packet with only memberlist's own messages, or nil if none is left.
+func withoutUserMessages(packet []byte) []byte {
+	isUserMessage := func(message []byte) bool { return message[0] == userMessage }
+	messages := split(packet)
+	if !slices.ContainsFunc(messages, isUserMessage) {
+		return packet
+	}
+	messages = slices.DeleteFunc(messages, isUserMessage)
+	if len(messages) == 0 {
+		return nil
+	}
+	header := []byte{compound, byte(len(messages))}
+	for _, message := range messages {
+		header = binary.BigEndian.AppendUint16(header, uint16(len(message)))
+	}
+	return append(header, slices.Concat(messages...)...)
+}
+
+// legacyStream removes the user state from a push/pull, which memberlist writes in one piece.
+type legacyStream struct{ net.Conn }
+
+func (s legacyStream) Write(message []byte) (int, error) {
+	if len(message) == 0 || message[0] != pushPull {
+		return s.Conn.Write(message)
+	}
+	var head pushPullHeader
+	decoder := codec.NewDecoderBytes(message[1:], &codec.MsgpackHandle{})
+	if err := decoder.Decode(&head); err != nil {
+		return 0, err
+	}
+	nodes := message[1+decoder.NumBytesRead() : len(message)-head.UserStateLen]
+	head.UserStateLen = 0
+	if _, err := s.Conn.Write(append(encode(pushPull, head), nodes...)); err != nil {
+		return 0, err
+	}
+	return len(message), nil
+}
 
 func withoutChecksum(packet []byte) []byte {
 	if len(packet) > 5 && packet[0] == withChecksum {
@@ -86,35 +133,42 @@ type alive struct {
 }
 
 const (
-	MaxPacket = 4 << 10 // bytes; all releases drop larger packets
-	maxStream = 1 << 20
-	maxNodes  = 1000
+	MaxPacket    = 4 << 10 // bytes; all releases drop larger packets
+	maxStream    = 1 << 20
+	maxNodes     = 1000
+	maxUserState = 1 << 10 // bytes of the replicated log in a push/pull
 )
 
 // isAllowed reports whether a packet has a type and size that Caucus nodes send. It rejects compressed messages (type 9),
 // since a few of them can exhaust memory.
 func isAllowed(packet []byte) bool {
-	if packet = withoutChecksum(packet); len(packet) > MaxPacket {
-		return false
-	}
-	simple := func(b []byte) bool { return len(b) > 0 && (b[0] <= lastSimple || b[0] == nackResponse) }
-	if len(packet) < 2 || packet[0] != compound {
-		return simple(packet)
+	isOfOtherType := func(m []byte) bool { return m[0] > lastSimple && m[0] != nackResponse && m[0] != userMessage }
+	messages := split(packet)
+	return len(withoutChecksum(packet)) <= MaxPacket && len(messages) > 0 && !slices.ContainsFunc(messages, isOfOtherType)
+}
+
+// split returns the messages in a packet, none of which is empty. It returns nil for a malformed packet.
+func split(packet []byte) (messages [][]byte) {
+	switch packet = withoutChecksum(packet); {
+	case len(packet) == 0:
+		return nil
+	case len(packet) == 1 || packet[0] != compound:
+		return [][]byte{packet}
 	}
 	// After the type come the number of messages, the length of each (2 bytes), and the messages.
 	n := int(packet[1])
 	if len(packet) < 2+2*n {
-		return false
+		return nil
 	}
 	lengths, rest := packet[2:2+2*n], packet[2+2*n:]
 	for ; len(lengths) > 0; lengths = lengths[2:] {
 		length := int(binary.BigEndian.Uint16(lengths))
-		if length > len(rest) || !simple(rest[:length]) {
-			return false
+		if length == 0 || length > len(rest) {
+			return nil
 		}
-		rest = rest[length:]
+		messages, rest = append(messages, rest[:length]), rest[length:]
 	}
-	return true
+	return messages
 }
 
 // checkedStream validates the header of a stream, and limits its size. memberlist itself would believe a header that
@@ -135,24 +189,27 @@ func (l *checkedStream) Read(p []byte) (int, error) {
 	return l.checked.Read(p)
 }
 
+// pushPullHeader begins a push/pull, after its type. The nodes follow, and then the user state.
+type pushPullHeader struct {
+	Nodes        int
+	UserStateLen int
+	Join         bool
+}
+
 func checkHead(r io.Reader) error {
 	var kind [1]byte
 	if _, err := io.ReadFull(r, kind[:]); err != nil {
 		return err
 	}
-	var head struct {
-		Nodes        int
-		UserStateLen int
-		Join         bool
-	}
+	var head pushPullHeader
 	if kind[0] != pushPull {
 		return fmt.Errorf("gossip: a stream with a message of type %d", kind[0])
 	}
 	if err := codec.NewDecoder(r, &codec.MsgpackHandle{}).Decode(&head); err != nil {
 		return err
 	}
-	if head.Nodes < 0 || head.Nodes > maxNodes || head.UserStateLen != 0 {
-		return fmt.Errorf("gossip: a message about %d nodes", head.Nodes)
+	if head.Nodes < 0 || head.Nodes > maxNodes || head.UserStateLen < 0 || head.UserStateLen > maxUserState {
+		return fmt.Errorf("gossip: a message about %d nodes, with %d bytes of user state", head.Nodes, head.UserStateLen)
 	}
 	return nil
 }

@@ -145,7 +145,7 @@ votes, and anyone can ask for the joint answer.`,
 	add("ask", "Ask:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
 	add("learn", "Measure and improve:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
 	add("look", "See what is going on:",
-		hintsCommand(), asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
+		hintsCommand(), asking(membersCommand), asking(roundsCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
 	add("more", "More:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
 	root.AddCommand(saveExportCommand())
 	root.SetHelpCommandGroupID("more")

@@ -104,6 +104,11 @@ func (c *Client) Members(ctx context.Context) (Members, error) {
 	return call[Members](ctx, c, http.MethodGet, "/members", nil)
 }
 
+// Rounds returns the team's recent rounds, the newest first.
+func (c *Client) Rounds(ctx context.Context) ([]Round, error) {
+	return call[[]Round](ctx, c, http.MethodGet, "/rounds", nil)
+}
+
 // Remove shuts a member out of the cluster.
 func (c *Client) Remove(ctx context.Context, nameOrID string) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/remove", nil)

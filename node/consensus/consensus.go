@@ -3,7 +3,7 @@
 //	consensus.go, tally.go  ask all members, and pass their votes to package weight
 //	reply.go, summary.go    the answer as JSON, and in words
 //	table.go                the answers for a CSV file
-//	recent.go               the latest rounds of the whole team
+//	recent.go, gossip.go    the latest rounds of the whole team, and how they spread
 package consensus
 
 import (

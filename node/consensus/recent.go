@@ -2,9 +2,6 @@ package consensus
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -12,61 +9,71 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/replog"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"
 )
 
-// topicRound announces the result of a round to the other members. It has no reply.
-var topicRound = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnswers), Answer: cluster.One(api.SentNothing)}
+// MaxRounds is the length of the list of recent rounds.
+const MaxRounds = replog.Capacity
 
 const (
-	maxRounds            = 200
-	maxRowBytes          = 16 << 10 // approximate limit for storing a round's row; without the row, users cannot label the round
-	maxAnnouncementBytes = 16 << 10
-	maxListedColumns     = 20 // List omits a row that has more columns
+	maxRowBytes      = 16 << 10 // approximate limit for storing a round's row; without the row, users cannot label the round
+	maxListedColumns = 20       // List omits a row that has more columns
 )
 
-// Recent holds the latest rounds: those asked at this node, and those that other members announced.
+// Recent holds the latest rounds of the whole team. Most are in the cluster's replicated log; see gossip.go.
 type Recent struct {
 	cluster *cluster.Cluster
 
-	mu            sync.Mutex
-	rounds        []*storedRound // the rounds of all members, the oldest first
-	own           []*storedRound // this node's rounds with their rows, so that users can label them
-	lastAnnounced time.Time
-	took          map[identity.ID]time.Duration // how long each member's latest vote took
+	mu    sync.Mutex
+	local []*result                     // rounds outside the log, the oldest first: private, over the rate limit, or from old releases
+	rows  []askedRow                    // the rows of this node's rounds, so that users can label them
+	took  map[identity.ID]time.Duration // how long each member's latest vote took
 }
 
-type storedRound struct {
-	announcement
-	time time.Time     // when this node ran the round, or received its announcement
-	row  question.Rows // only set for this node's rounds
+// A result is who voted for what in a round. It has no feature values.
+type result struct {
+	id        string
+	stamp     int64 // position among the records of the replicated log
+	time      time.Time
+	asker     identity.ID
+	askerName string
+	label     string
+	status    string
+	summary   string
+	votes     []castVote
 }
 
-// An announcement tells the other members who voted for what in a round. It has no feature values.
-type announcement struct {
-	ID     string                 `json:"id"`
-	Asked  string                 `json:"asked"`
-	Label  string                 `json:"label"`
-	Status string                 `json:"status"`
-	Text   string                 `json:"text"`
-	Votes  map[identity.ID]string `json:"votes"`
-	Number bool                   `json:"number,omitempty"` // regression: Label and Votes hold formatted numbers
+type castVote struct {
+	member identity.ID // in a gossiped round, only its first characters
+	label  string
 }
 
-// NewRecent returns an empty history, and subscribes it to the other members' announcements.
+type askedRow struct {
+	round string
+	row   question.Rows
+}
+
+// NewRecent returns the history of a node, and subscribes it to the announcements of old releases.
 func NewRecent(c *cluster.Cluster) *Recent {
 	r := &Recent{cluster: c, took: map[identity.ID]time.Duration{}}
-	c.Handle(topicRound, r.receive)
+	c.Handle(topicAnnouncement, r.onAnnouncement)
 	return r
 }
 
-// Record stores a round of this node, and announces it unless it is private. At most one round a second is announced.
+// Record stores a round of this node. Unless the round is private or over the rate limit, it also spreads the result.
 func (r *Recent) Record(round *Round) {
-	if round.Away != nil && !round.options.Here {
-		r.cluster.Wake() // look for the offline members, so that they can vote on the next question
+	if round.Away != nil {
+		r.cluster.Wake() // look for the offline members, so that they can vote on the next request
+	}
+	var unshared *result
+	if round.Consensus != nil && !round.options.Unlisted {
+		if res := round.result(); round.isPrivate() || !r.spread(res, round) {
+			unshared = res
+		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -75,92 +82,124 @@ func (r *Recent) Record(round *Round) {
 			r.took[v.ID] = v.took
 		}
 	}
-	c := round.Consensus
-	if c == nil {
+	if unshared != nil {
+		r.addLocal(unshared)
+	}
+	if round.Consensus == nil {
 		return
-	}
-	k := &storedRound{time: time.Now(), announcement: announcement{ID: c.Round, Asked: round.Self.Name, Label: c.Label, Status: c.Status, Text: c.Summary, Votes: map[identity.ID]string{}}}
-	for _, v := range c.Votes {
-		if v.Outcome == api.OK {
-			k.Votes[identity.ID(v.Node)], k.Number = v.Label, v.Prediction != nil
-		}
-	}
-	if c.Counted == 0 { // the reasons for abstaining may quote the row, which must stay private
-		k.Text = "nobody voted"
-	}
-	if !round.options.Unlisted {
-		r.rounds = appendRound(r.rounds, k)
 	}
 	if row := round.Rows.WithoutPixels(); row.Size(0) <= maxRowBytes {
-		k.row, r.own = row, appendRound(r.own, k)
+		r.rows = appendBounded(r.rows, askedRow{round.ID, row})
 	}
-	if round.options.Here || round.options.Unlisted || c.Invited == 1 || k.time.Sub(r.lastAnnounced) < time.Second {
-		return
-	}
-	r.lastAnnounced = k.time
-	if message, err := json.Marshal(k.announcement); err == nil && len(message) <= maxAnnouncementBytes {
-		r.cluster.Broadcast(topicRound, message)
-	}
+}
+
+// addLocal stores a round outside the replicated log. The caller must hold r.mu.
+func (r *Recent) addLocal(res *result) {
+	res.stamp = r.cluster.Records().Stamp()
+	r.local = appendBounded(r.local, res)
+}
+
+func appendBounded[T any](list []T, item T) []T {
+	return append(list[max(0, len(list)+1-MaxRounds):], item)
+}
+
+// isPrivate reports whether the result must stay on this node: its row had to, or no teammate has the same task.
+func (r *Round) isPrivate() bool {
+	return r.options.Here || r.Consensus.Invited == 1 && len(r.Away) == 0
 }
 
 // IsUnlisted reports whether the round is kept out of the list of recent rounds. That is for rounds that no person asked for,
 // such as the example that the page shows when it opens.
 func (r *Round) IsUnlisted() bool { return r.options.Unlisted }
 
-// receive stores a round that another member announced.
-func (r *Recent) receive(_ context.Context, _ identity.ID, message []byte) ([]byte, error) {
-	var n announcement
-	if len(message) > maxAnnouncementBytes {
-		return nil, fmt.Errorf("news of %d bytes are too long", len(message))
+func (r *Round) result() *result {
+	c := r.Consensus
+	res := &result{
+		id: r.ID, time: time.Now(), asker: r.Self.ID, askerName: r.Self.Name,
+		label: c.Label, status: c.Status, summary: c.Summary, votes: make([]castVote, 0, c.Counted),
 	}
-	if err := json.Unmarshal(message, &n); err != nil {
-		return nil, err
+	for _, v := range c.Votes {
+		if v.Outcome == api.OK {
+			res.votes = append(res.votes, castVote{identity.ID(v.Node), v.Label})
+		}
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.rounds = appendRound(r.rounds, &storedRound{announcement: n, time: time.Now()})
-	return nil, nil
-}
-
-func appendRound(rounds []*storedRound, k *storedRound) []*storedRound {
-	return append(rounds[max(0, len(rounds)+1-maxRounds):], k)
+	if c.Counted == 0 { // the reasons for abstaining may quote the row, which must stay private
+		res.summary = "nobody voted"
+	}
+	return res
 }
 
 // Row returns the features of a recent round that was asked here.
 func (r *Recent) Row(round string) (map[string]ml.Value, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, k := range r.own {
-		if k.ID == round {
-			return k.row.Known(0), true
+	for _, asked := range r.rows {
+		if asked.round == round {
+			return asked.row.Known(0), true
 		}
 	}
 	return nil, false
 }
 
-// List returns the latest rounds of the whole team, the newest first.
-func (r *Recent) List(view *team.View) []api.Round {
-	names := map[identity.ID]string{}
-	for _, m := range view.Members {
-		names[m.ID] = m.Name
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	list := make([]api.Round, len(r.rounds))
-	for i, k := range r.rounds {
-		votes := map[string]string{}
-		for id, label := range k.Votes {
-			votes[cmp.Or(names[id], id.Short())] = label
+// List returns up to limit rounds of the whole team, the newest first.
+func (r *Recent) List(view *team.View, limit int) []api.Round {
+	names := newNameIndex(view)
+	list := []api.Round{}
+	for _, res := range r.newest(limit) {
+		round := api.Round{
+			ID: res.id, Time: res.time, Asked: names.ofAsker(res), Label: res.label, Status: res.status, Summary: res.summary,
+			Votes: map[string]string{},
 		}
-		list[i] = api.Round{ID: k.ID, Time: k.time, Asked: k.Asked, Label: k.Label, Status: k.Status, Summary: k.Text, Votes: votes, Mine: k.row.Len() > 0}
-		if list[i].Mine {
-			row := k.row.Known(0)
+		for _, v := range res.votes {
+			round.Votes[cmp.Or(names[shortID(v.member)], v.member.Short())] = v.label
+		}
+		if row, ok := r.Row(res.id); ok && res.asker == view.Self.ID {
 			maps.DeleteFunc(row, func(_ string, v ml.Value) bool { return v.IsUnknown() })
-			if len(row) <= maxListedColumns {
-				list[i].Row = row
+			if round.Mine = true; len(row) <= maxListedColumns {
+				round.Row = row
 			}
 		}
+		list = append(list, round)
 	}
-	slices.Reverse(list)
 	return list
+}
+
+// newest merges the local rounds with the replicated ones, the newest first.
+func (r *Recent) newest(limit int) (results []*result) {
+	records := r.cluster.Records().Records()
+	for _, record := range records[max(0, len(records)-limit):] {
+		if res, err := decodeResult(record.Payload); err == nil { // the log has checked that already
+			res.asker, res.stamp = record.Author, record.Stamp
+			results = append(results, res)
+		}
+	}
+	r.mu.Lock()
+	results = append(results, r.local...)
+	r.mu.Unlock()
+	slices.SortStableFunc(results, func(a, b *result) int { return cmp.Compare(a.stamp, b.stamp) })
+	slices.Reverse(results)
+	return results[:min(limit, len(results))]
+}
+
+// A nameIndex has the names of all known members, by shortID.
+type nameIndex map[identity.ID]string
+
+func newNameIndex(view *team.View) nameIndex {
+	names := nameIndex{}
+	for _, m := range slices.Concat(view.Away, view.Members) {
+		names[shortID(m.ID)] = m.Name
+	}
+	return names
+}
+
+// ofAsker names the node that reported a round. The name in the round counts only for a node that has left the team, and cannot
+// pass for that of a member.
+func (names nameIndex) ofAsker(res *result) string {
+	if name := names[shortID(res.asker)]; name != "" {
+		return name
+	}
+	if slices.Contains(slices.Collect(maps.Values(names)), res.askerName) {
+		return res.askerName + " (" + res.asker.Short() + ")"
+	}
+	return res.askerName
 }

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"caucus/cluster"
-	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node"
@@ -48,7 +47,11 @@ func witnessOf(t *sim.T, bo node.Config, n running) *witness {
 	check(t, err)
 	t.Cleanup(func() { folder.Close() })
 	nowhere := func() string { return "" }
-	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: nowhere, Public: nowhere, Log: bo.Log})
+	rounds := cluster.RecordsConfig{Validate: func(round []byte) error {
+		w.note(api.SentAnswers, 1, round)
+		return nil
+	}}
+	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: nowhere, Public: nowhere, Log: bo.Log, Records: rounds})
 	check(t, err)
 	t.Cleanup(func() { c.Close() })
 	c.SetGate(func(m cluster.Message) ([]byte, error) {
@@ -59,10 +62,6 @@ func witnessOf(t *sim.T, bo node.Config, n running) *witness {
 			w.note(api.SentCards, 1, nil)
 		}
 		return m.Body, nil
-	})
-	c.Handle(cluster.Topic{Name: "round"}, func(_ context.Context, _ identity.ID, news []byte) ([]byte, error) {
-		w.note(api.SentAnswers, 1, news)
-		return nil, nil
 	})
 	w.team = team.New(c, folder, bo.Log, w, team.Card{Groups: bo.Groups})
 	t.Cleanup(func() { w.team.Close() })

@@ -96,7 +96,7 @@ var rules = map[string]map[string]rule{
 	"api.Doubt":       ofReply("Row Sure"),
 
 	// The type of this message is not exported, so these are the names in its JSON.
-	"round": {"id": setting, "asked": name, "label": given, "status": given, "text": given, "votes": given, "number": setting},
+	"round": {"id": setting, "asked": name, "label": given, "status": given, "text": given, "votes": given, "time": setting},
 }
 
 // ofReply returns the rules for a reply to a question: answer for some fields, and those for what many replies have.

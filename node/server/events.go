@@ -33,12 +33,13 @@ func sendEvent(c *gin.Context, name string, body any) {
 // events streams the members, the weights, the recent rounds and the feeds of the add-ons to the page. It checks for changes
 // once a second.
 func (s *Server) events(c *gin.Context) (any, error) {
+	s.Team.Cluster.Wake() // whoever opens the page expects to see the members that are back
 	core := func(ctx context.Context, send func(string, any) bool) {
 		for tick := time.Tick(time.Second); ctx.Err() == nil; {
 			send("members", s.Members(ctx))
 			send("weights", s.weightsForPage(c))
-			if rounds := s.Recent.List(s.Team.Now()); len(rounds) > 0 {
-				send("rounds", rounds[:min(20, len(rounds))])
+			if rounds := s.Recent.List(s.Team.Now(), 20); len(rounds) > 0 {
+				send("rounds", rounds)
 			}
 			select {
 			case <-ctx.Done():

@@ -37,7 +37,7 @@ func newMetrics(s *Server) *metrics {
 	build := prometheus.NewGauge(prometheus.GaugeOpts{Name: "caucus_build_info", Help: "The version of this program.", ConstLabels: prometheus.Labels{"version": s.Version}})
 	build.Set(1)
 	m.registry.MustRegister(m.requests, m.durations, m.rounds, m.roundSeconds, m.votes, build,
-		prometheus.CollectorFunc(s.gauges),
+		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -62,10 +62,19 @@ func (m *metrics) round(r *consensus.Round) {
 }
 
 var (
-	membersGauge = prometheus.NewDesc("caucus_members", "Members by state.", []string{"state"}, nil)
-	errorGauge   = prometheus.NewDesc("caucus_member_error", "How far off a member's numbers are, on average, on labelled rows.", []string{"member"}, nil)
-	weightGauge  = prometheus.NewDesc("caucus_member_weight", "The weight of a member, learnt from labels.", []string{"member"}, nil)
+	membersGauge   = prometheus.NewDesc("caucus_members", "Members by state.", []string{"state"}, nil)
+	errorGauge     = prometheus.NewDesc("caucus_member_error", "How far off a member's numbers are, on average, on labelled rows.", []string{"member"}, nil)
+	recordsCounter = prometheus.NewDesc("caucus_gossip_records_total", "Gossiped rounds that came from peers, by result.", []string{"result"}, nil)
+	weightGauge    = prometheus.NewDesc("caucus_member_weight", "The weight of a member, learnt from labels.", []string{"member"}, nil)
 )
+
+func (s *Server) gossipCounters(values chan<- prometheus.Metric) {
+	stats := s.Team.Cluster.Records().Stats()
+	counts := map[string]int64{"accepted": stats.Accepted, "duplicate": stats.Duplicate, "invalid": stats.Invalid, "rate_limited": stats.RateLimited}
+	for result, n := range counts {
+		values <- prometheus.MustNewConstMetric(recordsCounter, prometheus.CounterValue, float64(n), result)
+	}
+}
 
 // gauges reads the gauges when somebody asks for them.
 func (s *Server) gauges(values chan<- prometheus.Metric) {

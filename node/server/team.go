@@ -12,6 +12,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/node/api"
+	"caucus/node/consensus"
 	"caucus/node/team"
 )
 
@@ -71,7 +72,9 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 	return alone, nil
 }
 
-func (s *Server) rounds(*gin.Context) (any, error) { return s.Recent.List(s.Team.Now()), nil }
+func (s *Server) rounds(*gin.Context) (any, error) {
+	return s.Recent.List(s.Team.Now(), consensus.MaxRounds), nil
+}
 
 // compare waits briefly for a running evaluation, which finds swapped labels. A student's node does not start one for that.
 func (s *Server) compare(c *gin.Context) (any, error) {

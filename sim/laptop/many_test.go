@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -37,18 +38,16 @@ func testMany(t *sim.T) {
 	time.Sleep(2 * time.Minute)
 	c.report("the next two minutes, in which they measure each other")
 
-	for _, l := range c.laptops {
-		row := api.Features{List: ml.Row{ml.Number(90), ml.Number(80)}}
-		answer, err := l.API().Consensus(t.Context(), row, api.Options{Wait: "all"})
-		if err != nil || answer.Counted != len(c.laptops) || answer.Label != "yes" {
-			t.Fatalf("%s: %s, %v", l.Name, answer.Summary, err)
-		}
-	}
-	time.Sleep(time.Millisecond) // the last one still tells the others of its answer
-	c.report("each asks one question, and gets all votes")
-
 	time.Sleep(time.Minute)
 	c.report("a minute at rest")
+
+	c.measureGossip()
+
+	for _, l := range c.laptops {
+		c.ask(l)
+	}
+	time.Sleep(15 * time.Second)
+	c.report("each asks one question, and gets all votes and rounds")
 
 	if *members >= 250 {
 		c.grow(session.MaxSessions + 1)
@@ -118,6 +117,78 @@ func (c *crowd) grow(size int) {
 			}
 		}
 	}
+}
+
+// ask sends one request to a member, checks that all vote, and returns the ID of the round.
+func (c *crowd) ask(l *laptop.Laptop) string {
+	row := api.Features{List: ml.Row{ml.Number(90), ml.Number(80)}}
+	answer, err := l.API().Consensus(c.Context(), row, api.Options{Wait: "all"})
+	if err != nil || answer.Counted != len(c.laptops) || answer.Label != "yes" {
+		c.Fatalf("%s: %s, %v", l.Name, answer.Summary, err)
+	}
+	return answer.Round
+}
+
+// measureGossip follows single rounds on links with a delay of 20 ms. Its byte counts include the votes, and all other traffic
+// of the 15 s after a request.
+func (c *crowd) measureGossip() {
+	const rounds, window = 10, 15 * time.Second
+	c.setDelay(20 * time.Millisecond)
+	defer c.setDelay(0)
+	var mostByAsker int64
+	var slowest99, slowest time.Duration
+	before := c.totalSent()
+	for i := range rounds {
+		asker := c.laptops[i*len(c.laptops)/rounds]
+		askerBefore, end := asker.Traffic().Sent, time.Now().Add(window)
+		arrivals := c.awaitRound(c.ask(asker))
+		time.Sleep(time.Until(end))
+		mostByAsker = max(mostByAsker, asker.Traffic().Sent-askerBefore)
+		slowest99, slowest = max(slowest99, arrivals[len(arrivals)*99/100]), max(slowest, arrivals[len(arrivals)-1])
+	}
+	byTeam := (c.totalSent() - before) / rounds
+	fmt.Printf("%d simulated members, one request: the asker sends at most %d KB (want 300), the team %d KB (want 2,600); "+
+		"99%% have the round within %v (want 5s), all within %v (want 1m)\n", len(c.laptops), mostByAsker/1000, byTeam/1000, slowest99, slowest)
+	if mostByAsker > 300_000 || byTeam > 2_600_000 || slowest99 > 5*time.Second {
+		c.Error("gossip misses a target")
+	}
+	c.report(fmt.Sprint(rounds, " such requests"))
+}
+
+// awaitRound returns how long a round took to reach each member, the quickest first.
+func (c *crowd) awaitRound(id string) (arrivals []time.Duration) {
+	start, waiting := time.Now(), slices.Clone(c.laptops)
+	for len(waiting) > 0 {
+		if time.Sleep(500 * time.Millisecond); time.Since(start) > time.Minute {
+			c.Fatalf("%d members lack the round after a minute", len(waiting))
+		}
+		waiting = slices.DeleteFunc(waiting, func(l *laptop.Laptop) bool {
+			_, rounds, _ := l.Send("GET /rounds", nil) // an error counts as a missing round
+			hasRound := strings.Contains(rounds, id)
+			if hasRound {
+				arrivals = append(arrivals, time.Since(start))
+			}
+			return hasRound
+		})
+	}
+	return arrivals
+}
+
+func (c *crowd) setDelay(delay time.Duration) {
+	for _, from := range c.laptops {
+		for _, to := range c.laptops {
+			if from != to {
+				c.Delay(from.Host, to.Host, delay)
+			}
+		}
+	}
+}
+
+func (c *crowd) totalSent() (sum int64) {
+	for _, l := range c.laptops {
+		sum += l.Traffic().Sent
+	}
+	return sum
 }
 
 // report prints what each member has sent since the last report.

@@ -34,6 +34,31 @@ func TestAWholeLesson(t *testing.T) {
 	})
 }
 
+// TestALessonWithRequests measures what rounds cost in a tunnel: after each of her tries, a student asks for two predictions.
+func TestALessonWithRequests(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		l := newLesson(t, 1000)
+		l.measure("the whole lesson", func() {
+			l.addStudents(30)
+			for try := 2; try <= 5; try++ {
+				l.measure(fmt.Sprint("try ", try), func() { l.allTry(try) })
+				l.measure("30 requests", l.allAsk)
+				l.measure("30 more requests", l.allAsk)
+			}
+		})
+	})
+}
+
+// allAsk lets the students ask in turn, so far apart that each round is checked on its own.
+func (l *lesson) allAsk() {
+	row := []any{40, 3000, 9000, 5, 24, 1, "office", "owned"}
+	for _, student := range l.students {
+		_, err := laptop.Call[any](student, "POST /consensus", map[string]any{"features": row, "wait": "all"})
+		l.check(err)
+		time.Sleep(8 * time.Second)
+	}
+}
+
 // drawMap asks about a grid of two columns, as the page does.
 func (l *lesson) drawMap() {
 	const side = 48

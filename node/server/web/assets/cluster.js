@@ -57,16 +57,27 @@ const shownRounds = 10;
 const shownValues = 6; // of a question
 const mostChips = 10; // labels; of more, people choose from a list
 
+/**
+ * timeOrDay shows the time of today's rounds, and the date of earlier ones.
+ * @param {string} date
+ */
+function timeOrDay(date) {
+  const isToday = new Date(date).toDateString() === new Date().toDateString();
+  return isToday ? time(date) : new Date(date).toLocaleDateString("en", { month: "short", day: "numeric" });
+}
+
 /** showRounds adds the rounds that are new. The list has the newest first. */
 export function showRounds(rounds) {
   const list = byId("rounds");
   for (const round of rounds.slice(0, shownRounds).reverse()) {
     if (byId(`round-${round.id}`)) continue;
-    list.prepend(el("li", { id: `round-${round.id}` },
-      el("time", { datetime: round.time, class: "muted" }, time(round.time)),
+    const older = rounds.slice(rounds.indexOf(round) + 1).map(({ id }) => byId(`round-${id}`)).find(Boolean);
+    const isLate = rounds.slice(0, rounds.indexOf(round)).some(({ id }) => byId(`round-${id}`)); // gossip can deliver out of order
+    list.insertBefore(el("li", { id: `round-${round.id}` },
+      el("time", { datetime: round.time, class: "muted" }, timeOrDay(round.time)),
       round.label ? tag(labels.length ? round.label : grouped(round.label)) : el("span", null, "no answer"),
       el("span", null, prose(sentence(round.summary)), " ", el("small", { class: "muted" }, round.row ? Object.entries(round.row).slice(0, shownValues).map(([name, value]) => `${name} ${value}`).join(", ") : `Asked at ${round.asked}.`)),
-      round.mine && el("div", { class: "inline small" }, "Right answer:", picker(round.id))));
+      round.mine && el("div", { class: "inline small" }, "Right answer:", picker(round.id))), isLate ? older ?? null : list.firstChild);
   }
   while (list.children.length > shownRounds) list.lastChild.remove();
 }

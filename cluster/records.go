@@ -1,0 +1,119 @@
+package cluster
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"time"
+
+	"caucus/cluster/gossip"
+	"caucus/cluster/identity"
+	"caucus/cluster/replog"
+	"caucus/cluster/session"
+)
+
+// recordsFile has the replicated log as it was at the last shutdown; added in release 0.8.0.
+const recordsFile = "records.bin"
+
+// RecordsConfig describes the records of the replicated log, which the cluster itself does not read.
+type RecordsConfig struct {
+	What     string                     // the kind of data in a record, for the Gate
+	NoRelay  bool                       // the Gate blocks that kind, so this node must not offer records
+	Validate func(payload []byte) error // if set, records for which it fails are dropped
+}
+
+// Records returns the log that is replicated among the members.
+func (c *Cluster) Records() *replog.Log { return c.records }
+
+// Audience returns the other members that this node knows, online or not. Removed members are not among them.
+func (c *Cluster) Audience() (members []identity.ID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id, k := range c.known {
+		if !k.lastSeen.IsZero() {
+			members = append(members, id)
+		}
+	}
+	return members
+}
+
+// BroadcastToLegacy sends a message to the connected members whose release does not replicate records. There is no reply.
+func (c *Cluster) BroadcastToLegacy(topic Topic, message []byte) {
+	for id := range c.sessions.Peers() {
+		if gossip.Replicates(c.sessions.Program(id)) {
+			continue
+		}
+		if body, err := c.applyGate(c.ctx, topic, Message{To: id, Body: message}); err == nil {
+			c.sessions.Tell(id, topic.Name, body)
+		}
+	}
+}
+
+func (c *Cluster) openRecords() {
+	c.records = replog.New(replog.Config{
+		Key: c.config.Folder.Key(), Network: recordsNetwork{c.sessions, c}, Log: c.config.Log,
+		NoRelay: c.config.Records.NoRelay, Validate: c.config.Records.Validate,
+	})
+	saved, _ := os.ReadFile(c.config.Folder.Path(recordsFile)) // without the file, peers supply the records
+	c.records.Restore(saved)
+}
+
+// handOverRecords makes sure that a peer has the newest records, before this node goes.
+func (c *Cluster) handOverRecords() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	c.records.Sweep(ctx)
+}
+
+// saveRecords writes the log if it has changed. It runs only at shutdown: what a killed node loses, its peers still have.
+func (c *Cluster) saveRecords() {
+	snapshot := c.records.Snapshot()
+	if saved, _ := os.ReadFile(c.config.Folder.Path(recordsFile)); bytes.Equal(saved, snapshot) {
+		return
+	}
+	if err := c.config.Folder.Write(recordsFile, snapshot); err != nil {
+		c.config.Log.Warn("saving the recent rounds failed; teammates will supply them again", "error", err)
+	}
+}
+
+// recordsNetwork implements replog.Network.
+type recordsNetwork struct {
+	*session.Manager
+	cluster *Cluster
+}
+
+func (n recordsNetwork) Peers() (peers []identity.ID) {
+	for id := range n.Manager.Peers() {
+		if gossip.Replicates(n.Program(id)) {
+			peers = append(peers, id)
+		}
+	}
+	return peers
+}
+
+var errNoReplica = errors.New("no session with a member that replicates records")
+
+// Ask fails if there is no session, so that an announcement cannot make this node dial.
+func (n recordsNetwork) Ask(ctx context.Context, peer identity.ID, topic string, body []byte) ([]byte, error) {
+	if !gossip.Replicates(n.Program(peer)) {
+		return nil, errNoReplica
+	}
+	return n.Manager.Ask(ctx, peer, topic, body)
+}
+
+func (n recordsNetwork) Knows(id identity.ID) bool { return n.cluster.Knows(id) }
+
+func (n recordsNetwork) IsMetered(id identity.ID) bool {
+	c := n.cluster
+	if id == c.self {
+		return c.config.Metered
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.known[id] != nil && c.known[id].Metered
+}
+
+func (n recordsNetwork) Filter(to identity.ID, isReply bool, batch []byte, count int) ([]byte, error) {
+	return n.cluster.gate(Message{To: to, Topic: "records", Answer: isReply, Body: batch, What: n.cluster.config.Records.What, Count: count})
+}

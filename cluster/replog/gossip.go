@@ -1,0 +1,138 @@
+package replog
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/memberlist"
+
+	"caucus/cluster/identity"
+)
+
+const (
+	topicPush  = "records/push"
+	topicFetch = "records/fetch"
+)
+
+const (
+	maxAnnouncedIDs = 16        // in one announcement; older records of the same batch are left to repair
+	maxQueued       = 64        // announcements; as many fit into one of memberlist's packets
+	maxFetching     = Capacity  // records that are being fetched at once
+	maxBatchBytes   = 256 << 10 // a reply shares its stream with votes, and must not delay them for long
+	fetchTimeout    = 10 * time.Second
+)
+
+// An announcement says which records a member can supply. It is a memberlist.UniqueBroadcast.
+type announcement []byte
+
+func (announcement) Invalidates(memberlist.Broadcast) bool { return false }
+func (a announcement) Message() []byte                     { return a }
+func (announcement) Finished()                             {}
+func (announcement) UniqueBroadcast()                      {}
+
+// announce queues the IDs of new records for gossip.
+func (l *Log) announce(records []*Record) {
+	if len(records) == 0 || l.config.NoRelay || l.config.Network.IsMetered(l.self) {
+		return
+	}
+	slices.SortFunc(records, compareRecords)
+	newest := records[max(0, len(records)-maxAnnouncedIDs):]
+	l.queue.QueueBroadcast(announcement(append([]byte(l.self), joinIDs(idsOf(newest))...)))
+	l.queue.Prune(maxQueued)
+}
+
+// GetBroadcasts implements memberlist.Delegate.
+func (l *Log) GetBroadcasts(overhead, limit int) [][]byte {
+	return l.queue.GetBroadcasts(overhead, limit)
+}
+
+// NotifyMsg implements memberlist.Delegate: it fetches the unknown records of an announcement in the background. memberlist
+// does not say who sent a message, so the announcer may be false. That only causes a fetch with an empty reply.
+func (l *Log) NotifyMsg(message []byte) {
+	announcer, ids, ok := l.cutMemberID(message)
+	if !ok {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var wanted []ID
+	for _, id := range splitIDs(ids) {
+		if len(l.fetching) < maxFetching && !l.fetching[id] && !l.store.has(id) {
+			l.fetching[id], wanted = true, append(wanted, id)
+		}
+	}
+	if wanted != nil {
+		l.spawn(func() { l.fetch(announcer, wanted) })
+	}
+}
+
+func (l *Log) cutMemberID(message []byte) (id identity.ID, rest []byte, ok bool) {
+	if len(message) < len(l.self) {
+		return "", nil, false
+	}
+	return identity.ID(message[:len(l.self)]), message[len(l.self):], true
+}
+
+// fetch gets records from a peer. After a failure, another announcement or a repair brings them.
+func (l *Log) fetch(peer identity.ID, wanted []ID) {
+	_, _ = l.request(peer, topicFetch, joinIDs(wanted))
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, id := range wanted {
+		delete(l.fetching, id)
+	}
+}
+
+// request asks a peer for a batch, announces its new records, and returns their number.
+func (l *Log) request(peer identity.ID, topic string, body []byte) (int, error) {
+	ctx, cancel := context.WithTimeout(l.ctx, fetchTimeout)
+	defer cancel()
+	batch, err := l.config.Network.Ask(ctx, peer, topic, body)
+	if err != nil {
+		return 0, err
+	}
+	added := l.receive(peer, batch)
+	l.announce(added)
+	return len(added), nil
+}
+
+func (l *Log) onFetch(_ context.Context, from identity.ID, body []byte) ([]byte, error) {
+	wanted := splitIDs(body[:min(len(body), Capacity*len(ID{}))])
+	return l.reply(from, func(r *Record) bool { return slices.Contains(wanted, r.id) })
+}
+
+// reply returns a batch with the newest records that peer wants and may have.
+func (l *Log) reply(peer identity.ID, isWanted func(*Record) bool) ([]byte, error) {
+	var records []*Record
+	size := 0
+	for _, r := range slices.Backward(l.store.sharedWith(peer)) {
+		if size < maxBatchBytes && isWanted(r) {
+			records, size = append(records, r), size+len(r.signed)
+		}
+	}
+	if len(records) == 0 || l.config.NoRelay {
+		return nil, nil
+	}
+	return l.config.Network.Filter(peer, true, encodeBatch(records), len(records))
+}
+
+// push sends this node's new record to the peers that gossip would miss.
+func (l *Log) push(r *Record) {
+	network, batch := l.config.Network, encodeBatch([]*Record{r})
+	toAll := network.IsMetered(l.self)
+	for _, peer := range network.Peers() {
+		if !r.isFor(hashID([]byte(peer))) || !toAll && !network.IsMetered(peer) {
+			continue
+		}
+		if body, err := network.Filter(peer, false, batch, 1); err == nil {
+			network.Tell(peer, topicPush, body)
+		}
+	}
+}
+
+// onPush adds pushed records without announcing them: their author takes care of the other members.
+func (l *Log) onPush(_ context.Context, from identity.ID, batch []byte) ([]byte, error) {
+	l.receive(from, batch)
+	return nil, nil
+}
