@@ -83,6 +83,7 @@ type Node struct {
 	config    node.Config
 	join      unsplitList
 	tokenFile string
+	Service   Service
 }
 
 // LinkError says what is wrong with a link of --join.

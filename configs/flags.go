@@ -3,11 +3,13 @@ package configs
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
 	"caucus/ml/groups"
 	"caucus/ml/train"
+	"caucus/node"
 )
 
 // A setting is a flag of "caucus serve". Its name is also its key in YAML files, and gives its environment variable.
@@ -42,6 +44,7 @@ const (
 func table(m *Model, n *Node) []setting {
 	c := &n.config
 	m.Kind, m.Groups, c.Nearby = defaultModel, groups.MinRows, true // all other defaults are zero values
+	n.Service.DrainTimeout = node.DefaultDrainTimeout
 	return []setting{
 		{"model", &m.Kind, inTrain | selectsNode | definesModel, "`KIND` of model: " + strings.Join(train.Kinds(), ", ") + " (default: auto, but knn for the flowers)"},
 		{"data", &m.Data.File, inUp | selectsNode | definesModel | definesTask | backedUp | filePath, "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: iris, the flowers)"},
@@ -84,6 +87,11 @@ func table(m *Model, n *Node) []setting {
 		{"allow-origin", &c.Origins, 0, "let web pages of other sites ask this node: `ORIGINS` such as https://ana.github.io, or * for all"},
 		{"config", new(""), selectsNode | filePath, "read settings from this `FILE.yaml`"},
 		{"token-file", &n.tokenFile, filePath, "`FILE` with a token for nodes that start together; the first one makes it"},
+
+		{"log-format", &n.Service.LogFormat, oneStart, "print only log records, without secrets or feature values, in this `FORMAT`: text or json"},
+		{"log-level", &n.Service.LogLevel, oneStart, "log membership changes, failed votes and more from this `LEVEL` up: debug, info, warn or error (default: info)"},
+		{"drain-timeout", &n.Service.DrainTimeout, oneStart, "when stopping or restarting, wait this `DURATION` for requests in flight"},
+		{"metrics-token-file", &n.Service.MetricsTokenFile, oneStart | filePath, "`FILE` with the read-only token for /metrics (default: see \"caucus invite --metrics-token\")"},
 	}
 }
 
@@ -148,6 +156,8 @@ func (s setting) declare(fs *pflag.FlagSet) {
 		fs.BoolVar(field, s.name, *field, s.help)
 	case *int:
 		fs.IntVar(field, s.name, *field, s.help)
+	case *time.Duration:
+		fs.DurationVar(field, s.name, *field, s.help)
 	case *[]string:
 		fs.StringSliceVar(field, s.name, *field, s.help)
 	case *unsplitList:

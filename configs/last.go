@@ -192,20 +192,20 @@ func (l *Last) readTyped(folder, pending string) error {
 
 // readTeam loads the token, the teammates and whether there are labelled rows. node.Start reports damaged files.
 func (l *Last) readTeam(folder string) {
-	key, token, err := state.Peek(folder)
+	secrets, err := state.Peek(folder)
 	if err != nil {
 		return
 	}
 	info, err := os.Stat(filepath.Join(folder, "labels.jsonl"))
-	l.Token, l.Password, l.Labelled = token, key.Password(), err == nil && info.Size() > 0
+	l.Token, l.Password, l.Labelled = secrets.Token, secrets.Password, err == nil && info.Size() > 0
 	_ = readJSON(folder, "members.json", &l.Teammates)
 	l.TeamTasks = func() []Task {
 		tasks := readTasks(folder)
-		delete(tasks, key.ID())
+		delete(tasks, secrets.Key.ID())
 		return slices.Collect(maps.Values(tasks))
 	}
 	if l.Task.Target == "" {
-		l.Task = readTasks(folder)[key.ID()]
+		l.Task = readTasks(folder)[secrets.Key.ID()]
 	}
 }
 

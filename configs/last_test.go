@@ -196,7 +196,7 @@ func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
 	t.Chdir(t.TempDir())
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 	configs.Flags(fs, new(configs.Model), new(configs.Node))
-	values := map[string]string{"bool": "true", "int": "7", "stringToString": "C=3"}
+	values := map[string]string{"bool": "true", "int": "7", "duration": "7s", "stringToString": "C=3"}
 	fs.VisitAll(func(f *pflag.Flag) {
 		putFile(t, "c.yaml", f.Name+": "+cmp.Or(values[f.Value.Type()], "x"))
 		for _, typed := range []string{"--data t.csv --label ill --model tree --tunnel ngrok", "--model-file f.onnx"} {

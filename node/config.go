@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
@@ -59,6 +60,10 @@ type Config struct {
 	CoreOnly    bool                         // start no add-ons
 	Version     string                       // version of the program
 	Log         *slog.Logger
+
+	Events       *slog.Logger  // gets membership changes and failed votes, which the console shows in its own way; may be nil
+	DrainTimeout time.Duration // how long Close waits for requests in flight; 0 means DefaultDrainTimeout
+	MetricsToken string        // read-only token for /metrics; by default it is derived from the password
 
 	// RestartCommand, if not nil, returns the shell command that restarts this node with one setting changed ("" changes
 	// none).

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/picture"
@@ -61,6 +62,9 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 			if n.public.tunnel != nil {
 				f.Do = "A new address may need a minute. Your own SSH server needs GatewayPorts clientspecified, and the port open in its firewall."
 			}
+		} else if err := n.cluster.CheckJoin(ctx, identity.Link{URL: url, Discovered: true}); !isAccepted(err) {
+			f.OK, f.What = false, "No. HTTP requests arrive, but teammates cannot join: "+err.Error()+"."
+			f.Do = "The tunnel or proxy must lead to this node, and pass WebSockets for /gossip. For nginx, use configs/nginx/caucus.conf."
 		}
 	case len(here) > 0:
 		f.What = "Yes. Connected: " + listNames(here) + "."

@@ -25,6 +25,8 @@ const joinTimeout = 10 * time.Second
 // search opens a connection to each node on this machine, and there may be a hundred.
 const searchEvery = 5
 
+var errStillJoining = errors.New("still joining the team")
+
 // join joins a team through one of the links, in the background. It retries until one works, and sends the result of the
 // first attempt to n.joined.
 func (n *Node) join(ctx context.Context, d discovery) {
@@ -32,7 +34,7 @@ func (n *Node) join(ctx context.Context, d discovery) {
 		n.joined <- nil
 		return
 	}
-	n.setJoinErr(errors.New("still joining the team"))
+	n.setJoinErr(errStillJoining)
 	n.working.Go(func() {
 		for attempt := 0; ; attempt++ {
 			err := n.joinOne(ctx, d, attempt%searchEvery == 0)
@@ -41,6 +43,9 @@ func (n *Node) join(ctx context.Context, d discovery) {
 				n.joined <- err
 			}
 			if err == nil {
+				if names := slices.DeleteFunc(slices.Clone(n.links), isAddress); len(names) > 0 {
+					n.followSeeds(ctx, names)
+				}
 				return
 			}
 			select {
@@ -53,11 +58,12 @@ func (n *Node) join(ctx context.Context, d discovery) {
 }
 
 // joinOne tries the links in order until one works. If search is set and a link fails, it looks for a member of that link's
-// team on this machine or in the local network. A dead link counts as success if the node has found the team anyway, and so
-// does a link to this node itself.
+// team on this machine or in the local network. A dead link counts as success if the node has found the team anyway. So does
+// a link to this node itself, if no other link works: the node is then the first of its team.
 func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems error) {
+	isFirst := false
 	for _, link := range n.links {
-		err := tryLink(ctx, n.machine, link, n.cluster.Join)
+		err := tryLink(ctx, n.machine, link, n.joinAnyAddress)
 		// Success does not prove that we joined the link's team: its address may belong to this node, or to our previous
 		// team.
 		hasMissed := n.leadsToOtherTeam(link) || !isAccepted(err) && n.isAlone()
@@ -66,14 +72,23 @@ func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems 
 				err = n.cluster.Join(ctx, found)
 			}
 		}
-		if isAccepted(err) || n.isInTeamOf(link) {
+		if err == nil || n.isInTeamOf(link) {
 			n.cluster.Release()
 			n.meet(ctx)
 			return nil
 		}
+		if errors.Is(err, session.ErrSelf) {
+			isFirst = true
+			n.setOwnName(serviceName(link))
+			continue
+		}
 		problems = errors.Join(problems, advise(n.machine, n.folder, link, err))
 	}
 	n.cluster.Release()
+	if isFirst {
+		n.meet(ctx)
+		return nil
+	}
 	return problems
 }
 
@@ -237,6 +252,22 @@ func (n *Node) setJoinErr(err error) {
 	n.team.Changed()
 }
 
+func (n *Node) setOwnName(name string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.ownName = name
+}
+
+// ownNameNote explains why a node is alone if it was told to join a name that leads to itself. Otherwise it returns "".
+func (n *Node) ownNameNote() string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.ownName == "" || len(n.cluster.Away()) > 0 {
+		return ""
+	}
+	return " It has joined nobody yet: " + n.ownName + " leads only to this node itself." + KeepsTrying
+}
+
 func (n *Node) lastJoinErr() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -282,8 +313,12 @@ func (n *Node) HasNotJoined() bool {
 	return !slices.ContainsFunc(n.links, func(link identity.Link) bool { return hasTokenOf(n.folder, link) })
 }
 
-// ready returns an error while the node has not joined its team. After joinTimeout, the node is ready regardless.
+// ready returns an error while the node has not joined its team, or is shutting down. After joinTimeout, a node is ready
+// without its team.
 func (n *Node) ready() error {
+	if n.port.isStopping() {
+		return errors.New("this node is shutting down")
+	}
 	if time.Since(n.started) > joinTimeout {
 		return nil
 	}

@@ -44,8 +44,11 @@ type Node struct {
 	started time.Time
 	links   []identity.Link // the links to join by
 	joined  chan error      // receives the result of the first attempt to join
-	mu      sync.Mutex      // guards joinErr
+	mu      sync.Mutex      // guards joinErr and ownName
 	joinErr error           // why the node has not joined yet
+	ownName string          // a host name in the links that led only to this node itself
+
+	rotating sync.Mutex // held while the password changes
 
 	working sync.WaitGroup // background goroutines
 	closers []func() error // called in reverse by Close
@@ -153,7 +156,8 @@ func (n *Node) newTeam(c Config) (err error) {
 func (n *Node) newServer(c Config) *server.Server {
 	facts := c.PrivacyFacts()
 	return &server.Server{
-		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Port: n.port.address().Port,
+		Version: c.Version, Origins: c.Origins, Port: n.port.address().Port,
+		Password: n.folder.Password, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup,
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.HasNotJoined, Sheet: func() api.Sheet { return n.sheet(facts) },
 	}
@@ -163,11 +167,11 @@ func (n *Node) newServer(c Config) *server.Server {
 func (n *Node) serve(c Config, s *server.Server) error {
 	// List this node among the machine's running nodes first: a node that joins from this machine needs the entry to get
 	// the token.
-	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
-	if forget, err := running.Save(n.machine); err == nil {
-		n.port.unregister = forget
-	} else if n.port.unregister == nil { // after a restart on the same Port, the old entry is still valid
+	if err := n.register(); err != nil && n.port.unregister == nil { // after a restart on the same Port, the old entry is still valid
 		return fmt.Errorf("cannot write down where this node runs, so that the commands find it: %w", err)
+	}
+	if c.Events != nil {
+		s.LogRound = n.logEvents(c.Events)
 	}
 	n.port.begin(s.Handler())
 	if c.Port == nil {
@@ -208,7 +212,7 @@ func (n *Node) Worth() api.Worth { return n.team.Now().Worth() }
 func (n *Node) URL() string { return n.url }
 
 // PageLink returns the local URL of the page, with the password.
-func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Key().Password() }
+func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Password() }
 
 // Joined returns a channel that receives the result of the first attempt to join.
 func (n *Node) Joined() <-chan error { return n.joined }

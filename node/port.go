@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,22 +14,34 @@ import (
 	"caucus/node/server"
 )
 
+// DefaultDrainTimeout is how long a node that stops waits for its requests. Leaving the cluster takes up to 2 s more, and
+// Docker kills a container after 10 s.
+const DefaultDrainTimeout = 7 * time.Second
+
+// lastCallPeriod is how long open connections may still send a request after the listener has closed. A request that is on
+// its way cannot be told from an idle connection.
+const lastCallPeriod = 100 * time.Millisecond
+
 // A Port is an HTTP listener that outlives restarts of its node. During a restart, requests wait.
 type Port struct {
-	listener   net.Listener
-	http       *http.Server
-	failed     chan error // receives an error if the HTTP server stops unexpectedly
-	unregister func()     // removes the node from the list of running nodes; nil before the first start
+	listener     net.Listener
+	http         *http.Server
+	failed       chan error // receives an error if the HTTP server stops unexpectedly
+	unregister   func()     // removes the node from the list of running nodes; nil before the first start
+	drainTimeout time.Duration
+	stopping     context.Context // cancelled when Close begins
+	stop         context.CancelFunc
 
-	mu   sync.Mutex
-	turn *turn
+	mu       sync.Mutex
+	turn     *turn
+	inFlight *sync.WaitGroup // the requests that Close waits for; see awaitRequests
 }
 
 // A turn is one run of a node on a Port. Each restart begins a new turn.
 type turn struct {
 	handler  http.Handler
-	begun    chan struct{} // is closed when there is a handler
-	inFlight sync.WaitGroup
+	begun    chan struct{}  // is closed when there is a handler
+	inFlight sync.WaitGroup // the requests that a restart waits for
 	ended    context.Context
 	end      context.CancelFunc
 }
@@ -41,9 +54,6 @@ func newTurn() *turn {
 
 type connKey struct{}
 
-// shutdownTimeout is how long a node that stops waits for the questions that it is answering.
-const shutdownTimeout = time.Second
-
 // OpenPort starts listening on the node's HTTP port. The state folder, c.Folder, must be open.
 func OpenPort(c Config) (*Port, error) {
 	c.Machine = c.Machine.OrThis()
@@ -51,7 +61,11 @@ func OpenPort(c Config) (*Port, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Port{listener: listener, failed: make(chan error, 1), turn: newTurn()}
+	p := &Port{
+		listener: listener, failed: make(chan error, 1), drainTimeout: cmp.Or(c.DrainTimeout, DefaultDrainTimeout),
+		turn: newTurn(), inFlight: new(sync.WaitGroup),
+	}
+	p.stopping, p.stop = context.WithCancel(context.Background())
 	p.http = server.NewHTTP(http.HandlerFunc(p.answer))
 	p.http.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		return context.WithValue(ctx, connKey{}, conn)
@@ -66,26 +80,57 @@ func OpenPort(c Config) (*Port, error) {
 
 func (p *Port) address() *net.TCPAddr { return p.listener.Addr().(*net.TCPAddr) }
 
-// answer passes a request to the current node. When that node stops, requests get shutdownTimeout to finish, but event
-// streams are not waited for. /settings and uploads are never cut off, and the cluster closes /gossip itself.
+func (p *Port) isStopping() bool { return p.stopping.Err() != nil }
+
+// answer passes a request to the current node. Nobody waits for event streams, and the cluster closes /gossip itself. A restart
+// neither waits for /settings and uploads, nor cuts them off.
 func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
-	outlasts := path == "/settings" || strings.HasPrefix(path, "/files") || path == "/gossip"
+	isStream := strings.HasSuffix(path, "/events")
+	outlastsRestart := path == "/settings" || strings.HasPrefix(path, "/files") || path == "/gossip"
 	p.mu.Lock()
 	t := p.turn
-	if !outlasts && !strings.HasSuffix(path, "/events") {
+	if !isStream && path != "/gossip" {
+		p.inFlight.Add(1)
+		defer p.inFlight.Done()
+	}
+	if !isStream && !outlastsRestart {
 		t.inFlight.Add(1)
 		defer t.inFlight.Done()
 	}
 	p.mu.Unlock()
-	if !outlasts {
-		defer context.AfterFunc(t.ended, func() { r.Context().Value(connKey{}).(net.Conn).Close() })()
+
+	cutOff := func() { r.Context().Value(connKey{}).(net.Conn).Close() }
+	if !outlastsRestart {
+		defer context.AfterFunc(t.ended, cutOff)()
+	}
+	if isStream {
+		defer context.AfterFunc(p.stopping, cutOff)()
+	}
+	if p.isStopping() {
+		w.Header().Set("Connection", "close")
+	}
+	if t.awaitHandler(r.Context(), p.stopping) {
+		t.handler.ServeHTTP(w, r)
+	} else {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+}
+
+// awaitHandler waits until the turn has begun. It returns false if the request ends or the port closes before that.
+func (t *turn) awaitHandler(request, stopping context.Context) bool {
+	select {
+	case <-t.begun:
+		return true
+	default:
 	}
 	select {
 	case <-t.begun:
-		t.handler.ServeHTTP(w, r)
-	case <-r.Context().Done():
+		return true
+	case <-request.Done():
+	case <-stopping.Done():
 	}
+	return false
 }
 
 // begin sends all waiting and future requests to handler, until release is called.
@@ -96,32 +141,71 @@ func (p *Port) begin(handler http.Handler) {
 	close(p.turn.begun)
 }
 
+// release ends the turn once its requests are done, or after the drain timeout. New requests wait for the next turn.
 func (p *Port) release() error {
 	p.mu.Lock()
 	t := p.turn
 	p.turn = newTurn()
 	p.mu.Unlock()
-	defer time.AfterFunc(shutdownTimeout, t.end).Stop()
-	go func() {
-		t.inFlight.Wait()
-		t.end()
-	}()
-	<-t.ended.Done()
+	ctx, cancel := context.WithTimeout(context.Background(), p.drainTimeout)
+	defer cancel()
+	if !p.isStopping() { // Close has drained the port already
+		wait(ctx, &t.inFlight)
+	}
+	t.end()
 	return nil
 }
 
-// Close closes the port. Call it before closing the cluster, or the node would go on answering requests without its
-// teammates' votes.
+// Close drains and closes the port. Call it before closing the cluster, so that the last requests still get all votes.
+//
+// First /readyz fails, while the requests in flight finish and new ones are still served. Then the listener closes, and those
+// new ones finish. Requests that outlast the drain timeout are cut off.
 func (p *Port) Close() error {
+	if p.isStopping() {
+		return nil
+	}
 	if p.unregister != nil { // do this before freeing the port: the next node on it registers under the same file name
 		p.unregister()
-		p.unregister = nil
 	}
-	defer p.listener.Close() // Shutdown misses the listener if Serve has not begun yet
-	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), p.drainTimeout)
+	defer cancel()
+	p.stop()
+	p.awaitRequests(ctx)
+	p.listener.Close()
+	select {
+	case <-time.After(lastCallPeriod):
+	case <-ctx.Done():
+	}
+	p.http.SetKeepAlivesEnabled(false) // closes the idle connections
+	p.awaitRequests(ctx)
+
+	// Shutdown lets the last replies be flushed. It would also wait for connections that have not sent a request.
+	ctx, cancel = context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	if p.http.Shutdown(ctx) != nil {
 		return p.http.Close()
 	}
 	return nil
+}
+
+// awaitRequests waits for the requests that are in flight now, but not for later ones.
+func (p *Port) awaitRequests(ctx context.Context) {
+	p.mu.Lock()
+	inFlight := p.inFlight
+	p.inFlight = new(sync.WaitGroup)
+	p.mu.Unlock()
+	wait(ctx, inFlight)
+}
+
+// wait is group.Wait, but returns early if ctx ends.
+func wait(ctx context.Context, group *sync.WaitGroup) {
+	done := make(chan struct{})
+	go func() {
+		group.Wait()
+		close(done)
+	}()
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
 }

@@ -113,7 +113,7 @@ func (n *Node) status(here, missing []string) (in bool, text string) {
 	case members == 1 && len(missing) > 0:
 		return true, fmt.Sprintf("You are in: 1 of %d members is online. Waiting for %s.", 1+len(missing), listNames(missing))
 	case members == 1:
-		return true, "You are in: your node runs."
+		return true, "You are in: your node runs." + n.ownNameNote()
 	case len(missing) > 0:
 		return true, fmt.Sprintf("You are in: %d of %d members are online. Offline: %s.", members, members+len(missing), listNames(missing))
 	default:

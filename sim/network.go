@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -121,6 +122,32 @@ func (p *Process) Dial(ctx context.Context, d *net.Dialer, address string) (net.
 	return p.call(ctx, to, netip.AddrPortFrom(ip, port))
 }
 
+// Lookup implements machine.Network.
+func (p *Process) Lookup(_ context.Context, name string) (addresses []netip.Addr, err error) {
+	w := p.host.world
+	w.mu.Lock()
+	for _, h := range w.names[name] {
+		addresses = append(addresses, h.address)
+	}
+	w.mu.Unlock()
+	if addresses != nil {
+		return addresses, nil
+	}
+	_, ip, err := p.host.resolve(name)
+	if err != nil {
+		return nil, err
+	}
+	return []netip.Addr{ip}, nil
+}
+
+// SetName makes a DNS name stand for some hosts. A host that dials the name reaches itself if it is one of them, and otherwise
+// the first.
+func (w *World) SetName(name string, hosts ...*Host) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.names[name] = hosts
+}
+
 // resolve finds the host with a name or an address. It is nil for an address that nobody has.
 func (h *Host) resolve(name string) (*Host, netip.Addr, error) {
 	h.world.mu.Lock()
@@ -131,6 +158,10 @@ func (h *Host) resolve(name string) (*Host, netip.Addr, error) {
 		return h, loopback, nil
 	case found != nil:
 		return found, found.address, nil
+	case slices.Contains(h.world.names[name], h):
+		return h, h.address, nil
+	case len(h.world.names[name]) > 0:
+		return h.world.names[name][0], h.world.names[name][0].address, nil
 	case notAnAddress != nil:
 		return nil, ip, &net.DNSError{Err: "no such host", Name: name, IsNotFound: true}
 	}

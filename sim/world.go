@@ -36,6 +36,7 @@ type World struct {
 	mu    sync.Mutex       // guards all hosts, lines and connections
 	hosts map[string]*Host // keyed by IP address; tunnel servers also by name
 	all   []*Host
+	names map[string][]*Host // see SetName
 	lines map[[2]*Host]*line
 }
 
@@ -63,7 +64,7 @@ func Run(t *testing.T, test func(*T)) {
 // queue, and synctest does not let one simulated world wake another.
 func RunAlone(t *testing.T, test func(*T)) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &World{t: t, hosts: map[string]*Host{}, lines: map[[2]*Host]*line{}}
+		w := &World{t: t, hosts: map[string]*Host{}, names: map[string][]*Host{}, lines: map[[2]*Host]*line{}}
 		t.TempDir() // registers the removal of all temporary folders first, so that it runs last, after w.end
 		t.Cleanup(w.end)
 		test(&T{t, w, w.NewHost("local").Start()})

@@ -60,9 +60,21 @@ func idOf(public ed25519.PublicKey) ID {
 	return ID(idEncoding.EncodeToString(sum[:20]))
 }
 
-// Password returns the password of this node's page. No other node knows it.
-func (k *Key) Password() string {
-	return base64.RawURLEncoding.EncodeToString(derive(k.private.Seed(), "caucus password", 16))
+// Password returns the node's password after it was rotated so many times. No other node knows it.
+func (k *Key) Password(rotations uint64) string {
+	purpose := "caucus password"
+	if rotations > 0 {
+		purpose += " " + strconv.FormatUint(rotations, 10)
+	}
+	return base64.RawURLEncoding.EncodeToString(derive(k.private.Seed(), purpose, 16))
+}
+
+// HashKey returns the secret for keyed hashes that the node stores. It never changes, and equals the first password.
+func (k *Key) HashKey() string { return k.Password(0) }
+
+// MetricsToken derives the read-only token for /metrics from a password. The token does not reveal the password.
+func MetricsToken(password string) string {
+	return base64.RawURLEncoding.EncodeToString(derive([]byte(password), "caucus metrics", 16))
 }
 
 // ForTunnel derives the node's key for SSH tunnel servers. It is stable, because some servers derive the public address

@@ -31,7 +31,10 @@ type Network interface {
 	Listen(address string) (net.Listener, error)
 	// Dial connects to host:port. It obeys the Timeout and the Control function of the dialer.
 	Dial(ctx context.Context, d *net.Dialer, address string) (net.Conn, error)
-	// Address returns the IPv4 address that teammates in the same network can use. It is loopback if there is no network.
+	// Lookup returns all addresses of a host name.
+	Lookup(ctx context.Context, name string) ([]netip.Addr, error)
+	// Address returns the address that teammates in the same network can use. It is IPv6 only if the machine has no IPv4
+	// address, and loopback if there is no network.
 	Address() netip.Addr
 	// Has reports whether an address belongs to this machine.
 	Has(netip.Addr) bool

@@ -25,8 +25,15 @@ func (system) Dial(ctx context.Context, d *net.Dialer, address string) (net.Conn
 	return d.DialContext(ctx, "tcp", address)
 }
 
+func (system) Lookup(ctx context.Context, name string) ([]netip.Addr, error) {
+	return net.DefaultResolver.LookupNetIP(ctx, "ip", name)
+}
+
 func (system) Address() netip.Addr {
-	ip, _ := NetworkCard()
+	ip, card := NetworkCard()
+	if card == nil {
+		ip, _ = bestAddress(netip.Addr.Is6, "[2001:db8::1]:9")
+	}
 	return ip
 }
 
@@ -40,10 +47,13 @@ var virtual = regexp.MustCompile(`(?i)^(tun|tap|utun|wg|ppp|zt|br-|docker|veth|v
 
 // NetworkCard returns the IPv4 address that teammates in the same network can use, and its interface. It prefers the
 // interface of the default route, unless that is a VPN. Without a network, it returns loopback and nil.
-func NetworkCard() (netip.Addr, *net.Interface) {
+func NetworkCard() (netip.Addr, *net.Interface) { return bestAddress(netip.Addr.Is4, "198.51.100.1:9") }
+
+// bestAddress is NetworkCard for one version of IP. faraway is an address of that version outside the local network.
+func bestAddress(isOfVersion func(netip.Addr) bool, faraway string) (netip.Addr, *net.Interface) {
 	best, card, maxPoints := netip.AddrFrom4([4]byte{127, 0, 0, 1}), (*net.Interface)(nil), 0
 	var defaultRoute netip.Addr
-	if c, err := net.Dial("udp4", "198.51.100.1:9"); err == nil { // finds the default route; a UDP dial sends nothing
+	if c, err := net.Dial("udp", faraway); err == nil { // finds the default route; a UDP dial sends nothing
 		defaultRoute = netip.MustParseAddrPort(c.LocalAddr().String()).Addr()
 		c.Close()
 	}
@@ -59,7 +69,7 @@ func NetworkCard() (netip.Addr, *net.Interface) {
 			if ip.IsPrivate() {
 				points++
 			}
-			if ip.Is4() && ip.IsGlobalUnicast() && points > maxPoints {
+			if isOfVersion(ip) && ip.IsGlobalUnicast() && points > maxPoints {
 				best, card, maxPoints = ip, &i.Interface, points
 			}
 		}

@@ -24,11 +24,12 @@ import (
 
 // Folder is the state folder of one node. Only one running node can use it.
 type Folder struct {
-	name atomic.Pointer[string] // atomic, so that Name need not wait for mu, which is held during disk writes
-	path string
-	disk Disk
-	lock *flock.Flock
-	key  *identity.Key
+	name     atomic.Pointer[string] // atomic, so that Name need not wait for mu, which is held during disk writes
+	password atomic.Pointer[string] // atomic for the same reason
+	path     string
+	disk     Disk
+	lock     *flock.Flock
+	key      *identity.Key
 
 	mu     sync.Mutex
 	secret secret
@@ -44,12 +45,14 @@ type secret struct {
 	Number uint64 `json:"number"`         // sequence number of the token; grows with each removal of a member
 	Format int    `json:"format"`         // format version of the whole folder; 0 in release 0.1.0
 	Made   int    `json:"made,omitempty"` // newestFormat of the program that created the folder; 0 before 0.3.0
+
+	Rotations uint64 `json:"rotations,omitempty"` // how often the password was replaced; since 0.8.0
 }
 
 const (
 	secretFile   = "secret.json"
 	folderFormat = 2 // the default format; needFormat raises it
-	newestFormat = 7
+	newestFormat = 8
 )
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
@@ -112,6 +115,7 @@ func (f *Folder) load() error {
 	if errors.Is(err, fs.ErrNotExist) {
 		f.key = identity.Generate()
 		f.secret.Key, f.secret.Made = f.key.Seed(), newestFormat
+		f.password.Store(new(f.key.Password(0)))
 		return f.SetToken(identity.NewToken(), 0)
 	}
 	if err == nil && f.secret.Format < folderFormat {
@@ -120,13 +124,20 @@ func (f *Folder) load() error {
 	return err
 }
 
-// Peek reads the key and the token of a state folder without locking it, so it works while the node runs.
-func Peek(path string) (*identity.Key, identity.Token, error) {
+// Secrets are what Peek reads.
+type Secrets struct {
+	Key      *identity.Key
+	Token    identity.Token
+	Password string
+}
+
+// Peek reads the secrets of a state folder without locking it, so it works while the node runs.
+func Peek(path string) (Secrets, error) {
 	f := &Folder{path: path}
 	if err := f.read(); err != nil {
-		return nil, identity.Token{}, err
+		return Secrets{}, err
 	}
-	return f.key, identity.Token(f.secret.Token), nil
+	return Secrets{f.key, identity.Token(f.secret.Token), f.Password()}, nil
 }
 
 func (f *Folder) read() error {
@@ -141,6 +152,7 @@ func (f *Folder) read() error {
 		return fmt.Errorf("a newer Caucus has written the folder %s: update this one", f.path)
 	}
 	f.key = identity.KeyFromSeed(f.secret.Key)
+	f.password.Store(new(f.key.Password(f.secret.Rotations)))
 	return nil
 }
 
@@ -156,6 +168,25 @@ func (f *Folder) Path(file string) string { return filepath.Join(f.path, file) }
 
 // Key returns the key of the node.
 func (f *Folder) Key() *identity.Key { return f.key }
+
+// Password returns the password of the node's web UI and API.
+func (f *Folder) Password() string { return *f.password.Load() }
+
+// RotatePassword replaces the password, unless saving fails. Releases before 0.8.0 then refuse the folder, since they would
+// accept the first password again.
+func (f *Folder) RotatePassword() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	before := f.secret
+	f.secret.Rotations, f.secret.Format = before.Rotations+1, max(before.Format, 8)
+	if err := f.save(); err != nil {
+		f.secret = before
+		_ = f.save() // replaces the content that would be retried
+		return err
+	}
+	f.password.Store(new(f.key.Password(f.secret.Rotations)))
+	return nil
+}
 
 // Token returns the team's token and its sequence number.
 func (f *Folder) Token() (identity.Token, uint64) {

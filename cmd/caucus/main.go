@@ -90,6 +90,9 @@ func run(ctx context.Context, args []string) int {
 	if e, ok := errors.AsType[*terminal.ExitError](err); ok {
 		code = e.Code
 	}
+	if _, isLogged := errors.AsType[terminal.LoggedError](err); isLogged {
+		return code
+	}
 	what := "Error:"
 	if code == terminal.ExitNotJoined {
 		what = "NOT joined:"

@@ -74,39 +74,6 @@ func showMembers(team api.Members) {
 	}
 }
 
-func inviteCommand(a *asker) *cobra.Command {
-	var password, page bool
-	cmd := &cobra.Command{
-		Use:   "invite",
-		Short: "Print the line that teammates paste to join",
-		Example: `  caucus invite
-  curl -H "Authorization: Bearer $(caucus invite --password)" localhost:5001/members`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if password || page {
-				c, err := a.client()
-				switch {
-				case err != nil:
-					return err
-				case page:
-					fmt.Println(c.URL + "/#password=" + c.Password)
-				default:
-					fmt.Println(c.Password)
-				}
-				return nil
-			}
-			return ask(cmd, a, getMembers, func(m api.Members) {
-				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
-					say("Note: %s", m.InvitationNote)
-				}
-			})
-		},
-	}
-	cmd.Flags().BoolVar(&password, "password", false, "print the password of the node instead, for programs")
-	cmd.Flags().BoolVar(&page, "page", false, "print the link to the page of the node instead, for your own browser")
-	return cmd
-}
-
 func removeCommand(a *asker) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{

@@ -90,6 +90,7 @@ var flagGroups = []struct{ title, flags string }{
 	{"Your table and its model", "as sheet ignore params for labels-from"},
 	{"A model that you have already", "model-file upstream llm llm-model llm-key-file feature-names label-names"},
 	{"The network", "listen public-url nearby allow-origin token-file"},
+	{"Running as a service", "log-format log-level drain-timeout metrics-token-file"},
 	{"More", ""},
 }
 

@@ -109,6 +109,16 @@ func (c *Client) Rounds(ctx context.Context) ([]Round, error) {
 	return call[[]Round](ctx, c, http.MethodGet, "/rounds", nil)
 }
 
+// Credentials returns the node's password and metrics token.
+func (c *Client) Credentials(ctx context.Context) (Credentials, error) {
+	return call[Credentials](ctx, c, http.MethodGet, "/credentials", nil)
+}
+
+// RotatePassword replaces the node's password. The client keeps the old one.
+func (c *Client) RotatePassword(ctx context.Context) (Credentials, error) {
+	return call[Credentials](ctx, c, http.MethodPost, "/credentials/rotate", nil)
+}
+
 // Remove shuts a member out of the cluster.
 func (c *Client) Remove(ctx context.Context, nameOrID string) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/remove", nil)

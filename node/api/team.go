@@ -120,3 +120,9 @@ func NewKind(members []Member) string {
 	}
 	return slices.MinFunc(good, func(a, b string) int { return uses[a] - uses[b] })
 }
+
+// Credentials are the bearer tokens that a node accepts.
+type Credentials struct {
+	Password     string `json:"password" description:"for all routes"`
+	MetricsToken string `json:"metrics_token" description:"only for GET /metrics"`
+}

@@ -264,3 +264,14 @@ func (r *Round) prepare(v *voter, given []ml.Row) bool {
 
 // Notes returns the warnings about the question and the team.
 func (r *Round) Notes() []string { return r.notes }
+
+// Failures yields the name and outcome of each member that was asked, and gave no vote. That includes abstentions, since an error
+// of a model server is one.
+func (r *Round) Failures(yield func(name, outcome string) bool) {
+	for _, v := range r.voters {
+		hasFailed := v.outcome == api.Error || v.outcome == api.Abstain || v.outcome == api.Timeout && !v.notNeeded
+		if hasFailed && !yield(v.Name, v.outcome) {
+			return
+		}
+	}
+}

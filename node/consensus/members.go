@@ -36,6 +36,9 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		if i > 0 && m.SharesTask() {
 			out.Notes = team.UpdateNotes(all[0].Profile, m.Profile)
 		}
+		if m.HasNamesake {
+			out.Notes = append(out.Notes, m.NamesakeNote())
+		}
 		for _, other := range all {
 			if other.Profile != nil && other.Credit[m.ID].Right != nil {
 				out.Measured++

@@ -22,6 +22,7 @@ type Access int
 const (
 	AlwaysOpen Access = iota + 1 // anyone, even with --members-only
 	Public                       // anyone; with --members-only, only a client with the password
+	Monitor                      // a client with the password or the read-only metrics token
 	Owner                        // a client with the password
 	LocalOwner                   // like Owner, but only from this machine, and only if the web page may change settings
 )
@@ -32,7 +33,8 @@ func (s *Server) authorize(access Access) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		switch {
 		case access == AlwaysOpen || access == Public: // guardMembersOnly has run already
-		case access != Owner && access != LocalOwner:
+		case access == Monitor && s.hasMetricsToken(c.Request):
+		case access != Monitor && access != Owner && access != LocalOwner:
 			sendProblem(c, problem(http.StatusForbidden, "this route has no access rule, so it is closed. Please report this"))
 		case !s.HasPassword(c.Request):
 			askForPassword(c, "this needs the password: on the machine of this node, run: caucus invite --password")
@@ -54,7 +56,8 @@ func (s *Server) guardMembersOnly(c *gin.Context) {
 	isPage := c.FullPath() == "" && web.Has(c.Request.URL.Path)
 	isOpen := func(r *Route) bool {
 		isWrongMethod := c.FullPath() == "" && r.path == c.Request.URL.Path // let it pass, so that Gin answers 405
-		return r.access == AlwaysOpen && (r.matches(c) || isWrongMethod)
+		isAllowed := r.access == AlwaysOpen || r.access == Monitor && s.hasMetricsToken(c.Request)
+		return isAllowed && (r.matches(c) || isWrongMethod)
 	}
 	if !isPage && !slices.ContainsFunc(s.routes, isOpen) {
 		askForPassword(c, "this node is for members only: join its team, and ask your own node")
@@ -67,9 +70,15 @@ func askForPassword(c *gin.Context, text string) {
 }
 
 // HasPassword reports whether a request has the node's password as its bearer token.
-func (s *Server) HasPassword(r *http.Request) bool {
+func (s *Server) HasPassword(r *http.Request) bool { return hasBearer(r, s.Password()) }
+
+func (s *Server) hasMetricsToken(r *http.Request) bool {
+	return hasBearer(r, s.currentCredentials().MetricsToken)
+}
+
+func hasBearer(r *http.Request, secret string) bool {
 	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(s.Password)) == 1
+	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(secret)) == 1
 }
 
 // allowOrigin adds CORS headers for the sites in Origins. It does not allow the Authorization header.

@@ -22,10 +22,11 @@ func TestAccessRules(t *testing.T) {
 		"always open":              {AlwaysOpen, true, 200, 200},
 		"public":                   {Public, false, 200, 200},
 		"public, members only":     {Public, true, 401, 200},
+		"monitor":                  {Monitor, true, 401, 200},
 		"owner":                    {Owner, false, 401, 200},
 		"owner on another machine": {LocalOwner, false, 401, 403},
 	} {
-		s := &Server{Password: "secret"}
+		s := &Server{Password: func() string { return "secret" }}
 		s.MembersOnly = c.membersOnly
 		s.Setup.Change = func(api.Settings, bool) error { return nil }
 		called := false

@@ -122,6 +122,9 @@ func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) err
 	s.CountSent(c, api.SentVotes, r.Rows.Len())
 	s.metrics.round(r)
 	s.Recent.Record(r)
+	if s.LogRound != nil {
+		s.LogRound(r)
+	}
 	if !r.IsUnlisted() {
 		for _, notify := range s.OnRound {
 			notify()

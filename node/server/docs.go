@@ -76,7 +76,7 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 			operation.Parameters = valueParameters(card)
 		}
 		describeReply(o, route.out)
-		if route.access >= Owner {
+		if route.access >= Monitor {
 			o.AddSecurity("password")
 		}
 		if err := r.AddOperation(o); err != nil {

@@ -75,8 +75,9 @@ func (s *Server) writeEvents(c *gin.Context, events <-chan string) {
 		out, flush = z, z.Flush
 	}
 	defer ClearReplyTimeout(c)
+	isOwner := s.HasPassword(c.Request)
 	const comment = ": still here\n\n"
-	for event := comment; ; {
+	for event := comment; isOwner == s.HasPassword(c.Request); { // rotating the password ends the streams that used it
 		_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Now().Add(replyTimeout)) // fails only for in-memory connections
 		if _, err := io.WriteString(out, event); err != nil || flush() != nil {
 			return

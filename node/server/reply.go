@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"runtime/debug"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -74,7 +75,8 @@ func internalError(err error) *api.Problem {
 
 var problem = api.NewProblem
 
+// crashed reports a panic. Gin's own report would have the URL's query, and so feature values.
 func (s *Server) crashed(c *gin.Context, reason any) {
-	s.Team.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason)
+	s.Team.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason, "stack", string(debug.Stack()))
 	sendProblem(c, problem(http.StatusInternalServerError, "this node made a mistake; its log says more"))
 }

@@ -107,7 +107,11 @@ func (s *Server) addCoreRoutes() {
 		"The settings of this node, or why they cannot be changed. This and the next routes work only on its own machine.")
 	s.Route("PATCH /settings", LocalOwner, s.changeSetup).Doc(api.Settings{}, api.Setup{},
 		"Start this node again with other settings. If it asks first, with status 409, send it again with ?confirm=true. It may ask twice.")
+	s.Route("GET /credentials", Owner, s.credentials).Doc(nil, api.Credentials{},
+		"The node's password, and its read-only token for /metrics.")
+	s.Route("POST /credentials/rotate", Owner, s.rotateCredentials).Doc(nil, api.Credentials{},
+		"Replace the password and the token derived from it. The node keeps its identity and its team.")
 	s.Route("GET /events", Owner, s.events)
 	s.Route("POST /events", Owner, s.events) // Cloudflare's quick tunnels buffer an event stream if it answers a GET
-	s.Route("GET /metrics", Owner, Wrap(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
+	s.Route("GET /metrics", Monitor, Wrap(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
 }

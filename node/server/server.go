@@ -24,14 +24,15 @@ import (
 
 // Server answers HTTP for one node.
 type Server struct {
-	Version  string
-	Password string   // identifies the owner
-	Origins  []string // other web sites that may ask (CORS), such as https://ana.github.io, or * for all
-	Port     int      // port for direct requests; tunnelled ones arrive at another, so they never pass as local
-	Team     *team.Team
-	Recent   *consensus.Recent
-	Sent     *privacy.Counter
-	Setup    Setup
+	Version      string
+	Password     func() string // returns the password that identifies the owner
+	Origins      []string      // other web sites that may ask (CORS), such as https://ana.github.io, or * for all
+	Port         int           // port for direct requests; tunnelled ones arrive at another, so they never pass as local
+	Team         *team.Team
+	Recent       *consensus.Recent
+	Sent         *privacy.Counter
+	Setup        Setup
+	MetricsToken string // replaces the token that is derived from the password
 	privacy.Switches
 	Hooks
 
@@ -41,6 +42,9 @@ type Server struct {
 	Sheet     func() api.Sheet
 	Ready     func() error // returns why the node is not ready yet
 	NotJoined func() bool  // reports whether the node has failed to join its team; may be nil
+
+	RotatePassword func() error
+	LogRound       func(*consensus.Round) // may be nil
 
 	routes       []*Route
 	metrics      *metrics
@@ -66,7 +70,7 @@ func (s *Server) Handler() http.Handler {
 	gin.SetMode(gin.ReleaseMode)
 	g := gin.New()
 	g.HandleMethodNotAllowed = true
-	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.guardMembersOnly, s.limit)
+	g.Use(s.metrics.count, gin.CustomRecoveryWithWriter(nil, s.crashed), s.allowOrigin, s.guardMembersOnly, s.limit)
 	s.addCoreRoutes()
 	s.addInference()
 	s.addDocs()

@@ -36,6 +36,7 @@ type Member struct {
 	CardPending  bool     // the member's current card has not arrived yet
 	restarted    bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
 	tableDigest  string   // Digest, or this node's if Match is SameIDs
+	HasNamesake  bool     // see findNamesakes
 	hasUnfitCopy bool     // Lent is nil because the copy has other columns or labels than the card
 }
 

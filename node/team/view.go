@@ -91,6 +91,7 @@ func Build(f Facts) *View {
 	v.Labels = mergeLabels(v.Members)
 	matchTables(v.Members, f.Trust)
 	addDoubts(v.Members, f.OwnExam.Doubts)
+	namesakes := findNamesakes(v.Members)
 	var outdated []string
 	for _, m := range v.Members {
 		if uses[m.Name] > 1 {
@@ -107,6 +108,10 @@ func Build(f Facts) *View {
 		if m.Online && m.Profile != nil && m.Format == 0 {
 			outdated = append(outdated, m.Name)
 		}
+	}
+	for _, m := range namesakes {
+		m.HasNamesake = true
+		v.Notes = append(v.Notes, m.Name+": "+m.NamesakeNote())
 	}
 	if outdated != nil {
 		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 does not tell what rows a member knows")

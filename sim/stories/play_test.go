@@ -172,8 +172,8 @@ func (p *person) token() string {
 
 // storedToken returns that of the state folder. A teammate may have changed it since the person was last seen.
 func (p *person) storedToken() string {
-	_, token, _ := state.Peek(filepath.Join(p.Home, "nodes", p.Name)) // the first time there is none
-	return token.String()
+	secrets, _ := state.Peek(filepath.Join(p.Home, "nodes", p.Name)) // the first time there is none
+	return secrets.Token.String()
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -73,6 +73,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 // privacy report shows what the node would really send.
 func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
+	d.Events, d.DrainTimeout, d.MetricsToken = h.events, h.service.DrainTimeout, h.metricsToken
 	d.Params = settings.Params
 	d.MinRows, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop
 	if d.Table != nil {

@@ -8,7 +8,7 @@
 // serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
 // hiddentest.go open its model and its test, and assemble.go puts them together. policy.go decides which copy of
 // the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the page.
-// child.go runs a notebook's node, and demo.go runs "caucus up".
+// child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.
 package host
 
 import (
@@ -17,6 +17,7 @@ import (
 
 	"caucus/cluster/machine"
 	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
 )
 
 // A Host starts nodes on one machine, and prints their status for the user.
@@ -29,6 +30,11 @@ type Host struct {
 	PageTunnel  string            // SSH tunnel service to use when the user makes the node public from the web page
 	OpenPage    func(link string) // if set, Serve calls it to open the node's page in a browser
 	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
+
+	// Serve sets these on its own copy of the Host; see service.go.
+	service      configs.Service
+	metricsToken string
+	events       *slog.Logger // nil without --log-format and --log-level
 }
 
 // lowerGCTarget collects garbage sooner until restore is called. With large tables this saves memory at little cost.

@@ -13,6 +13,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"time"
 
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
@@ -184,7 +185,7 @@ func (h *Host) StartFile(ctx context.Context, path string) (link string, stop fu
 		return "", nil, state.CannotWrite(os.TempDir(), err)
 	}
 	h.Machine.Home, h.Machine.Owner = root, "file"
-	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), DrainTimeout: time.Millisecond}
 	n, err := node.Start(ctx, h.assemble(draft{Config: config}, configs.Model{}))
 	if err != nil {
 		os.RemoveAll(root)

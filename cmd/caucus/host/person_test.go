@@ -145,9 +145,9 @@ func (p *person) address() string {
 }
 
 func (p *person) link() identity.Link {
-	_, token, err := state.Peek(p.folder())
+	secrets, err := state.Peek(p.folder())
 	p.check(err)
-	return identity.Link{URL: p.address(), Token: &token}
+	return identity.Link{URL: p.address(), Token: &secrets.Token}
 }
 
 func (p *person) path(name string) string { return filepath.Join(p.Home, name) }

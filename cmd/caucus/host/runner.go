@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -92,6 +93,9 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	if own.Table != nil {
 		p.label = own.Table.AnswerName
 	}
+	if own.Table != nil && len(own.Table.Notes) > 0 && h.service.LogFormat != "" {
+		h.logEvent(slog.LevelWarn, "the table has notes; start without --log-format to read them", "count", len(own.Table.Notes))
+	}
 	p.next.Name = p.config.ShownName()
 	p.config.DisplayName = p.next.Name // pin the name, so that rolling back to this plan also undoes a rename
 	p.config.RestartCommand = h.selected.Again(p.next.Name)
@@ -99,13 +103,14 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	return p, nil
 }
 
-// serve runs a node until ctx ends.
-func (h *runner) serve(ctx context.Context, first *plan) (err error) {
+// run runs a node until ctx ends.
+func (h *runner) run(ctx context.Context, first *plan) (err error) {
 	if h.port, err = node.OpenPort(first.config); err != nil {
 		return err
 	}
 	defer func() {
 		first.config.HiddenTest.Gate.Decide(false)
+		h.logEvent(slog.LevelInfo, "draining requests", "timeout", h.service.DrainTimeout.String())
 		if h.port.Close(); h.node != nil {
 			h.node.Close()
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 
 	"github.com/spf13/pflag"
@@ -58,12 +59,27 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	typed := configs.Typed(flags)
 	request := configs.Request{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, OnlyPrivacy: configs.OnlyPrivacy(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
 	request.Dropped = h.OpenPage != nil && flags.Changed("data")
+	var usage error
 	if request.Node != "" && flags.Changed("name") {
-		return terminal.UsageError("--node starts a node that you have, with its name. Leave out --name, or --node")
+		usage = errors.New("--node starts a node that you have, with its name. Leave out --name, or --node")
 	}
-	if err := configs.Load(flags); err != nil {
-		return terminal.WithCode(terminal.ExitUsage, err)
+	usage = cmp.Or(usage, configs.Load(flags))
+	if s.child { // the parent process reads this one's output
+		s.node.Service.LogFormat, s.node.Service.LogLevel = "", ""
 	}
+	h, err := h.asService(s.node.Service)
+	if err != nil {
+		return err
+	}
+	h.metricsToken, err = s.node.Service.MetricsToken()
+	if usage = cmp.Or(usage, err); usage != nil {
+		return h.logEnd(terminal.WithCode(terminal.ExitUsage, usage))
+	}
+	return h.logEnd(h.serve(ctx, s, flags, request, typed))
+}
+
+// serve chooses the node to start, and runs it. typed has the settings of the command line alone.
+func (h *Host) serve(ctx context.Context, s *Command, flags *pflag.FlagSet, request configs.Request, typed configs.Settings) error {
 	config, err := h.configure(&s.node)
 	if err != nil {
 		return err
@@ -88,6 +104,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, request, typed)
 	done()
 	if runs, ok := errors.AsType[resume.RunningError](err); ok && (h.OpenPage == nil || runs.Page != "") {
+		h.logEvent(slog.LevelWarn, "this node runs already in another process")
 		if h.OpenPage != nil {
 			h.OpenPage(runs.Page)
 		}
@@ -110,7 +127,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	if err != nil {
 		return err
 	}
-	return r.serve(ctx, first)
+	return r.run(ctx, first)
 }
 
 // checkLinks rejects a join link with a wrong token before the node starts. Otherwise the node would reconnect to its

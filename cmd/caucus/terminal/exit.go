@@ -23,3 +23,9 @@ func WithCode(code int, err error) error { return &ExitError{err, code} }
 func UsageError(format string, args ...any) error {
 	return WithCode(ExitUsage, fmt.Errorf(format, args...))
 }
+
+// A LoggedError has been reported in the log, and must not be printed again.
+type LoggedError struct{ Err error }
+
+func (e LoggedError) Error() string { return e.Err.Error() }
+func (e LoggedError) Unwrap() error { return e.Err }

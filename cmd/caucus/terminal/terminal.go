@@ -49,6 +49,17 @@ func (t Terminal) With(l Listener) *Terminal {
 	return &t
 }
 
+// Muted returns a copy of t that prints nothing, and the writer that t's messages went to. That writer has no queue, because
+// the queue adds a message of its own when it overflows.
+func (t Terminal) Muted() (*Terminal, io.Writer) {
+	w := t.Err
+	if queued, ok := w.(queuedWriter); ok {
+		w = queued.to
+	}
+	t.Out, t.Err = io.Discard, io.Discard
+	return &t, w
+}
+
 // Printf prints to t.Out, which is for results rather than messages.
 func (t *Terminal) Printf(format string, args ...any) { fmt.Fprintf(t.Out, format, args...) }
 

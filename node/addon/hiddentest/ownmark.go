@@ -60,7 +60,7 @@ func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
 	rank(board, "", false)
 	// The test's version is a hash of its answers. The node's password is hashed in too, or a member could guess the answers
 	// and check each guess against the digest.
-	test := digest(fmt.Appendln(nil, k.team.Folder.Key().Password(), k.test.board, k.test.version, k.test.order))
+	test := digest(fmt.Appendln(nil, k.team.Folder.Key().HashKey(), k.test.board, k.test.version, k.test.order))
 	return &api.Mark{Figure: board.Entries[0].Figure, Text: board.Entries[0].Text, Reason: r.Reason, Test: test}
 }
 

@@ -47,7 +47,7 @@ type Store struct {
 func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
 	s := &Store{
 		folder: folder, log: log, from: labelsFrom, announce: func(cluster.News) {}, changed: func() {},
-		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().Password()),
+		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().HashKey()),
 		others: map[identity.ID]*owner{}, teachers: map[string]identity.ID{},
 	}
 	if !slices.Contains(s.from, "me") {

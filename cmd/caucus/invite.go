@@ -1,0 +1,63 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"caucus/cmd/caucus/describe"
+	"caucus/node/api"
+)
+
+func inviteCommand(a *asker) *cobra.Command {
+	var password, page, metricsToken, rotate bool
+	cmd := &cobra.Command{
+		Use:   "invite",
+		Short: "Print the line that teammates paste to join",
+		Example: `  caucus invite
+  curl -H "Authorization: Bearer $(caucus invite --password)" localhost:5001/members`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case rotate:
+				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.RotatePassword(ctx) }, showRotated)
+			case metricsToken:
+				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.Credentials(ctx) },
+					func(c api.Credentials) { fmt.Println(clean(c.MetricsToken)) })
+			case password || page:
+				return printPassword(a, page)
+			}
+			return ask(cmd, a, getMembers, func(m api.Members) {
+				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
+					say("Note: %s", m.InvitationNote)
+				}
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&password, "password", false, "print the password of the node instead, for programs")
+	cmd.Flags().BoolVar(&page, "page", false, "print the link to the page of the node instead, for your own browser")
+	cmd.Flags().BoolVar(&metricsToken, "metrics-token", false, "print the read-only token for /metrics instead")
+	cmd.Flags().BoolVar(&rotate, "rotate-password", false, "replace the password and print the new one; the node keeps its identity and team")
+	cmd.MarkFlagsMutuallyExclusive("metrics-token", "rotate-password")
+	cmd.MarkFlagsMutuallyExclusive("metrics-token", "password")
+	return cmd
+}
+
+func printPassword(a *asker, asLink bool) error {
+	c, err := a.client()
+	switch {
+	case err != nil:
+		return err
+	case asLink:
+		fmt.Println(c.URL + "/#password=" + c.Password)
+	default:
+		fmt.Println(c.Password)
+	}
+	return nil
+}
+
+func showRotated(c api.Credentials) {
+	fmt.Println(clean(c.Password))
+	say("The old password and its metrics token are no longer valid. To reopen the web UI: %s invite --page", programName())
+}

@@ -1,0 +1,31 @@
+package node
+
+import (
+	"fmt"
+
+	"caucus/node/api"
+)
+
+// register lists this node among the machine's running nodes, where commands find its address and password.
+func (n *Node) register() error {
+	running := api.Running{Name: n.Name(), URL: n.url, Password: n.folder.Password(), Started: n.started}
+	forget, err := running.Save(n.machine)
+	if err == nil && n.port.unregister == nil {
+		n.port.unregister = forget
+	}
+	return err
+}
+
+// rotatePassword replaces the node's password and the metrics token that is derived from it. Its key and team stay the same.
+func (n *Node) rotatePassword() error {
+	n.rotating.Lock()
+	defer n.rotating.Unlock()
+	if err := n.folder.RotatePassword(); err != nil {
+		return fmt.Errorf("saving the new password: %w. The old one is still valid", err)
+	}
+	n.log.Info("password rotated") // on the console, a log record also makes the link to the web UI be printed again
+	if err := n.register(); err != nil {
+		return fmt.Errorf("the password is rotated, but commands cannot find the new one: %w. Restart the node", err)
+	}
+	return nil
+}

@@ -1,0 +1,25 @@
+package team
+
+import "slices"
+
+// findNamesakes returns the offline members whose lent copy votes beside a newer member of the same name. That happens when
+// somebody loses the state folder and joins again. A name does not prove a person, so such a copy keeps its vote.
+func findNamesakes(members []*Member) (older []*Member) {
+	for _, m := range members {
+		if m.Online || m.Copy == nil || m.Copy.Mailed || m.OtherTask != "" {
+			continue
+		}
+		isNewer := func(other *Member) bool {
+			return other.Name == m.Name && other.ID != m.ID && (other.Online || other.CopyTime.After(m.CopyTime))
+		}
+		if slices.ContainsFunc(members, isNewer) {
+			older = append(older, m)
+		}
+	}
+	return older
+}
+
+// NamesakeNote says what to do about a member with HasNamesake.
+func (m *Member) NamesakeNote() string {
+	return "its copy votes, and a newer member has the same name. If both are one person, run: caucus remove " + m.ID.Short()
+}
