@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -58,6 +59,37 @@ var ErrKilled = errors.New("the program was killed")
 // Serve runs "caucus serve" with args, after stopping any earlier run. It returns nil once the terminal shows the page's
 // link, or the program's error if it ends before that.
 func (l *Laptop) Serve(args ...string) error {
+	if err := l.start(args); err != nil {
+		return err
+	}
+	select {
+	case link := <-l.screen.page:
+		l.URL, l.Password = link[1], link[2]
+		return nil
+	case <-l.ended:
+		return l.err
+	}
+}
+
+// ServeUnattended is like Serve, for a node that prints no link. It finds the node as the caucus commands do.
+func (l *Laptop) ServeUnattended(args ...string) error {
+	if err := l.start(args); err != nil {
+		return err
+	}
+	for {
+		select {
+		case <-l.ended:
+			return l.err
+		case <-time.After(100 * time.Millisecond):
+		}
+		if running, _ := api.SavedRunning(l.Browser.Machine); len(running) > 0 {
+			l.URL, l.Password = running[0].URL, running[0].Password
+			return nil
+		}
+	}
+}
+
+func (l *Laptop) start(args []string) error {
 	l.Stop()
 	var command host.Command
 	flags, err := parse(command.Flags, args)
@@ -73,13 +105,7 @@ func (l *Laptop) Serve(args ...string) error {
 	ctx, interrupt := context.WithCancel(context.Background())
 	l.interrupt = interrupt
 	go l.run(func() error { return h.Serve(ctx, &command, flags) })
-	select {
-	case link := <-l.screen.page:
-		l.URL, l.Password = link[1], link[2]
-		return nil
-	case <-l.ended:
-		return l.err
-	}
+	return nil
 }
 
 func parse(declare func(*pflag.FlagSet), args []string) (*pflag.FlagSet, error) {
@@ -184,6 +210,20 @@ func (l *Laptop) Send(request string, body io.Reader, headers ...string) (status
 	defer got.Body.Close()
 	text, err := io.ReadAll(got.Body)
 	return got.StatusCode, string(text), err
+}
+
+// OpenEvents subscribes to the node's events, as the page does when it opens. The stream is empty if the node does not respond.
+func (l *Laptop) OpenEvents() io.ReadCloser {
+	r, err := http.NewRequest(http.MethodPost, l.URL+"/events", nil)
+	if err != nil {
+		return http.NoBody
+	}
+	r.Header.Set("Authorization", "Bearer "+l.Password)
+	got, err := l.Browser.Client().Do(r)
+	if err != nil {
+		return http.NoBody
+	}
+	return got.Body
 }
 
 // Call is Send with JSON in both directions. body may be nil. If the node refuses, the error is an *api.Problem.

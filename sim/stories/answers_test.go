@@ -34,7 +34,11 @@ func (s *story) consensus(p *person, colour string, here bool) (api.Consensus, b
 	if err != nil && p.Runs() {
 		s.broken("a question gets no answer", "%s: %v", p.Name, err)
 	}
-	if _, ok := s.members(p); !ok || err != nil || !p.hasTable() {
+	team, ok := s.members(p)
+	if ok && err == nil {
+		s.noteRound(p, answer, team, here || p.settings.isOn("here"))
+	}
+	if !ok || err != nil || !p.hasTable() {
 		return answer, false
 	}
 	for _, other := range s.people {

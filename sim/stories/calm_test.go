@@ -67,10 +67,7 @@ func (s *story) calm(*person, []string) {
 		p.crashAt(0)
 	}
 	if wasLong {
-		time.Sleep(31 * time.Second) // a question makes a node call the missing members at most once in 30 s
-		for _, p := range s.running() {
-			s.ask(p, nil)
-		}
+		s.checkReconnects()
 	}
 	time.Sleep(time.Minute)
 
@@ -79,6 +76,7 @@ func (s *story) calm(*person, []string) {
 		teams[p], _ = s.members(p)
 	}
 	s.checkMembers(teams)
+	s.checkRounds(teams)
 	for _, p := range s.running() {
 		s.checkLabelled(p)
 		s.checkMarks(p, true)
@@ -101,6 +99,38 @@ func (s *story) calm(*person, []string) {
 	s.checkAnswers(teams)
 }
 
+// checkReconnects lets each person ask or open the page. Within 10 s, her node must have all members whose address it can dial.
+func (s *story) checkReconnects() {
+	for _, p := range s.running() {
+		s.members(p) // updates p.token
+	}
+	for i, p := range s.running() {
+		deadline := time.Now().Add(10 * time.Second)
+		if (i+len(s.log))%2 == 0 {
+			s.ask(p, nil)
+		} else {
+			p.OpenEvents().Close()
+		}
+		for {
+			team, _ := s.members(p)
+			isMissing := func(other *person) bool { return s.canDial(p, other) && !slices.Contains(online(team), other.Name) }
+			if !slices.ContainsFunc(s.running(), isMissing) {
+				break
+			}
+			if time.Now().After(deadline) {
+				s.broken("a request or a page does not reconnect", "%s lists %v", p.Name, online(team))
+			}
+			time.Sleep(250 * time.Millisecond)
+		}
+	}
+}
+
+// canDial reports whether a's node has a working address of its teammate b.
+func (s *story) canDial(a, b *person) bool {
+	m, hasMet := s.meetings[[2]*person{a, b}]
+	return a.island == b.island && a.token() == b.token() && hasMet && m.token == a.token() && b.canBeCalled()
+}
+
 func online(team api.Members) (names []string) {
 	for _, m := range team.Members {
 		if m.State != api.Offline {
@@ -114,9 +144,8 @@ func online(team api.Members) (names []string) {
 // checkMembers checks that each node lists as online exactly those whom it can find, directly or through others.
 func (s *story) checkMembers(teams map[*person]api.Members) {
 	finds := func(a, b *person) bool {
-		m, hasMet := s.meetings[[2]*person{a, b}]
 		isConnected := slices.Contains(online(teams[a]), b.Name)
-		return a.island == b.island && a.token() == b.token() && (isConnected || hasMet && m.token == a.token() && b.canBeCalled())
+		return isConnected && a.island == b.island && a.token() == b.token() || s.canDial(a, b)
 	}
 	for _, p := range s.running() {
 		group, want := []*person{p}, []string{p.Name}

@@ -334,3 +334,27 @@ func TestAStudentAtHomeFindsHerTeacherAfterABreak(t *testing.T) {
 		ana types
 	`)
 }
+
+func TestRoundsSurviveAPartitionAndTheirAskers(t *testing.T) {
+	play(t, `
+		ana types data=shared
+		bo types join=ana data=shared
+		cy types join=ana data=shared
+		di types join=ana data=shared
+		all calm
+		cy moves-to 1
+		di moves-to 1
+		ana asks
+		cy asks
+		ana asks here
+		all wait 30s
+		bo asks
+		di rotates
+		di asks
+		ana is-killed
+		cy leaves
+		di moves-to 0
+		all calm
+		ana types
+	`)
+}

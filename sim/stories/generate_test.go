@@ -165,7 +165,7 @@ func (w *writer) changeTeam(who string) {
 
 func (w *writer) useTeam(who string) {
 	for range 1 + w.IntN(3) {
-		w.step(who, w.pick("asks", "asks here", "labels 2", "labels 5", "labels 11", "labels undo", "labels clear"))
+		w.step(who, w.pick("asks", "asks here", "labels 2", "labels 5", "labels 11", "labels undo", "labels clear", "asks", "rotates"))
 		if w.chance(0.4) {
 			w.step("all wait", w.delay())
 		}
@@ -215,6 +215,12 @@ func (w *writer) spoilNetwork(who string) {
 		w.step(who, "types")
 	default:
 		w.step(who, "moves-to", w.pick("0", "0", "1"))
+	}
+	if w.chance(0.5) { // a round that some miss, and whose asker may go before it has spread
+		asker := w.anybody()
+		w.step(asker, "asks")
+		w.step("all wait", w.pick("1ms", "400ms", "3s"))
+		w.step(asker, w.pick("asks", "stops", "is-killed"))
 	}
 }
 

@@ -47,6 +47,7 @@ type story struct {
 	hasMoved   bool                   // somebody has gone to another team, where the copies of the old one are not passed on
 	planted    int                    // counts the values that were planted in questions and labelled rows
 
+	rounds    []round
 	firstTags map[string]string // for the tag of each token that a removal has made, see teamOf
 }
 

@@ -3,11 +3,13 @@ package stories
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/sim"
@@ -28,6 +30,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	"types":      (*story).typeCommand,          // stops the node, and types "caucus serve" with some settings
 	"clicks":     whileRunning((*story).click),  // changes settings on the page
 	"renames":    whileRunning((*story).rename), // takes another name on the page, and then the old one
+	"rotates":    whileRunning((*story).rotatePassword),
 	"stops":      func(_ *story, p *person, _ []string) { p.Stop() },
 	"is-killed":  func(_ *story, p *person, _ []string) { p.Kill() },
 	"crashes-at": func(s *story, p *person, words []string) { p.crashAt(number(s, words[0])) }, // the nth next write
@@ -59,7 +62,7 @@ var verbs = map[string]func(s *story, p *person, words []string){
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
-	is-at-home|tunnels|renames|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
+	is-at-home|tunnels|renames|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| id=(id|none)| with=(none|PERSON)|
@@ -203,6 +206,22 @@ func (s *story) remove(p *person, words []string) {
 			m.token = p.token()
 			s.meetings[pair] = m
 		}
+	}
+}
+
+func (s *story) rotatePassword(p *person, _ []string) {
+	old := p.API()
+	now, err := old.RotatePassword(s.t.Context())
+	if err != nil {
+		s.note("refused: %v", err)
+		if secrets, err := state.Peek(filepath.Join(p.Home, "nodes", p.Name)); err == nil {
+			p.Password = secrets.Password
+		}
+		return
+	}
+	p.Password = now.Password
+	if _, err := old.Members(s.t.Context()); err == nil {
+		s.broken("an old password is still valid", "%s", p.Name)
 	}
 }
 
