@@ -1,6 +1,7 @@
 # Three nodes that find each other:  docker compose up
 # Ask any of them:                   curl 'localhost:5001/consensus?feature0=5.1&feature1=3.5&feature2=1.4&feature3=0.2'
 # Join a team instead:               CAUCUS_JOIN="https://ab12.ngrok-free.app/#join=TOKEN" docker compose up knn
+# A team of eight replicas:          docker compose build && docker compose up --scale replica=8 replica
 #
 # On a Mac, AirPlay uses port 5000:  RANDFOREST_PORT=5050 docker compose up
 name: caucus
@@ -43,8 +44,15 @@ services:
     ports: ["127.0.0.1:${SVM_PORT:-5002}:5002"]
     volumes: ["svm:/state", "shared:/shared"]
 
+  replica: # starts only if it is named
+    <<: *node
+    profiles: [replicas]
+    command: [serve, --config, /configs/replica.yaml]
+    ports: ["127.0.0.1::5001"] # "docker compose port replica 5001" shows one
+    volumes: [/state, "shared:/shared"]
+
 volumes:
   randforest:
   knn:
   svm:
-  shared: # holds the token that the three have in common
+  shared: # holds the token that the nodes have in common

@@ -80,6 +80,26 @@ func TestOldNodes(t *testing.T) {
 			answer(t, "ok 8/8", nodes...)
 			nodes[2].restart()
 			answer(t, "ok 8/8", nodes...)
+			current := nodes[slices.Index(versions, "new")]
+			shareARound(t, current, nodes...)
+			shareARound(t, nodes[len(nodes)-1], current)
+		})
+	}
+}
+
+// shareARound checks that a round of the asker reaches the receivers. It asks again until then, because of the rate limit.
+func shareARound(t *testing.T, asker *node, receivers ...*node) {
+	t.Helper()
+	var ids []string
+	for _, n := range receivers {
+		waitFor(t, n.machine.name+" has a round of "+asker.machine.name, func() bool {
+			rounds, _ := n.Rounds(t.Context())
+			if slices.ContainsFunc(rounds, func(r api.Round) bool { return slices.Contains(ids, r.ID) && len(r.Votes) == 8 && r.Label == "setosa" }) {
+				return true
+			}
+			reply, _ := asker.Consensus(t.Context(), flower, api.Options{Wait: "all"})
+			ids = append(ids, reply.Round)
+			return false
 		})
 	}
 }

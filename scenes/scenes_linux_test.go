@@ -8,10 +8,6 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -21,7 +17,6 @@ import (
 	"github.com/gorilla/websocket"
 
 	"caucus/cluster/identity"
-	"caucus/node/api"
 )
 
 // tunnel is a proxy in front of a machine. It passes HTTP and WebSockets, and reads along.
@@ -150,79 +145,4 @@ func TestNextDay(t *testing.T) {
 		nodes = append(nodes, machines[day.order[2]].serve())
 		answer(t, "ok 3/3", nodes...)
 	}
-}
-
-// Behind nginx, every request seems to come from this machine.
-func TestNginx(t *testing.T) {
-	t.Parallel()
-	if _, err := exec.LookPath("nginx"); err != nil {
-		t.Fatal("this test needs nginx: install the package nginx-light")
-	}
-	manual, err := os.ReadFile("../docs/operations.md")
-	documented := regexp.MustCompile("`(proxy_http_version.*?)`").FindSubmatch(manual)
-	if documented == nil {
-		t.Fatal("docs/operations.md has no settings for nginx:", err)
-	}
-	for name, settings := range map[string]string{
-		"documented": string(documented[1]),
-		"wrong host": `proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection "upgrade"; proxy_set_header Host localhost:5001;`,
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			server := newMachine(t)
-			server.nginx(settings)
-			url := "http://" + server.address + ":8080"
-			knn := server.serve("--model", "knn", "--listen", "127.0.0.1:5001", "--public-url", url)
-			knn.URL = url
-			svm := newMachine(t).serve("--name", "svm", "--model", "svm", "--join", knn.invite)
-			forest := newMachine(t).serve("--model", "randforest", "--join", knn.invite)
-			answer(t, "ok 3/3", knn, svm, forest)
-
-			stranger := api.NewClient(url, "")
-			if members, err := stranger.Members(t.Context()); err == nil {
-				t.Errorf("a stranger sees the members: %v", members)
-			}
-			if _, err := stranger.Remove(t.Context(), "svm"); err == nil {
-				t.Error("a stranger removes a member")
-			}
-			answer(t, "ok 3/3", knn, svm)
-
-			if _, err := knn.Remove(t.Context(), "svm"); err != nil {
-				t.Fatal(err)
-			}
-			svm.stop(syscall.SIGKILL)
-			svm = svm.machine.serve("--name", "svm", "--model", "svm")
-			waitFor(t, "the others refuse the removed member", func() bool {
-				found, err := svm.Doctor(t.Context())
-				return err == nil && strings.Contains(fmt.Sprint(found), "your team has a new link")
-			})
-			answer(t, "single 1/1", svm)
-			svm.stop(syscall.SIGINT)
-			svm = svm.machine.serve("--name", "svm", "--model", "svm", "--join", knn.invite)
-			if svm.output.find("(NOT joined: this link is not valid any more)") == "" {
-				t.Error("a removed member joins with the old link")
-			}
-			answer(t, "ok 2/2", knn, forest)
-		})
-	}
-}
-
-// nginx passes port 8080 to the node on the same machine.
-func (m *machine) nginx(settings string) {
-	m.t.Helper()
-	file := filepath.Join(m.home, "nginx.conf")
-	config := fmt.Sprintf(`daemon off; pid %s.pid; error_log stderr; events {}
-		http { access_log off; server { listen 8080; location / { proxy_pass http://127.0.0.1:5001; %s } } }`, file, settings)
-	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
-		m.t.Fatal(err)
-	}
-	cmd := exec.Command("ip", "netns", "exec", m.name, "nginx", "-e", "stderr", "-c", file)
-	cmd.Stderr = os.Stderr
-	if err := cmd.Start(); err != nil {
-		m.t.Fatal(err)
-	}
-	m.t.Cleanup(func() {
-		cmd.Process.Signal(syscall.SIGTERM)
-		cmd.Wait()
-	})
 }

@@ -21,7 +21,7 @@ func TestCompose(t *testing.T) {
 	ports := freePorts(t, "knn", "randforest", "svm")
 	environment := append(os.Environ(), "COMPOSE_PROJECT_NAME=caucus-scene",
 		"KNN_PORT="+ports["knn"], "RANDFOREST_PORT="+ports["randforest"], "SVM_PORT="+ports["svm"])
-	compose := func(args ...string) {
+	compose := func(args ...string) string {
 		t.Helper()
 		cmd := exec.Command("docker", append([]string{"compose"}, args...)...)
 		cmd.Env = environment
@@ -30,16 +30,18 @@ func TestCompose(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s", out)
 		}
+		return strings.TrimSpace(string(out))
 	}
-	compose("down", "--volumes", "--remove-orphans")
+	removeAll := func() { compose("--profile", "replicas", "down", "--volumes", "--remove-orphans") }
+	removeAll()
 	t.Cleanup(func() {
 		if t.Failed() {
-			cmd := exec.Command("docker", "compose", "logs", "--no-color", "--tail", "40")
+			cmd := exec.Command("docker", "compose", "--profile", "replicas", "logs", "--no-color", "--tail", "40")
 			cmd.Env = environment
 			out, _ := cmd.CombinedOutput()
 			t.Logf("%s", out)
 		}
-		compose("down", "--volumes", "--remove-orphans")
+		removeAll()
 	})
 	_ = exec.Command("docker", "image", "rm", "--force", "caucus:local").Run() // some versions fail if it is not there
 	if exec.Command("docker", "image", "inspect", "caucus:local").Run() == nil {
@@ -76,6 +78,15 @@ func TestCompose(t *testing.T) {
 	compose("up", "--wait", "--detach")
 	for service := range ports {
 		ask(service, api.StatusOK, 3)
+	}
+
+	compose("down")
+	const replicas = 8
+	compose("up", "--wait", "--detach", "--scale", "replica="+strconv.Itoa(replicas), "replica")
+	for i := 1; i <= replicas; i++ {
+		service := "replica-" + strconv.Itoa(i)
+		_, ports[service], _ = strings.Cut(compose("port", "--index", strconv.Itoa(i), "replica", "5001"), ":")
+		ask(service, api.StatusOK, replicas)
 	}
 }
 

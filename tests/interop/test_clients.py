@@ -28,8 +28,8 @@ PLANS = {"learner": {
 # Requests are not checked against the schema: the API accepts more forms than it lists, and rows must fit the model.
 CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
 
-# These could make the node call another address, or end its membership.
-EXCLUDED = ["PATCH /settings", "GET /doctor", "POST /leave"]
+# These could make the node call another address, end its membership, or change the password of this test.
+EXCLUDED = ["PATCH /settings", "GET /doctor", "POST /leave", "POST /credentials/rotate"]
 
 CONFIG = """
 [[operations]]

@@ -1,0 +1,61 @@
+package configs
+
+import (
+	"fmt"
+	"log/slog"
+	"os"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// Values of --log-format.
+const (
+	LogText = "text"
+	LogJSON = "json"
+)
+
+// Service has the settings for running a node unattended. They hold for the whole process, and are not saved.
+type Service struct {
+	LogFormat        string
+	LogLevel         string
+	DrainTimeout     time.Duration
+	MetricsTokenFile string
+}
+
+// Check validates the log format, the log level and the timeout.
+func (s Service) Check() error {
+	switch {
+	case s.LogFormat != "" && s.LogFormat != LogText && s.LogFormat != LogJSON:
+		return fmt.Errorf("--log-format %.40q: use text or json", s.LogFormat)
+	case s.LogLevel != "" && new(slog.Level).UnmarshalText([]byte(s.LogLevel)) != nil:
+		return fmt.Errorf("--log-level %.40q: use debug, info, warn or error", s.LogLevel)
+	case s.DrainTimeout <= 0:
+		return fmt.Errorf("--drain-timeout %v: it must be positive, such as 25s", s.DrainTimeout)
+	}
+	return nil
+}
+
+// Level returns the log level. The default is info.
+func (s Service) Level() (level slog.Level) {
+	_ = level.UnmarshalText([]byte(s.LogLevel)) // Check reports an invalid one
+	return level
+}
+
+var bearerToken = regexp.MustCompile(`^[\w.~+/=-]{16,256}$`)
+
+// MetricsToken returns the token of --metrics-token-file, or "" without that flag.
+func (s Service) MetricsToken() (string, error) {
+	if s.MetricsTokenFile == "" {
+		return "", nil
+	}
+	text, err := os.ReadFile(s.MetricsTokenFile)
+	if err != nil {
+		return "", fmt.Errorf("--metrics-token-file: %w", err)
+	}
+	token := strings.TrimSpace(string(text))
+	if !bearerToken.MatchString(token) {
+		return "", fmt.Errorf(`--metrics-token-file: %s must have one word of 16 to 256 characters, such as the output of "openssl rand -hex 16"`, s.MetricsTokenFile)
+	}
+	return token, nil
+}
