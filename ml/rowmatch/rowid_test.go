@@ -85,6 +85,10 @@ func TestASketchTellsTablesWithTheSameIDsApart(t *testing.T) {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
+	whole, replaced := tableOf(t, houses(1)).Sketch(0), tableOf(t, edited(houses(1), func(i int, h *house) { h.age = other[i].age })).Sketch(0)
+	if !whole.Matches(replaced) || !whole.Differs(replaced, "age") || whole.Differs(replaced, "area") {
+		t.Error("one replaced column must differ, and leave the rows matched")
+	}
 	if small := tableOf(t, houses(1)[:30]).Sketch(0); len(small.Target)+len(small.Columns) > 0 {
 		t.Errorf("30 rows are too few for a sketch: %v", small)
 	}

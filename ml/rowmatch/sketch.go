@@ -158,8 +158,10 @@ func (s Sketch) Matches(other Sketch) bool {
 
 // Differs reports whether the sketches show that a column has other values in the two tables.
 func (s Sketch) Differs(other Sketch, column string) bool {
+	const minBits = 32 // fewer can disagree because of some deleted rows
 	key := ml.ColumnKey(column)
-	return compareBits(s.Columns[key], other.Columns[key]).isLow()
+	g := compareBits(s.Columns[key], other.Columns[key])
+	return g.bits >= minBits && g.isLow()
 }
 
 // IsTooLarge reports whether s has more than NewSketch can produce.

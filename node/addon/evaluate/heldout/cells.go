@@ -27,8 +27,10 @@ func (h *Votes) HasCellsOf(m *team.Member) bool {
 		}
 	}
 	if m.Match == team.SameIDs {
+		own := h.team.Now().Self.Names // a notebook's card also has the nearly empty columns, which a teammate may have filled
 		return !slices.ContainsFunc(used, func(name string) bool {
-			return ml.FindName(ml.Names(h.Table.Columns), name) < 0 || h.RowIDs.Table.Differs(m.RowIDs.Table, name)
+			isKnown := own.Has(name) || ml.FindName(ml.Names(h.Table.Columns), name) >= 0
+			return !isKnown || h.RowIDs.Table.Differs(m.RowIDs.Table, name)
 		})
 	}
 	return m.LeakCheck.Cells != "" && m.LeakCheck.Cells == h.digestOfColumns(m.ID, used)
