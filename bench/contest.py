@@ -2,8 +2,8 @@
 
 Run: python3 bench/contest.py FOLDER [--without-id]     (`make contest TABLES=FOLDER` does it, too)
 
-FOLDER has NAME.number.csv or NAME.labels.csv, optionally gzipped, with the target in the column "answer". Each table gets
-ids that count from 1 in both train and test, a date, and gaps in a tenth of one column. It needs the package caucus.
+FOLDER has NAME.number.csv or NAME.labels.csv, optionally gzipped, with the target in the column "answer".
+Each table gets ids that count from 1 in both train and test, a date, and gaps in a tenth of one column.
 """
 import contextlib
 import io

@@ -46,7 +46,7 @@ func TargetIDError(column string) error {
 
 // DroppedIDError says that the id column is a dropped one.
 func DroppedIDError(column string) error {
-	return fmt.Errorf("%s is dropped, so it cannot be the id: teammates could confirm its values. Take it out of --drop, or leave out --id", column)
+	return fmt.Errorf("%s is dropped, so it cannot be the id: teammates could confirm its values. Keep the column, or leave out --id", column)
 }
 
 // SetIDs sets t.IDs from the cells of the id column, one per row. It fails if that column cannot identify most rows. If

@@ -14,7 +14,7 @@ WHOLE_NUMBER = re.compile(r"^(-?)0*(\d+)(?:\.0*)?$")
 
 
 def find_ids(table: Any, name: str) -> list[str] | None:
-    """Return the ids in the column or index level of that name, or None if the table has neither. A missing id is ""."""
+    """Return the ids in the column or index level of that name, or None without either. A missing id is ""."""
     if is_frame(table) and name in column_names(table):
         cells = as_list(table[name])
     elif library_of(table) == "pandas" and name in table.index.names:

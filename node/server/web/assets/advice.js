@@ -83,6 +83,9 @@ export const catalogue = [
   [/Name another one in (--public-url)/, "Name another one in a terminal, with $1"],
   [/(name one with a free port): (--public-url)/, "$1 in a terminal: $2"],
   [/Name fewer with (--ignore)/, "Name fewer in a terminal, with $1"],
+  [/(sets?) (--id)\b/, "$1 an id column in a terminal, with $2"],
+  [/Name another column with (--id)/, "Name another column in a terminal, with $1"],
+  [/leave out (--id)$/, "start your node in a terminal with $1="],
   [/name them with (--label-names)/, "name them in a terminal, with $1"],
 ];
 
