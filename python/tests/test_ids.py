@@ -80,6 +80,9 @@ def test_a_mailed_file_votes_only_on_its_own_rows(share: Share) -> None:
         assert numpy.abs(predictions - expected).mean() < 0.2 and "bo" not in notes
     assert ask(ana, TEST[7:8])[0] == pytest.approx(predictions[7])
 
+    for area in TRAIN.area[0], 0.5:  # the reply must not confirm one cell of a training row
+        assert ana.ask("/consensus", {"features": {"Id": 1, "area": area}})["counted"] == 2
+
     for rows, note in [
         (TRAIN[:3].drop(columns="price"), "training rows"),
         (houses(2).drop(columns="price"), "another table"),

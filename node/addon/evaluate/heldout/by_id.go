@@ -115,14 +115,13 @@ func fitCard(votes []ml.Prediction, m *team.Member) bool {
 	return !slices.ContainsFunc(votes, func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 })
 }
 
-// isTrainingRow implements team.IsTrainingRow: the row with the same id must be equal in all features.
+// isTrainingRow implements team.IsTrainingRow: the row with the same id must be equal in all features. If only the
+// asked ones were compared, a missing vote would let anybody guess a training row cell by cell.
 func (h *Votes) isTrainingRow(asked question.Rows, ids []string) []bool {
 	columns := h.Table.Columns
-	var compared []int
-	for j, c := range columns {
-		if asked.Has(c.Name) {
-			compared = append(compared, j)
-		}
+	compared := make([]int, len(columns))
+	for j := range compared {
+		compared[j] = j
 	}
 	found := make([]bool, len(ids))
 	for i, cells := range asked.For(ml.Card{Columns: columns}, question.NamesOf(columns)) {
