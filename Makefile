@@ -90,8 +90,8 @@ lint-page: ## check the JavaScript of the page; needs eslint and tsc, as in .ci/
 joint: ## measure joint answers of people whose rows differ, with the tables of a folder: make joint TABLES=FOLDER [FOR=anyone] [LEND=1]
 	go run ./bench/joint -for=$(FOR) -lend=$(or $(LEND),0) $(TABLES)
 
-owners: ## measure whether owners of rows are better off together than alone: make owners TABLES=FOLDER [LEND=1] [MAIL=1] [ROWS=30] [ALIKE=1]
-	go run ./bench/owners -lend=$(or $(LEND),0) -mail=$(or $(MAIL),0) -rows=$(or $(ROWS),300) -alike=$(or $(ALIKE),0) $(TABLES)
+owners: ## measure whether owners of rows are better off together than alone: make owners TABLES=FOLDER [LEND=1] [MAIL=1] [ROWS=30] [ALIKE=1] [SWAP=1]
+	go run ./bench/owners -lend=$(or $(LEND),0) -mail=$(or $(MAIL),0) -rows=$(or $(ROWS),300) -alike=$(or $(ALIKE),0) -swap=$(or $(SWAP),0) $(TABLES)
 
 contest: build ## compare a team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
 	PYTHONPATH=python CAUCUS_BIN="$(CURDIR)/bin/caucus" python3 bench/contest.py $(TABLES) $(if $(WITHOUT_ID),--without-id)
