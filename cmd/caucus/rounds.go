@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"slices"
@@ -78,7 +77,7 @@ func followRounds(ctx context.Context, a *asker) error {
 			case !a.json:
 				printFollowed(roundCells(r))
 			default:
-				if err := json.NewEncoder(os.Stdout).Encode(r); err != nil {
+				if err := printJSON(r); err != nil {
 					return err
 				}
 			}
