@@ -40,6 +40,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -80,22 +81,23 @@ type Config struct {
 
 // Cluster is this node's view of the cluster.
 type Cluster struct {
-	config   Config
-	self     identity.ID
-	sessions *session.Manager
-	pending  pendingConns
-	gate     Gate
-	gossip   *gossip.Transport
-	list     *memberlist.Memberlist
-	records  *replog.Log
-	started  time.Time
-	released chan struct{}   // closed by Release; see Config.Held
-	ctx      context.Context // cancelled by Close
-	cancel   context.CancelFunc
-	running  sync.WaitGroup
-	tokenMu  sync.Mutex        // held while the token changes
-	saveMu   sync.Mutex        // guards saved
-	saved    map[string]string // last content written to each state file, by file name
+	config    Config
+	self      identity.ID
+	sessions  *session.Manager
+	pending   pendingConns
+	gate      Gate
+	gossip    *gossip.Transport
+	list      *memberlist.Memberlist
+	records   *replog.Log
+	started   time.Time
+	released  chan struct{}   // closed by Release; see Config.Held
+	ctx       context.Context // cancelled by Close
+	cancel    context.CancelFunc
+	running   sync.WaitGroup
+	answering atomic.Int32      // members' requests in progress on a Drained topic
+	tokenMu   sync.Mutex        // held while the token changes
+	saveMu    sync.Mutex        // guards saved
+	saved     map[string]string // last content written to each state file, by file name
 
 	mu sync.Mutex // guards roster; no callback runs while it is held
 	roster
@@ -202,6 +204,10 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have [
 // Handle registers the handler for other members' requests on a topic. Call it before Start.
 func (c *Cluster) Handle(topic Topic, h session.Handler) {
 	c.sessions.Handle(topic.Name, func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
+		if topic.Drained {
+			c.answering.Add(1)
+			defer c.answering.Add(-1)
+		}
 		body, err := h(ctx, from, question)
 		if err != nil {
 			return nil, err
@@ -267,10 +273,21 @@ func (c *Cluster) Link() identity.Link {
 // url returns the URL at which other members can dial this node.
 func (c *Cluster) url() string { return cmp.Or(c.config.Public(), c.config.Local()) }
 
-// Close hands the newest records to a peer, says goodbye, and ends all sessions.
-func (c *Cluster) Close() error {
+// Close is Shutdown without waiting for members' requests.
+func (c *Cluster) Close() error { return c.Shutdown(time.Now()) }
+
+// Shutdown hands the newest records to a peer, and says goodbye, so that the members stop asking. It then finishes their
+// requests on Drained topics until the deadline, and ends all sessions. It takes at most 2 s longer than that.
+func (c *Cluster) Shutdown(deadline time.Time) error {
 	c.handOverRecords()
 	c.sayBye("")
+	if c.answering.Load() > 0 && time.Now().Before(deadline) {
+		for c.answering.Load() > 0 && time.Now().Before(deadline) {
+			time.Sleep(10 * time.Millisecond)
+		}
+		time.Sleep(10 * time.Millisecond) // the last reply is queued just after its handler has returned
+		c.sayBye("")                      // this round trip shows that the replies before it have arrived
+	}
 	return c.stop()
 }
 

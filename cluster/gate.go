@@ -12,6 +12,7 @@ import (
 type Topic struct {
 	Name             string // a short word such as "vote"
 	Question, Answer Content
+	Drained          bool // a node that shuts down finishes these requests first
 }
 
 // A Content returns which kind of data a message body carries, and how many items. The Gate defines the kinds.

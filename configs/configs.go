@@ -99,6 +99,9 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	if err := tunnel.Check(c.Tunnel); err != nil && c.Tunnel != "" {
 		return c, fmt.Errorf("--tunnel: %w", err)
 	}
+	if n.Service.DrainTimeout < 0 {
+		return c, fmt.Errorf("--drain-timeout %v: it cannot be negative. Use a duration such as 25s", n.Service.DrainTimeout)
+	}
 	c.Listen = withColon(c.Listen)
 	if c.PublicURL != "" {
 		if !strings.Contains(c.PublicURL, ":") { // a bare host name is taken to be a tunnel, which uses https

@@ -23,22 +23,20 @@ type Service struct {
 	MetricsTokenFile string
 }
 
-// Check validates the log format, the log level and the timeout.
-func (s Service) Check() error {
+// CheckLog validates the log format and the log level.
+func (s Service) CheckLog() error {
 	switch {
 	case s.LogFormat != "" && s.LogFormat != LogText && s.LogFormat != LogJSON:
 		return fmt.Errorf("--log-format %.40q: use text or json", s.LogFormat)
 	case s.LogLevel != "" && new(slog.Level).UnmarshalText([]byte(s.LogLevel)) != nil:
 		return fmt.Errorf("--log-level %.40q: use debug, info, warn or error", s.LogLevel)
-	case s.DrainTimeout <= 0:
-		return fmt.Errorf("--drain-timeout %v: it must be positive, such as 25s", s.DrainTimeout)
 	}
 	return nil
 }
 
 // Level returns the log level. The default is info.
 func (s Service) Level() (level slog.Level) {
-	_ = level.UnmarshalText([]byte(s.LogLevel)) // Check reports an invalid one
+	_ = level.UnmarshalText([]byte(s.LogLevel)) // CheckLog reports an invalid one
 	return level
 }
 

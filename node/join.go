@@ -82,6 +82,10 @@ func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems 
 			n.setOwnName(serviceName(link))
 			continue
 		}
+		if n.hasTokenFile && errors.Is(err, session.ErrToken) {
+			problems = errors.Join(problems, advice{"the node at " + link.URL + " has another token. " + renewTokenFile, err})
+			continue
+		}
 		problems = errors.Join(problems, advise(n.machine, n.folder, link, err))
 	}
 	n.cluster.Release()
@@ -218,6 +222,8 @@ func (a advice) Unwrap() error { return a.error }
 const KeepsTrying = " This node keeps trying."
 
 var errFull = advice{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, session.ErrFull}
+
+const renewTokenFile = `Removing a member changes the team's token. "caucus invite" prints it there, after #join=: write it into the --token-file.`
 
 const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
 

@@ -41,12 +41,13 @@ type Node struct {
 	switches     privacy.Switches
 	privacyFlags string // flags that the invitation passes on to teammates
 
-	started time.Time
-	links   []identity.Link // the links to join by
-	joined  chan error      // receives the result of the first attempt to join
-	mu      sync.Mutex      // guards joinErr and ownName
-	joinErr error           // why the node has not joined yet
-	ownName string          // a host name in the links that led only to this node itself
+	started      time.Time
+	links        []identity.Link // the links to join by
+	hasTokenFile bool            // the team's token comes from --token-file
+	joined       chan error      // receives the result of the first attempt to join
+	mu           sync.Mutex      // guards joinErr and ownName
+	joinErr      error           // why the node has not joined yet
+	ownName      string          // a host name in the links that led only to this node itself
 
 	rotating sync.Mutex // held while the password changes
 
@@ -59,6 +60,7 @@ type Node struct {
 func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), links: c.Join, joined: make(chan error, 1)}
+	n.hasTokenFile = c.Token != nil
 	n.switches, n.privacyFlags, n.addOns = c.Switches, c.privacyFlags(), noAddOns
 	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs
 	defer func() {
@@ -141,7 +143,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	}
 	n.sent = privacy.OpenCounter(n.cluster, n.folder)
 	n.onClose(n.sent.Save)
-	n.onClose(n.cluster.Close)
+	n.onClose(func() error { return n.cluster.Shutdown(n.port.drainDeadline) })
 	n.countSentRows(c.Model)
 	n.public.cluster.Store(n.cluster)
 
@@ -173,11 +175,11 @@ func (n *Node) serve(c Config, s *server.Server) error {
 	if c.Events != nil {
 		s.LogRound = n.logEvents(c.Events)
 	}
-	n.port.begin(s.Handler())
+	n.port.begin(n.awaitingTeammates(s.Handler()))
 	if c.Port == nil {
 		n.onClose(n.port.Close)
 	} else {
-		n.onClose(n.port.release)
+		n.onClose(n.releasePort)
 	}
 	return nil
 }

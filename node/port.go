@@ -5,18 +5,24 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"strings"
 	"sync"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/node/server"
 )
 
 // DefaultDrainTimeout is how long a node that stops waits for its requests. Leaving the cluster takes up to 2 s more, and
 // Docker kills a container after 10 s.
 const DefaultDrainTimeout = 7 * time.Second
+
+// noticePeriod is the longest time that a draining port stays open. If it were longer, a request accepted at its end would have
+// little time left.
+const noticePeriod = time.Second
 
 // lastCallPeriod is how long open connections may still send a request after the listener has closed. A request that is on
 // its way cannot be told from an idle connection.
@@ -31,10 +37,15 @@ type Port struct {
 	drainTimeout time.Duration
 	stopping     context.Context // cancelled when Close begins
 	stop         context.CancelFunc
+	events       *slog.Logger
+
+	// The node that stops sets these, and only the goroutine that starts and stops nodes uses them.
+	drainDeadline time.Time     // end of the latest drain, by which the node must also have sent its last votes
+	teammates     []identity.ID // who was online before a restart
 
 	mu       sync.Mutex
 	turn     *turn
-	inFlight *sync.WaitGroup // the requests that Close waits for; see awaitRequests
+	inFlight *sync.WaitGroup // the requests that Close waits for; see takeInFlight
 }
 
 // A turn is one run of a node on a Port. Each restart begins a new turn.
@@ -63,7 +74,7 @@ func OpenPort(c Config) (*Port, error) {
 	}
 	p := &Port{
 		listener: listener, failed: make(chan error, 1), drainTimeout: cmp.Or(c.DrainTimeout, DefaultDrainTimeout),
-		turn: newTurn(), inFlight: new(sync.WaitGroup),
+		events: cmp.Or(c.Events, slog.New(slog.DiscardHandler)), turn: newTurn(), inFlight: new(sync.WaitGroup),
 	}
 	p.stopping, p.stop = context.WithCancel(context.Background())
 	p.http = server.NewHTTP(http.HandlerFunc(p.answer))
@@ -142,24 +153,39 @@ func (p *Port) begin(handler http.Handler) {
 }
 
 // release ends the turn once its requests are done, or after the drain timeout. New requests wait for the next turn.
-func (p *Port) release() error {
+func (p *Port) release() {
 	p.mu.Lock()
 	t := p.turn
 	p.turn = newTurn()
 	p.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), p.drainTimeout)
-	defer cancel()
-	if !p.isStopping() { // Close has drained the port already
-		wait(ctx, &t.inFlight)
+	defer t.end()
+	if p.isStopping() { // Close has drained the port already
+		return
 	}
-	t.end()
-	return nil
+	ctx, cancel := p.beginDrain()
+	defer cancel()
+	p.drain(ctx, &t.inFlight)
+}
+
+func (p *Port) beginDrain() (context.Context, context.CancelFunc) {
+	p.drainDeadline = time.Now().Add(p.drainTimeout)
+	return context.WithDeadline(context.Background(), p.drainDeadline)
+}
+
+// drain waits for requests until ctx ends.
+func (p *Port) drain(ctx context.Context, requests ...*sync.WaitGroup) {
+	for _, group := range requests {
+		wait(ctx, group)
+	}
+	if ctx.Err() != nil {
+		p.events.Warn("drain timeout exceeded; cutting off the remaining requests", "timeout", p.drainTimeout.String())
+	}
 }
 
 // Close drains and closes the port. Call it before closing the cluster, so that the last requests still get all votes.
 //
-// First /readyz fails, while the requests in flight finish and new ones are still served. Then the listener closes, and those
-// new ones finish. Requests that outlast the drain timeout are cut off.
+// First /readyz fails, while new requests are still served: until those in flight are done, or for noticePeriod. Then the
+// listener closes, and all requests finish. Those that outlast the drain timeout are cut off.
 func (p *Port) Close() error {
 	if p.isStopping() {
 		return nil
@@ -167,17 +193,20 @@ func (p *Port) Close() error {
 	if p.unregister != nil { // do this before freeing the port: the next node on it registers under the same file name
 		p.unregister()
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), p.drainTimeout)
+	ctx, cancel := p.beginDrain()
 	defer cancel()
 	p.stop()
-	p.awaitRequests(ctx)
+	early := p.takeInFlight()
+	notice, endNotice := context.WithTimeout(ctx, min(noticePeriod, p.drainTimeout/4))
+	defer endNotice()
+	wait(notice, early)
 	p.listener.Close()
 	select {
 	case <-time.After(lastCallPeriod):
 	case <-ctx.Done():
 	}
 	p.http.SetKeepAlivesEnabled(false) // closes the idle connections
-	p.awaitRequests(ctx)
+	p.drain(ctx, early, p.takeInFlight())
 
 	// Shutdown lets the last replies be flushed. It would also wait for connections that have not sent a request.
 	ctx, cancel = context.WithTimeout(ctx, time.Second)
@@ -188,13 +217,13 @@ func (p *Port) Close() error {
 	return nil
 }
 
-// awaitRequests waits for the requests that are in flight now, but not for later ones.
-func (p *Port) awaitRequests(ctx context.Context) {
+// takeInFlight returns the requests that have come since the last call. Later ones are not added to the result.
+func (p *Port) takeInFlight() *sync.WaitGroup {
 	p.mu.Lock()
+	defer p.mu.Unlock()
 	inFlight := p.inFlight
 	p.inFlight = new(sync.WaitGroup)
-	p.mu.Unlock()
-	wait(ctx, inFlight)
+	return inFlight
 }
 
 // wait is group.Wait, but returns early if ctx ends.

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+	"sync"
 	"time"
 
 	"caucus/cluster"
@@ -86,6 +87,7 @@ func (n *Node) followSeeds(ctx context.Context, links []identity.Link) {
 	token, _ := n.folder.Token()
 	settled := time.Now().Add(settlingTime)
 	joined := map[string]bool{} // by URL, since this node was last alone
+	var warn sync.Once
 	for {
 		select {
 		case <-ctx.Done():
@@ -103,7 +105,11 @@ func (n *Node) followSeeds(ctx context.Context, links []identity.Link) {
 		for _, seed := range n.seeds(ctx, links) {
 			hasURL := func(m cluster.Member) bool { return m.Online && m.URL == seed.URL }
 			if !joined[seed.URL] && !slices.ContainsFunc(n.cluster.Members(), hasURL) {
-				joined[seed.URL] = isAccepted(n.cluster.Join(ctx, seed))
+				err := n.cluster.Join(ctx, seed)
+				joined[seed.URL] = isAccepted(err)
+				if errors.Is(err, session.ErrToken) && n.hasTokenFile {
+					warn.Do(func() { n.log.Warn("a node behind --join has another token. "+renewTokenFile, "url", seed.URL) })
+				}
 			}
 		}
 	}

@@ -16,6 +16,7 @@ const (
 )
 
 const (
+	pushFanout      = 3         // as many as memberlist gossips to at once
 	maxAnnouncedIDs = 16        // in one announcement; older records of the same batch are left to repair
 	maxQueued       = 64        // announcements; as many fit into one of memberlist's packets
 	maxFetching     = Capacity  // records that are being fetched at once
@@ -117,12 +118,19 @@ func (l *Log) reply(peer identity.ID, isWanted func(*Record) bool) ([]byte, erro
 	return l.config.Network.Filter(peer, true, encodeBatch(records), len(records))
 }
 
-// push sends this node's new record to the peers that gossip would miss.
+// push sends this node's new record to its first successors, and to the peers that gossip would miss. So the record survives a
+// crash of its author, and a small team has it at once, even if gossip goes mostly to releases that cannot use it.
 func (l *Log) push(r *Record) {
 	network, batch := l.config.Network, encodeBatch([]*Record{r})
-	toAll := network.IsMetered(l.self)
-	for _, peer := range network.Peers() {
-		if !r.isFor(hashID([]byte(peer))) || !toAll && !network.IsMetered(peer) {
+	toAll, successors := network.IsMetered(l.self), 0
+	for _, peer := range l.ring() {
+		switch {
+		case !r.isFor(hashID([]byte(peer))):
+			continue
+		case toAll || network.IsMetered(peer):
+		case successors < pushFanout:
+			successors++
+		default:
 			continue
 		}
 		if body, err := network.Filter(peer, false, batch, 1); err == nil {
@@ -131,8 +139,10 @@ func (l *Log) push(r *Record) {
 	}
 }
 
-// onPush adds pushed records without announcing them: their author takes care of the other members.
 func (l *Log) onPush(_ context.Context, from identity.ID, batch []byte) ([]byte, error) {
-	l.receive(from, batch)
+	added := l.receive(from, batch)
+	if !l.config.Network.IsMetered(from) { // a metered author has pushed to all
+		l.announce(added)
+	}
 	return nil, nil
 }

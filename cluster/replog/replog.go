@@ -2,10 +2,11 @@
 //
 // A record names its audience, and is passed only to those members. It reaches them in three ways:
 //
-//  1. Gossip (gossip.go). The ID of a new record goes into memberlist's broadcast queue. A member that hears an unknown ID
-//     fetches the record from the announcer, and then announces it too. Only IDs are gossiped, because memberlist sends each
-//     message several times, and to receivers that the sender cannot choose.
-//  2. Push (gossip.go). Metered members do not gossip, so the author sends them the record. A metered author sends it to all.
+//  1. Push (gossip.go). The author sends it to three peers, and to metered members, which do not gossip. A metered author sends
+//     it to all.
+//  2. Gossip (gossip.go). Whoever has a new record puts its ID into memberlist's broadcast queue. A member that hears an unknown
+//     ID fetches the record from the announcer. Only IDs are gossiped, because memberlist sends each message several times,
+//     and to receivers that the sender cannot choose.
 //  3. Repair (repair.go). A node offers a peer the digest of the records that both may have, and the peer pulls what it lacks.
 //     That happens when a session opens, once after a burst of records, and when memberlist's push/pull shows a difference.
 //

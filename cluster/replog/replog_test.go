@@ -148,7 +148,9 @@ func (r *replica) gossipTo(other *replica) {
 func TestAnAnnouncedRecordIsFetchedOnceAndPassedOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		team := newTeam(t, 3)
+		team[0].setOffline(true) // so that it cannot push
 		team[0].append("the payload")
+		team[0].setOffline(false)
 		if queued := team[0].GetBroadcasts(0, 4000); len(queued) != 1 || bytes.Contains(queued[0], []byte("payload")) {
 			t.Errorf("the queue has %q, want only an ID", queued)
 		}
@@ -201,14 +203,20 @@ func TestPushPullRepairsBothSides(t *testing.T) {
 	})
 }
 
-func TestMeteredMembersAreToldDirectly(t *testing.T) {
+func TestThreePeersAndMeteredMembersAreToldDirectly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		team := newTeam(t, 3)
+		team := newTeam(t, 8)
 		team[1].metered = true
 		team[0].append("a")
 		team[1].append("b")
 		team[1].expect("a", "b")
-		team[2].expect("b")
+		counts := map[string]int{}
+		for _, r := range team[2:] {
+			counts[fmt.Sprint(r.payloads())]++
+		}
+		if want := map[string]int{"[a b]": 3, "[b]": 3}; !maps.Equal(counts, want) {
+			t.Errorf("the others have %v, want %v", counts, want)
+		}
 		if queued := team[1].GetBroadcasts(0, 4000); queued != nil {
 			t.Errorf("a metered member gossips %q", queued)
 		}
@@ -324,6 +332,7 @@ func TestAFloodIsLimitedEvenWithNewKeys(t *testing.T) {
 func TestASnapshotKeepsWhatIsUndamaged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		team := newTeam(t, 2)
+		team[1].setOffline(true)
 		for _, payload := range []string{"first", "second", "third", "fourth"} {
 			team[0].append(payload)
 		}

@@ -41,6 +41,8 @@ func inviteCommand(a *asker) *cobra.Command {
 	cmd.Flags().BoolVar(&rotate, "rotate-password", false, "replace the password and print the new one; the node keeps its identity and team")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "rotate-password")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "password")
+	cmd.MarkFlagsMutuallyExclusive("metrics-token", "page")
+	cmd.MarkFlagsMutuallyExclusive("rotate-password", "page")
 	return cmd
 }
 

@@ -18,7 +18,8 @@ func roundsCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rounds",
 		Short: "Show the team's recent predictions, and who voted for what",
-		Long: `Show the team's last 200 rounds, the oldest first. A round is one prediction for a single row.
+		Long: `Show the team's recent rounds. A round is one prediction for a single row.
+The table has the oldest first; --json prints GET /rounds, which has the newest first.
 
 Rounds spread by gossip, without their feature values, and also reach members that were
 offline. Each node shares up to 10 rounds at once, and then one a second.`,

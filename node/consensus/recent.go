@@ -16,7 +16,7 @@ import (
 	"caucus/node/team"
 )
 
-// MaxRounds is the length of the list of recent rounds.
+// MaxRounds is how many gossiped rounds a node keeps, and how many others.
 const MaxRounds = replog.Capacity
 
 const (
@@ -141,7 +141,7 @@ func (r *Recent) Row(round string) (map[string]ml.Value, bool) {
 	return nil, false
 }
 
-// List returns up to limit rounds of the whole team, the newest first.
+// List returns up to limit gossiped rounds, and as many others, the newest first. So a busy node still shows its teammates' rounds.
 func (r *Recent) List(view *team.View, limit int) []api.Round {
 	names := newNameIndex(view)
 	list := []api.Round{}
@@ -174,11 +174,11 @@ func (r *Recent) newest(limit int) (results []*result) {
 		}
 	}
 	r.mu.Lock()
-	results = append(results, r.local...)
+	results = append(results, r.local[max(0, len(r.local)-limit):]...)
 	r.mu.Unlock()
 	slices.SortStableFunc(results, func(a, b *result) int { return cmp.Compare(a.stamp, b.stamp) })
 	slices.Reverse(results)
-	return results[:min(limit, len(results))]
+	return results
 }
 
 // A nameIndex has the names of all known members, by shortID.

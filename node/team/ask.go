@@ -19,8 +19,8 @@ import (
 
 // Topics of the questions that members ask each other.
 var (
-	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes}    // format: see wire.go
-	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes} // the name of topicVote in release 0.1.0
+	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes, Drained: true}    // format: see wire.go
+	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes, Drained: true} // the name of topicVote in release 0.1.0
 )
 
 func askedRows(ctx context.Context, body []byte) (string, int) {

@@ -116,6 +116,28 @@ func TestALoneReplicaSaysSoAndResolvesAgain(t *testing.T) {
 	})
 }
 
+func TestAReplicaWithAnOutdatedTokenFileIsTold(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		s := newService(t)
+		s.publish(s.add(4)...)
+		kept, removed, second, third := s.replicas[0], s.replicas[1], s.replicas[2], s.replicas[3]
+		s.start(kept, removed)
+		time.Sleep(10 * time.Second)
+		if _, err := kept.API().Remove(t.Context(), "n1-knn"); err != nil {
+			t.Fatal(err)
+		}
+		s.start(second) // it can join only the removed node
+		time.Sleep(10 * time.Second)
+		s.publish(kept, third)
+		err := third.Serve(s.flags...)
+		for _, text := range []string{second.Terminal(), fmt.Sprint(err)} {
+			if !strings.Contains(text, "write it into the --token-file") {
+				t.Error(text)
+			}
+		}
+	})
+}
+
 func TestTheSameListOfAddressesWorksOnEachNode(t *testing.T) {
 	sim.Run(t, func(t *sim.T) {
 		s := newService(t)

@@ -91,7 +91,7 @@ func TestAnOfflineMemberGetsARoundAfterItsAskerHasLeft(t *testing.T) {
 		ana, bo, cy := team[0], team[1], team[2]
 		cy.Stop()
 		asked := askAt(t, ana, api.Options{})
-		ana.Stop() // before any gossip is due
+		ana.Stop()
 		bo.Stop()
 		time.Sleep(time.Hour)
 		mustServe(t, bo)
@@ -111,12 +111,19 @@ func TestAnOfflineMemberGetsARoundAfterItsAskerHasLeft(t *testing.T) {
 	})
 }
 
-func TestGossipBringsARoundBeforeAnyRepair(t *testing.T) {
+func TestGossipSpreadsARoundAfterItsAskerHasCrashed(t *testing.T) {
 	sim.Run(t, func(t *sim.T) {
-		team := newTeam(t, "ana", "bo", "cy", "di")
+		team := newTeam(t, "ana", "bo", "cy", "di", "ed", "flo", "gil", "hal")
 		id := askAt(t, team[0], api.Options{}).Round
-		time.Sleep(2 * time.Second)
-		for _, l := range team {
+		time.Sleep(time.Millisecond)
+		team[0].Kill()
+		time.Sleep(3 * time.Second)
+		lacking := slices.DeleteFunc(slices.Clone(team[1:]), func(l *laptop.Laptop) bool { return len(roundsAt(t, l)) > 0 })
+		if len(lacking) >= 4 {
+			t.Error("before the first repair, only the three that were told directly have the round")
+		}
+		time.Sleep(time.Minute)
+		for _, l := range team[1:] {
 			expectRounds(t, l, id)
 		}
 		if _, metrics, _ := team[1].Send("GET /metrics", nil); !strings.Contains(metrics, `caucus_gossip_records_total{result="accepted"} 1`) {
@@ -177,5 +184,12 @@ func TestOnlyABurstOfRoundsIsShared(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		expectRounds(t, team[0], append(ids, last)...)
 		expectRounds(t, team[1], append(ids[:10], last)...)
+
+		for range 250 {
+			askAt(t, team[1], api.Options{Here: true})
+		}
+		if rounds := roundsAt(t, team[1]); len(rounds) != 11+200 {
+			t.Errorf("%d rounds are listed; unshared ones must not evict the team's", len(rounds))
+		}
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -67,15 +68,19 @@ func TestAStoppingNodeFailsReadyzAndFinishesItsRequests(t *testing.T) {
 		first := askSlowly(t, ana, model, 3*time.Second)
 		start := time.Now()
 		go ana.Stop()
-		time.Sleep(time.Second)
+		time.Sleep(500 * time.Millisecond)
 		if status, reply, err := ana.Send("GET /readyz", nil); status != http.StatusServiceUnavailable {
 			t.Errorf("/readyz: %d %s %v", status, reply, err)
 		}
-		late := askSlowly(t, ana, model, 3*time.Second)
+		late := askSlowly(t, ana, model, 6*time.Second)
+		time.Sleep(time.Second)
+		if _, _, err := ana.Send("GET /readyz", nil); err == nil {
+			t.Error("the port still accepts requests, which may not finish in time")
+		}
 		if got := [2]int{<-first, <-late}; got != [2]int{2, 2} {
 			t.Errorf("the requests got %v votes, want both of 2", got)
 		}
-		if err := ana.Err(); err != nil || time.Since(start) > 5*time.Second {
+		if err := ana.Err(); err != nil || time.Since(start) > 6800*time.Millisecond {
 			t.Errorf("it stopped after %v, with %v; an event stream must not delay it", time.Since(start), err)
 		}
 	})
@@ -91,6 +96,41 @@ func TestAChangeOfSettingsFinishesTheRequests(t *testing.T) {
 		}
 		if got := <-votes; got != 2 {
 			t.Errorf("the request got %d votes, want 2", got)
+		}
+	})
+}
+
+func TestAStoppingNodeSendsTheVotesThatItOwes(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		team := newTeam(t, "ana")
+		app, model := joinWithServer(t, team)
+		votes := askSlowly(t, team[0], model, 4*time.Second)
+		app.Stop()
+		if got := <-votes; got != 2 {
+			t.Errorf("the request got %d votes, want 2", got)
+		}
+	})
+}
+
+func TestRequestsDuringAChangeGetAllVotes(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		team := newTeam(t, "ana", "bo", "cy")
+		for _, other := range team[1:] {
+			t.Delay(team[0].Host, other.Host, 50*time.Millisecond)
+		}
+		var clients sync.WaitGroup
+		defer clients.Wait()
+		for i := range 20 {
+			clients.Go(func() {
+				time.Sleep(time.Duration(i) * 40 * time.Millisecond)
+				if _, err := team[0].API().Consensus(t.Context(), setosa, api.Options{Quorum: 3}); err != nil {
+					t.Error(i, err)
+				}
+			})
+		}
+		time.Sleep(100 * time.Millisecond)
+		if _, err := laptop.Call[api.Setup](team[0], "PATCH /settings", api.Settings{Model: new("tree")}); err != nil {
+			t.Error(err)
 		}
 	})
 }

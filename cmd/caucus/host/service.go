@@ -5,6 +5,8 @@ import (
 	"errors"
 	"log/slog"
 	"regexp"
+	"strings"
+	"time"
 
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
@@ -15,10 +17,11 @@ import (
 // With a log format, the console is muted, and not converted: its messages have the join link and the password, and can quote
 // cells of the table.
 func (h Host) asService(s configs.Service) (*Host, error) {
-	if err := s.Check(); err != nil {
+	if err := s.CheckLog(); err != nil {
 		return nil, terminal.WithCode(terminal.ExitUsage, err)
 	}
 	h.service = s
+	h.service.DrainTimeout = max(s.DrainTimeout, time.Nanosecond) // 0 is the default in node.Config, but "do not wait" here
 	if s.LogFormat == "" && s.LogLevel == "" {
 		return &h, nil
 	}
@@ -39,16 +42,20 @@ func (h Host) asService(s configs.Service) (*Host, error) {
 	return &h, nil
 }
 
-// secret matches the secret part of a link, and a bare token. An error may quote either from a mistyped flag.
-var secret = regexp.MustCompile(`(?i)\b(join|password)=[\w-]+|[\w-]{43,}`)
+// secretOrLongWord matches the secret part of a link, and any word about as long as a token. An error may quote either from a
+// mistyped flag.
+var secretOrLongWord = regexp.MustCompile(`(?i)\b(join|password)=[\w-]+|[\w-]{40,}`)
 
 func redactSecrets(_ []string, a slog.Attr) slog.Attr {
-	if err, ok := a.Value.Any().(error); ok {
-		a.Value = slog.StringValue(secret.ReplaceAllString(err.Error(), "[secret]"))
-	} else if a.Key == "error" {
-		a.Value = slog.StringValue(secret.ReplaceAllString(a.Value.String(), "[secret]"))
+	if a.Key != "error" {
+		return a
 	}
-	return a
+	return slog.String(a.Key, secretOrLongWord.ReplaceAllStringFunc(a.Value.String(), func(word string) string {
+		if word == strings.ToLower(word) && !strings.Contains(word, "=") { // a file or host name: a token has capitals
+			return word
+		}
+		return "[secret]"
+	}))
 }
 
 // logEvent logs something that the console shows in its own way. It does nothing without --log-format and --log-level.
