@@ -5,7 +5,7 @@ MARKS_current = not pretrained
 MARKS_oldest = not current
 MARKS_pretrained = pretrained
 
-.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners contest bench compose-scene
+.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners contest peers peers-lock bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -95,6 +95,14 @@ owners: ## measure whether owners of rows are better off together than alone: ma
 
 contest: build ## compare a team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
 	PYTHONPATH=python CAUCUS_BIN="$(CURDIR)/bin/caucus" python3 bench/contest.py $(TABLES) $(if $(WITHOUT_ID),--without-id)
+
+peers: ## compare with AutoGluon, Flower, stacking and MLServer, and rewrite docs/comparison.md; needs uv: make peers TABLES="FOLDER..." [ONLY=caucus] [SPLITS=1]
+	ONLY="$(ONLY)" SPLITS="$(SPLITS)" bench/peers/run $(TABLES)
+
+peers-lock: ## pin the newest versions for make peers
+	for f in bench/peers/requirements/*.in; do \
+		uv pip compile --quiet --upgrade --universal --python-version 3.11 --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
+	done
 
 bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 30m -v ./bench
