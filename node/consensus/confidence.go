@@ -117,17 +117,18 @@ func (r *Round) unmeasuredNote() []string {
 		return nil
 	}
 	var names []string
+	allHaveIDs := r.Self.RowIDs != nil
 	for _, v := range r.voters {
 		if v.outcome == api.OK && v.LentAnswers > 0 && v.Match == team.OtherTable {
-			names = append(names, v.Name)
+			names, allHaveIDs = append(names, v.Name), allHaveIDs && v.RowIDs != nil
 		}
 	}
 	if names == nil {
 		return nil
 	}
-	advice := "In a contest, all should share the same rows, or each set --id COLUMN"
-	if own := r.Self.IDColumn(); own != "" {
-		advice = "To match rows by id, each must set --id " + own + ", and equal ids must mean the same rows"
+	advice := "In a contest, all should share the same rows, or each set --id " + cmp.Or(r.Self.IDColumn(), "COLUMN")
+	if allHaveIDs {
+		advice = "Your ids mean other rows, or you have too few in common: a join needs about 100, and 80% of each table"
 	}
 	return []string{"your training table differs from that of " + withAnd(names) + ", so a better model gets no more weight. " +
 		advice}

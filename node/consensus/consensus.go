@@ -128,7 +128,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	}
 	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
-	r.notes = slices.Concat(r.joinNote(), r.awayNote(), r.notLentNotes(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
+	r.notes = slices.Concat(r.joinNote(), r.awayNote(), r.notLentNotes(), r.onlyByIDNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Internal {
 		if r.Consensus = r.consensus(); o.Explain {

@@ -15,6 +15,7 @@ import (
 type lookup struct {
 	notLent   int    // number of rows that are not found
 	byID      bool   // rows were also matched by id
+	onlyByID  int    // number of rows that are found by their id, but not by their cells
 	otherRows bool   // its answers for the asked ids belong to another table
 	differing string // the column that keeps rows from being found, if known
 }
@@ -22,17 +23,22 @@ type lookup struct {
 // beyondAnswers handles a member that has lent stored predictions instead of a model. If they don't cover all rows and the
 // member's node can be asked, it returns the member set up to ask that node.
 func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, found lookup) {
-	if _, ok := m.Model.(team.Answers); !ok {
+	byCells, ok := m.Model.(team.Answers)
+	if !ok {
 		return m, found
 	}
-	matched := m
-	if !r.options.Internal { // a made-up variant of a row keeps the row's id
-		matched, found.otherRows = m.MatchedByID(rows, r.ids())
+	matched, canAskNode := m, !r.options.Here && m.AnsweredBy(nil).CanVote()
+	// An edited row keeps its id. So ids are not used for made-up variants, nor for a single row that the member can predict.
+	if !r.options.Internal && (r.isBatch() || !canAskNode) {
+		matched, found.otherRows = m.MatchedByID(rows, r.ids(), r.Self.Profile)
 	}
 	answers := matched.Model.(team.Answers)
 	found.byID, found.notLent = matched != m, answers.CountUnknown(rows)
-	if found.notLent > 0 && !r.options.Here && m.AnsweredBy(nil).CanVote() {
+	if found.notLent > 0 && canAskNode {
 		return m.AnsweredBy(nil), lookup{}
+	}
+	if found.byID {
+		found.onlyByID = byCells.CountUnknown(rows) - found.notLent
 	}
 	if found.notLent > 0 && r.isBatch() {
 		found.differing = answers.DifferingColumn(rows)
@@ -85,6 +91,22 @@ func (r *Round) notLentNotes() (notes []string) {
 		notes = append(notes, withAnd(names[text])+verb+text)
 	}
 	return notes
+}
+
+// onlyByIDNote names the members whose lent answers were made for rows with the same ids, but with other cells. Nothing tells
+// another way to read a file from an edit that should change the prediction.
+func (r *Round) onlyByIDNote() []string {
+	var names []string
+	for _, v := range r.voters {
+		if v.onlyByID > 0 {
+			names = append(names, v.Name)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	const text = "lent answers of %s were matched only by %s, since your cells differ. Those votes are for the rows as they were lent, and ignore your edits"
+	return []string{fmt.Sprintf(text, withAnd(names), r.Self.IDColumn())}
 }
 
 // isOnScoreboard reports whether the scoreboard's ensemble counts m's out-of-fold predictions.

@@ -1,6 +1,8 @@
 package team
 
 import (
+	"slices"
+
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/node/question"
@@ -52,17 +54,31 @@ func (v *View) IDsOf(asked question.Rows) []string {
 
 // MatchedByID returns m set up to look up exactly these rows in its lent answers, by id where their cells are not found.
 // ids is the result of IDsOf. It returns m itself if ids don't apply. otherRows is true if m's answers for these ids were
-// evidently made for another table.
-func (m *Member) MatchedByID(rows []ml.Row, ids []string) (_ *Member, otherRows bool) {
+// evidently made for another table. asker is this node's card.
+func (m *Member) MatchedByID(rows []ml.Row, ids []string, asker *Profile) (_ *Member, otherRows bool) {
 	answers, isAnswers := m.Model.(Answers)
 	if !isAnswers || ids == nil || m.Copy == nil || m.Copy.Profile == nil || m.Copy.Profile.RowIDs == nil {
 		return m, false
 	}
-	byID, ok := answers.WithIDs(rows, ids, m.Copy.Profile.RowIDs.Lent)
+	lender := m.Copy.Profile
+	lent := lender.RowIDs.Lent
+	if asker.RowIDs.Matches(lender.RowIDs) { // the training rows are the same, so a column that differs is recoded or rescaled
+		lent.Splits = slices.DeleteFunc(slices.Clone(lent.Splits), func(s rowmatch.Split) bool { return asker.isRecoded(lender, s.Column) })
+	}
+	byID, ok := answers.WithIDs(rows, ids, lent)
 	if !ok {
 		return m, true
 	}
 	matched := *m
 	matched.Model = byID
 	return &matched, false
+}
+
+// isRecoded reports whether p has other values than other in the column with this index on other's card, which may be invalid.
+func (p *Profile) isRecoded(other *Profile, column int) bool {
+	if column < 0 || column >= len(other.Columns) {
+		return false
+	}
+	j := p.Names.FindFor(other.Names, other.Columns[column].Name)
+	return j >= 0 && differ(p.Columns[j], other.Columns[column])
 }

@@ -13,6 +13,7 @@ from sklearn.linear_model import Ridge
 from sklearn.pipeline import make_pipeline
 
 import caucus
+from caucus._advice import forget
 
 Share = Callable[..., caucus.Node]
 Habit = Callable[[pandas.DataFrame], pandas.DataFrame]
@@ -77,7 +78,7 @@ def test_a_mailed_file_votes_only_on_its_own_rows(share: Share) -> None:
     assert rank_of_bo(ana) == 1
     for rows in TEST, TEST.set_index("Id"), TEST.astype({"Id": float}), TEST.assign(Id=TEST.Id.map("{:05}".format)):
         predictions, notes = ask(ana, rows)
-        assert numpy.abs(predictions - expected).mean() < 0.2 and "bo" not in notes
+        assert numpy.abs(predictions - expected).mean() < 0.2 and "no answer" not in notes
     assert ask(ana, TEST[7:8])[0] == pytest.approx(predictions[7])
 
     for area in TRAIN.area[0], 0.5:  # the reply must not confirm one cell of a training row
@@ -85,11 +86,32 @@ def test_a_mailed_file_votes_only_on_its_own_rows(share: Share) -> None:
 
     for rows, note in [
         (TRAIN[:3].drop(columns="price"), "training rows"),
+        (fill_gaps(TRAIN[TRAIN.age.isna()]).drop(columns="price"), "training rows"),
         (houses(2).drop(columns="price"), "another table"),
         (TEST.drop(columns="Id"), "include the column Id"),
     ]:
+        forget(ana.url)
         predictions, notes = ask(ana, rows)
         assert predictions == pytest.approx(own.predict(rows.assign(Id=0))) and note in notes
+
+
+def test_an_edited_row_is_predicted_anew_or_pointed_out(share: Share) -> None:
+    ana, _ = start(share, "ana", TRAIN, id="Id")
+    _, model = start(share, "bo", TRAIN, id="Id", lend=TEST, join=ana.join_link)
+    assert rank_of_bo(ana) == 1 and "bo" not in ask(ana, TEST)[1]
+    edited = TEST.assign(age=TEST.age + 2).dropna()
+    prediction, notes = ask(ana, edited[:1])
+    assert prediction == pytest.approx(model.predict(edited[:1]), abs=0.3) and "bo" not in notes
+    assert "ignore your edits" in ask(ana, edited)[1]
+
+
+def test_a_rescaled_column_keeps_the_vote(share: Share) -> None:
+    def rescale(rows: pandas.DataFrame) -> pandas.DataFrame:
+        return rows.assign(area=100 + 10 * rows.area, age=50 + 10 * rows.age)
+
+    expected = mail(share, parse_dates, id="Id")
+    predictions, notes = ask(start(share, "ana", rescale(TRAIN), id="Id", with_="bo.caucus")[0], rescale(TEST))
+    assert numpy.abs(predictions - expected).mean() < 0.2 and "another table" not in notes
 
 
 def test_a_running_member_is_scored_on_the_rows_in_common(share: Share) -> None:
@@ -109,7 +131,7 @@ def test_another_training_table_with_the_same_ids_is_not_joined(share: Share) ->
     mail(share, parse_dates, houses(3), id="Id")
     ana, _ = start(share, "ana", TRAIN, id="Id", with_="bo.caucus")
     assert rank_of_bo(ana) is None
-    assert "training table differs" in ask(ana, TEST)[1]
+    assert "Your ids mean other rows" in ask(ana, TEST)[1]
 
 
 @pytest.mark.parametrize("habit, column", [(parse_dates, "sold"), (fill_gaps, "age")])

@@ -137,14 +137,14 @@ func testAFailedChangeLeavesAll(t *sim.T) {
 	token, stranger := "/#join="+strings.Repeat("A", 43), newPerson(t, "pat").start()
 	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
 	for body, words := range map[string]string{
-		`{"label":"Nothing"}`:                   `"error":"ship.csv: `,
-		`{"model":"magic"}`:                     "there is no model of the kind",
-		`{"params":{"max_depth":"deep"}}`:       "must be a number",
-		`{"test":"other.csv"}`:                  "the test cannot be used",
-		`{"hand-out":true,"here":true}`:         "Switch one off",
-		`{"name":"../bo"}`:                      "cannot be the name",
-		`{"join":" "}`:                          "no link",
-		`{"join":"` + dead + `","name":"../x"}`: "cannot be the name",
+		`{"label":"Nothing"}`:                                       `"error":"ship.csv: `,
+		`{"model":"magic"}`:                                         "there is no model of the kind",
+		`{"params":{"max_depth":"deep"}}`:                           "must be a number",
+		`{"test":"other.csv"}`:                                      "the test cannot be used",
+		`{"hand-out":true,"here":true}`:                             "Switch one off",
+		`{"name":"../bo"}`:                                          "cannot be the name",
+		`{"join":" "}`:                                              "no link",
+		`{"join":"` + dead + `","name":"../x"}`:                     "cannot be the name",
 		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Does that node run?",
 		`{"join":"` + stranger.address() + token + `"}`:             "not valid any more",
 		`{"data":` + string(path) + `}`:                             "cannot be the name",

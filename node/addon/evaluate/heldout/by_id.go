@@ -115,19 +115,25 @@ func fitCard(votes []ml.Prediction, m *team.Member) bool {
 	return !slices.ContainsFunc(votes, func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 })
 }
 
-// isTrainingRow implements team.IsTrainingRow: the row with the same id must be equal in all features. If only the
-// asked ones were compared, a missing vote would let anybody guess a training row cell by cell.
+// isTrainingRow implements team.IsTrainingRow: the row with the same id must be equal in all features that it has, so its
+// missing values may be filled. If only the asked features were compared, a missing vote would let anybody guess a training row
+// cell by cell.
 func (h *Votes) isTrainingRow(asked question.Rows, ids []string) []bool {
 	columns := h.Table.Columns
-	compared := make([]int, len(columns))
-	for j := range compared {
-		compared[j] = j
-	}
 	found := make([]bool, len(ids))
 	for i, cells := range asked.For(ml.Card{Columns: columns}, question.NamesOf(columns)) {
-		if row, ok := h.rowByID()[ids[i]]; ok {
-			found[i] = rowmatch.QuestionHash(cells, columns, compared) == rowmatch.QuestionHash(h.Table.Row(row), columns, compared)
+		index, ok := h.rowByID()[ids[i]]
+		if !ok {
+			continue
 		}
+		var compared []int
+		own := h.Table.Row(index)
+		for j := range columns {
+			if !own.At(j).IsUnknown() {
+				compared = append(compared, j)
+			}
+		}
+		found[i] = compared != nil && rowmatch.QuestionHash(cells, columns, compared) == rowmatch.QuestionHash(own, columns, compared)
 	}
 	return found
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"gonum.org/v1/gonum/stat"
+
 	"caucus/node/api"
 )
 
@@ -73,6 +75,22 @@ func (m matrix) isSmall(count int) bool { return count > 0 && count < m.minRows 
 func (m matrix) hasSmall() bool { return slices.ContainsFunc(m.counts, m.isSmall) }
 
 func (m matrix) classRows(class int) int { return sum(m.counts[class*m.classes:][:m.classes]) }
+
+// hardAUC returns the AUC that the predictions have if all probabilities are 0 or 1, as a decision tree's are: the mean of
+// sensitivity and specificity, over the classes that occur. Together with the accuracy, it determines a binary matrix.
+func (m matrix) hardAUC() float64 {
+	var aucs []float64
+	for class := 0; class < m.classes && len(m.counts) == m.classes*m.classes; class++ {
+		positives, hits, predicted := m.classRows(class), m.counts[class*m.classes+class], 0
+		for row := range m.classes {
+			predicted += m.counts[row*m.classes+class]
+		}
+		if negatives := sum(m.counts) - positives; positives > 0 && negatives > 0 {
+			aucs = append(aucs, (float64(hits)/float64(positives)+1-float64(predicted-hits)/float64(negatives))/2)
+		}
+	}
+	return stat.Mean(aucs, nil)
+}
 
 // ranges returns what may be published of each cell, or nil if nothing may.
 func (m matrix) ranges() []countRange {

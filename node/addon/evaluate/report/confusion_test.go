@@ -1,6 +1,7 @@
 package report_test
 
 import (
+	"fmt"
 	"html"
 	"regexp"
 	"slices"
@@ -86,6 +87,21 @@ func TestNoSmallCountFollowsFromTheReport(t *testing.T) {
 					t.Errorf("cell %d of %v follows from the report", cell, alike[0])
 				}
 			}
+		}
+	}
+}
+
+func TestNeitherTheAUCNorTheBaselineRevealsASmallCount(t *testing.T) {
+	if page := pageOf(t, [][]int{{40, 0}, {0, 3}}, 0); strings.Contains(page, "93%") {
+		t.Errorf("43 rows, of which 93%% have one class:\n%s", page)
+	}
+	const ofHardVotes = (88.0/100 + 17.0/20) / 2
+	for auc, isShown := range map[float64]bool{ofHardVotes: false, 0.912: true} {
+		score := api.Score{Counted: 120, AUC: &auc, AUCRange: []float64{0.7, 0.99}}
+		e := api.Evaluation{Classes: []string{"a", "b"}, Confusion: [][]int{{88, 12}, {3, 17}}, Joint: score, Members: []api.Score{score}}
+		page, err := report.Page(e, report.Columns{AUC: true}, "", time.Time{})
+		if err != nil || strings.Contains(string(page), fmt.Sprintf("%.3f", auc)) != isShown {
+			t.Errorf("an AUC of %.3f: %v\n%s", auc, err, page)
 		}
 	}
 }

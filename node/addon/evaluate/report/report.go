@@ -6,6 +6,7 @@ import (
 	_ "embed"
 	"fmt"
 	"html/template"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -134,6 +135,32 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 			e.Members[i] = api.Score{Name: s.Name, Model: s.Model, Note: "answered " + e.Count(s.Counted) + " rows"}
 		}
 	}
+	m := newMatrix(e.Confusion, e.MinRows)
+	if e.Joint.Number == nil && m.isSmall(e.Always.Counted-e.Always.Correct) { // the baseline's errors are the rows of the rare classes
+		e.Always = api.Score{}
+	}
+	if m.hasSmall() {
+		hideAUC(&e, m.hardAUC())
+	}
 	AddCells(&e) // rebuild the table, whose text still shows the counts removed above
 	return e
+}
+
+// hideAUC removes each AUC that equals the given one.
+func hideAUC(e *api.Evaluation, revealing float64) {
+	hide := func(s api.Score) api.Score {
+		if s.AUC != nil && math.Abs(*s.AUC-revealing) < 0.001 {
+			s.AUC, s.AUCRange = nil, nil
+		}
+		return s
+	}
+	e.Joint = hide(e.Joint)
+	for i, s := range e.Members {
+		e.Members[i] = hide(s)
+	}
+	for _, optional := range []**api.Score{&e.Anyone, &e.Mean} {
+		if *optional != nil {
+			*optional = new(hide(**optional))
+		}
+	}
 }
