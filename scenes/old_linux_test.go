@@ -94,7 +94,8 @@ func shareARound(t *testing.T, asker *node, receivers ...*node) {
 	for _, n := range receivers {
 		waitFor(t, n.machine.name+" has a round of "+asker.machine.name, func() bool {
 			rounds, _ := n.Rounds(t.Context())
-			if slices.ContainsFunc(rounds, func(r api.Round) bool { return slices.Contains(ids, r.ID) && len(r.Votes) == 8 && r.Label == "setosa" }) {
+			// Old releases list one vote per name, and the old nodes here all have the same one.
+			if slices.ContainsFunc(rounds, func(r api.Round) bool { return slices.Contains(ids, r.ID) && len(r.Votes) > 1 && r.Label == "setosa" }) {
 				return true
 			}
 			reply, _ := asker.Consensus(t.Context(), flower, api.Options{Wait: "all"})

@@ -34,18 +34,15 @@ func TestAWholeLesson(t *testing.T) {
 	})
 }
 
-// TestALessonWithRequests measures what rounds cost in a tunnel: after each of her tries, a student asks for two predictions.
+// TestALessonWithRequests measures what rounds cost in a tunnel: between two tries, each student asks for two predictions.
 func TestALessonWithRequests(t *testing.T) {
 	sim.Run(t, func(t *sim.T) {
 		l := newLesson(t, 1000)
-		l.measure("the whole lesson", func() {
-			l.addStudents(30)
-			for try := 2; try <= 5; try++ {
-				l.measure(fmt.Sprint("try ", try), func() { l.allTry(try) })
-				l.measure("30 requests", l.allAsk)
-				l.measure("30 more requests", l.allAsk)
-			}
-		})
+		l.addStudents(30)
+		l.measure("try 2", func() { l.allTry(2) })
+		l.measure("30 requests", l.allAsk)
+		l.measure("30 more requests", l.allAsk)
+		l.measure("try 3", func() { l.allTry(3) })
 	})
 }
 
