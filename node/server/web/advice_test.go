@@ -26,11 +26,12 @@ var (
 	// only a command line has.
 	terminalOnly = regexp.MustCompile(strings.Join([]string{
 		`^cmd/caucus/(\w+\.go|resume/|terminal/|host/(screen|upstream|demo|export)\w*\.go)`,
-		`^configs/(args|configs|flags|token)\.go`,
-		`^node/(addon/(batch|pack|upstream)/|config\.go|listen\.go)`,
+		`^configs/(args|configs|flags|service|token)\.go`,
+		`^node/(addon/(batch|pack|upstream)/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,
 		`with --child|--node starts|a notebook cannot|To agree, add|To keep that here|To send no groups|whether it was closed`,
 		`other labels than --label-names|Nobody else was found|caucus invite --password|caucus export|as a file for --with`,
+		`into the --token-file|without --log-format`,
 	}, "|"))
 )
 
