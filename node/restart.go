@@ -11,8 +11,9 @@ import (
 	"caucus/node/team"
 )
 
-// rejoinTimeout is how long requests wait for the teammates after a change of settings.
-const rejoinTimeout = 3 * time.Second
+// rejoinTimeout is how long requests wait for the teammates after a change of settings. In a class of 30, it also delays the
+// student's own page, which must show her new score within 3 s.
+const rejoinTimeout = 2 * time.Second
 
 // needsTeammates matches the paths of the routes that ask other members.
 var needsTeammates = regexp.MustCompile(`^/(consensus|v2/|via/|evaluate)`)

@@ -151,7 +151,7 @@ def _questions_of_table(X: Any, card: dict[str, Any]) -> list[list[Any]]:
         for row, id in zip(rows, ids_in_index(X, card)):
             row[card["id_column"]] = id
     size = 1000
-    if card.get("id_column") and rows:  # equal parts: in a short last one, the node could not notice another table's ids
+    if card.get("id_column") and rows:  # equal parts: a short last one could hide another table's ids
         size = math.ceil(len(rows) / math.ceil(len(rows) / size))
     return [rows[start : start + size] for start in range(0, len(rows), size)]
 

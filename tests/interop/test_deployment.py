@@ -32,7 +32,8 @@ def test_kubernetes_command_line(binary: Path, tmp_path: Path) -> None:
         (tmp_path / name).write_bytes(subprocess.check_output(command, shell=True))
     address = f"127.0.0.1:{free_port()}"
     line = " ".join(re.findall(r"(?m)^ +- (serve|--.*)$", text))
-    for old, new in [("$(POD_NAME)", "caucus-0"), ("/secrets", tmp_path), ("caucus-peers:5001", address), (":5001", address)]:
+    local = {"$(POD_NAME)": "caucus-0", "/secrets": tmp_path, "caucus-peers:5001": address, ":5001": address}
+    for old, new in local.items():
         line = re.sub(rf"(?<==){re.escape(old)}", str(new), line)
     pod = Process(tmp_path, binary, *line.split())
     try:
