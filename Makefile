@@ -62,14 +62,14 @@ fuzz: ## run each fuzz target in turn: make fuzz [FOR=5m] [ONLY=FuzzPack]
 	done
 
 faults: ## play random faults for half an hour: kills, splits, new addresses; needs Linux and root
-	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./scenes
+	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./tests/e2e
 
 many: ## simulate 250 members, which needs 10 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
 	GOMEMLIMIT=7GiB go test -tags bench -count=1 -timeout 1h -run TestMany -v ./sim/laptop
 	go test -tags bench -count=1 -run TestMany -v ./cluster | grep 'want\|FAIL'
-	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
-	CAUCUS_MANY=100 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
-	go test -tags bench -count=1 -timeout 30m -run TestClass -v ./scenes | grep 'want\|FAIL'
+	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./tests/e2e | grep 'want\|FAIL'
+	CAUCUS_MANY=100 go test -tags bench -count=1 -run TestMany -v ./tests/e2e | grep 'want\|FAIL'
+	go test -tags bench -count=1 -timeout 30m -run TestClass -v ./tests/e2e | grep 'want\|FAIL'
 
 lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflows
 	@out=$$(go run mvdan.cc/gofumpt@v0.12.0 -l .); test -z "$$out" || { echo "run gofumpt -w on: $$out"; exit 1; }
@@ -107,7 +107,7 @@ peers-lock: ## pin the newest versions for make peers
 bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 30m -v ./bench
 	go test -tags bench -count=1 -timeout 1h -run TestAWholeLesson -v ./sim/laptop
-	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./scenes | grep 'want\|FAIL'
+	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./tests/e2e | grep 'want\|FAIL'
 
 compose-scene: ## play docker-compose.yml as a user would (needs Docker with Compose v2)
 	go test -tags compose -count=1 -timeout 15m -run TestCompose -v ./tests

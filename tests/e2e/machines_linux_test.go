@@ -1,9 +1,9 @@
 //go:build full || bench
 
-// Package scenes plays with the real program what teams meet: tunnels, split networks, the next
+// Package e2e runs the real binary through what teams meet: tunnels, split networks, the next
 // day, a proxy with wrong settings. Each node runs on a machine of its own, which is a network
 // namespace.
-package scenes
+package e2e
 
 import (
 	"bytes"
@@ -33,24 +33,24 @@ var program = os.Getenv("CAUCUS_SCENES_PROGRAM")
 // removes that network, and all processes in it, when the tests end in any way.
 func TestMain(m *testing.M) {
 	if program != "" {
-		flag.Set("test.parallel", "4") // the scenes mostly wait; -parallel overrides this
+		flag.Set("test.parallel", "4") // these tests mostly wait; -parallel overrides this
 		os.Exit(m.Run())
 	}
 	private := []string{"--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", `
 		ip link set lo up
 		echo 1 > /proc/sys/net/ipv4/ip_forward
 		mkdir -p /run/netns
-		mount -t tmpfs scenes /run/netns
+		mount -t tmpfs e2e /run/netns
 		exec "$@"`, "sh"}
 	if out, err := exec.Command("unshare", append(private, "true")...).CombinedOutput(); err != nil {
-		fmt.Printf("The scenes need root, and the commands ip and unshare (packages iproute2 and util-linux): %v %s\n", err, out)
+		fmt.Printf("The end-to-end tests need root, and the commands ip and unshare (packages iproute2 and util-linux): %v %s\n", err, out)
 		os.Exit(1)
 	}
 	os.Exit(runIn(private))
 }
 
 func runIn(private []string) int {
-	dir, err := os.MkdirTemp("", "caucus-scenes")
+	dir, err := os.MkdirTemp("", "caucus-e2e")
 	if err != nil {
 		panic(err)
 	}
@@ -63,7 +63,7 @@ func runIn(private []string) int {
 	program := filepath.Join(folder, "caucus")
 	old, err := buildOld(dir)
 	if err != nil {
-		fmt.Println("The scenes build earlier releases, so they need the whole history (git fetch --unshallow):", err)
+		fmt.Println("The end-to-end tests build earlier releases, so they need the whole history (git fetch --unshallow):", err)
 		return 1
 	}
 	cmd := exec.Command("unshare", append(private, os.Args...)...)

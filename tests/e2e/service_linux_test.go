@@ -1,6 +1,6 @@
 //go:build full || bench
 
-package scenes
+package e2e
 
 import (
 	"context"
@@ -129,7 +129,7 @@ func TestTwoMachinesWithOnlyIPv6(t *testing.T) {
 func TestTheSystemdUnit(t *testing.T) {
 	t.Parallel()
 	unit := filepath.Join(t.TempDir(), "caucus.service")
-	write(t, unit, strings.ReplaceAll(read(t, "../configs/systemd/caucus.service"), "/usr/local/bin/caucus", program))
+	write(t, unit, strings.ReplaceAll(read(t, "../../configs/systemd/caucus.service"), "/usr/local/bin/caucus", program))
 	if out, err := exec.Command("systemd-analyze", "verify", unit).CombinedOutput(); err != nil || len(out) > 0 { // it only warns of an unknown key
 		t.Errorf("systemd-analyze verify (Debian's package systemd): %v\n%s", err, out)
 	}
@@ -138,7 +138,7 @@ func TestTheSystemdUnit(t *testing.T) {
 // Behind nginx, every request seems to come from this machine.
 func TestNginx(t *testing.T) {
 	t.Parallel()
-	site := read(t, "../configs/nginx/caucus.conf")
+	site := read(t, "../../configs/nginx/caucus.conf")
 	for name, c := range map[string]struct{ site, path string }{
 		"as shipped":   {site, ""},
 		"under a path": {strings.Replace(site, "location / {", "location /caucus/ {", 1), "/caucus"},

@@ -1,6 +1,6 @@
 //go:build bench
 
-package scenes
+package e2e
 
 import (
 	"bytes"
