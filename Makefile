@@ -52,8 +52,8 @@ interop-lock: ## pin the newest versions for make interop: make interop-lock [ON
 	done
 
 simulate: ## search for faults with simulated teams: make simulate [FOR=1h] [SEED=1]
-	go test -c -tags simulate -o bin/stories.test ./sim/stories
-	bin/stories.test -test.run TestSearch -for $(or $(FOR),10m) $(if $(SEED),-seed $(SEED))
+	go test -c -tags simulate -o bin/scenarios.test ./tests/simulation/scenarios
+	bin/scenarios.test -test.run TestSearch -for $(or $(FOR),10m) $(if $(SEED),-seed $(SEED))
 
 fuzz: ## run each fuzz target in turn: make fuzz [FOR=5m] [ONLY=FuzzPack]
 	@grep -rEo --include='*_test.go' '^func $(or $(ONLY),Fuzz)[A-Za-z]*' . | while IFS=': ' read -r file _ name; do \
@@ -65,7 +65,7 @@ faults: ## play random faults for half an hour: kills, splits, new addresses; ne
 	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./tests/e2e
 
 many: ## simulate 250 members, which needs 10 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
-	GOMEMLIMIT=7GiB go test -tags bench -count=1 -timeout 1h -run TestMany -v ./sim/laptop
+	GOMEMLIMIT=7GiB go test -tags bench -count=1 -timeout 1h -run TestMany -v ./tests/simulation/laptop
 	go test -tags bench -count=1 -run TestMany -v ./cluster | grep 'want\|FAIL'
 	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./tests/e2e | grep 'want\|FAIL'
 	CAUCUS_MANY=100 go test -tags bench -count=1 -run TestMany -v ./tests/e2e | grep 'want\|FAIL'
@@ -106,7 +106,7 @@ peers-lock: ## pin the newest versions for make peers
 
 bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 30m -v ./bench
-	go test -tags bench -count=1 -timeout 1h -run TestAWholeLesson -v ./sim/laptop
+	go test -tags bench -count=1 -timeout 1h -run TestAWholeLesson -v ./tests/simulation/laptop
 	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./tests/e2e | grep 'want\|FAIL'
 
 compose-scene: ## play docker-compose.yml as a user would (needs Docker with Compose v2)

@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // startTeam starts the nodes n0, n1 and so on, each on a host of its own, and lets them meet.
-func startTeam(t *sim.T, size int) (nodes []*node, hosts []*sim.Host) {
+func startTeam(t *simulation.T, size int) (nodes []*node, hosts []*simulation.Host) {
 	for i := range size {
 		host := t.NewHost(fmt.Sprint("n", i))
 		t.Local = host.Start()
@@ -25,7 +25,7 @@ func startTeam(t *sim.T, size int) (nodes []*node, hosts []*sim.Host) {
 
 // memberlist tries the members in a random order, and most of these have no session that could fail.
 func TestACutIsNoticedAlsoIfOthersWereJustKilled(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		nodes, hosts := startTeam(t, 12)
 		for _, n := range nodes[2:] {
 			n.stop(n.Kill)
@@ -42,7 +42,7 @@ func TestACutIsNoticedAlsoIfOthersWereJustKilled(t *testing.T) {
 
 // After a cut, memberlist is slow for a while.
 func TestEachOfManyCutsIsNoticedWithinAMinute(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		nodes, hosts := startTeam(t, 6)
 		for range 8 {
 			for _, other := range hosts[1:] {

@@ -12,12 +12,12 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
-func TestJoinByLink(t *testing.T) { sim.Run(t, testJoinByLink) }
+func TestJoinByLink(t *testing.T) { simulation.Run(t, testJoinByLink) }
 
-func testJoinByLink(t *sim.T) {
+func testJoinByLink(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -33,9 +33,9 @@ func testJoinByLink(t *sim.T) {
 	}
 }
 
-func TestRefusedJoin(t *testing.T) { sim.Run(t, testRefusedJoin) }
+func TestRefusedJoin(t *testing.T) { simulation.Run(t, testRefusedJoin) }
 
-func testRefusedJoin(t *sim.T) {
+func testRefusedJoin(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	web := t.Local.Serve("127.0.0.1:0", http.NotFoundHandler())
@@ -58,9 +58,9 @@ func testRefusedJoin(t *sim.T) {
 
 // Two nodes that nobody can call ask each other through a third one. When that dies, the next
 // question goes through a fourth one.
-func TestRelay(t *testing.T) { sim.Run(t, testRelay) }
+func TestRelay(t *testing.T) { simulation.Run(t, testRelay) }
 
-func testRelay(t *sim.T) {
+func testRelay(t *simulation.T) {
 	root := t.TempDir()
 	hubs := map[string]*node{"hub1": start(t, root, "hub1"), "hub2": start(t, root, "hub2")}
 	ana, ben := start(t, root, "ana", dialOut), start(t, root, "ben", dialOut)
@@ -86,9 +86,9 @@ func testRelay(t *sim.T) {
 
 // The next day, any two nodes find each other without a link, in any order, also if they were
 // killed and have other ports now.
-func TestNextDay(t *testing.T) { sim.Run(t, testNextDay) }
+func TestNextDay(t *testing.T) { simulation.Run(t, testNextDay) }
 
-func testNextDay(t *sim.T) {
+func testNextDay(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ana.invite(ben, cy)
@@ -108,9 +108,9 @@ func testNextDay(t *sim.T) {
 	cy.sees("ana ben")
 }
 
-func TestOffline(t *testing.T) { sim.Run(t, testOffline) }
+func TestOffline(t *testing.T) { simulation.Run(t, testOffline) }
 
-func testOffline(t *sim.T) {
+func testOffline(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ana.invite(ben, cy)
@@ -125,9 +125,9 @@ func testOffline(t *sim.T) {
 }
 
 // A split heals by itself, also after memberlist has given up on the other half.
-func TestSplit(t *testing.T) { sim.Run(t, testSplit) }
+func TestSplit(t *testing.T) { simulation.Run(t, testSplit) }
 
-func testSplit(t *sim.T) {
+func testSplit(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -142,9 +142,9 @@ func testSplit(t *sim.T) {
 	ben.sees("ana")
 }
 
-func TestRemove(t *testing.T) { sim.Run(t, testRemove) }
+func TestRemove(t *testing.T) { simulation.Run(t, testRemove) }
 
-func testRemove(t *sim.T) {
+func testRemove(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
 	ana.invite(ben, cy, dan)
@@ -176,9 +176,9 @@ func testRemove(t *sim.T) {
 
 // Two nodes with copies of one state folder: the second one says what is wrong, and the others
 // go on with the first.
-func TestSameKey(t *testing.T) { sim.Run(t, testSameKey) }
+func TestSameKey(t *testing.T) { simulation.Run(t, testSameKey) }
 
-func testSameKey(t *sim.T) {
+func testSameKey(t *simulation.T) {
 	root, copied := t.TempDir(), t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -211,9 +211,9 @@ func (l lines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestTell(t *testing.T) { sim.Run(t, testTell) }
+func TestTell(t *testing.T) { simulation.Run(t, testTell) }
 
-func testTell(t *sim.T) {
+func testTell(t *simulation.T) {
 	root := t.TempDir()
 	heard := make(chan string, 1)
 	ana := start(t, root, "ana")
@@ -236,9 +236,9 @@ func testTell(t *sim.T) {
 }
 
 // Two members remove somebody at the same moment. All that stay have the same token in the end.
-func TestRemoveAtTheSameMoment(t *testing.T) { sim.Run(t, testRemoveAtTheSameMoment) }
+func TestRemoveAtTheSameMoment(t *testing.T) { simulation.Run(t, testRemoveAtTheSameMoment) }
 
-func testRemoveAtTheSameMoment(t *sim.T) {
+func testRemoveAtTheSameMoment(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
 	ana.invite(ben, cy, dan)

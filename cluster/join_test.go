@@ -12,13 +12,13 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/session"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // Cy is away while ben is removed, and dan still is when cy gets the new link.
-func TestNewLink(t *testing.T) { sim.Run(t, testNewLink) }
+func TestNewLink(t *testing.T) { simulation.Run(t, testNewLink) }
 
-func testNewLink(t *sim.T) {
+func testNewLink(t *simulation.T) {
 	for from, keepsDan := range map[string]bool{"ana": true, "newcomer": true, "stranger": false} {
 		root := t.TempDir()
 		ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
@@ -42,9 +42,9 @@ func testNewLink(t *sim.T) {
 }
 
 // Ben is away while cy is removed. Then ana and ben refuse each other, and both know who is behind.
-func TestWhoHasTheOldLink(t *testing.T) { sim.Run(t, testWhoHasTheOldLink) }
+func TestWhoHasTheOldLink(t *testing.T) { simulation.Run(t, testWhoHasTheOldLink) }
 
-func testWhoHasTheOldLink(t *sim.T) {
+func testWhoHasTheOldLink(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ana.invite(ben, cy)
@@ -63,9 +63,9 @@ func testWhoHasTheOldLink(t *sim.T) {
 }
 
 // Ben leaves while ana is away. That gives her team no new link.
-func TestWhoHasLeftHasNoNewLink(t *testing.T) { sim.Run(t, testWhoHasLeftHasNoNewLink) }
+func TestWhoHasLeftHasNoNewLink(t *testing.T) { simulation.Run(t, testWhoHasLeftHasNoNewLink) }
 
-func testWhoHasLeftHasNoNewLink(t *sim.T) {
+func testWhoHasLeftHasNoNewLink(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -82,9 +82,9 @@ func testWhoHasLeftHasNoNewLink(t *sim.T) {
 }
 
 // Who looks only when OnChange says so misses nothing.
-func TestOnChange(t *testing.T) { sim.Run(t, testOnChange) }
+func TestOnChange(t *testing.T) { simulation.Run(t, testOnChange) }
 
-func testOnChange(t *sim.T) {
+func testOnChange(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	var changed atomic.Bool
@@ -105,7 +105,7 @@ func testOnChange(t *sim.T) {
 
 // A node may be killed at any moment after that.
 func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		ana, bo, cy := start(t, root, "ana"), start(t, root, "bo"), start(t, root, "cy")
 		ana.invite(bo, cy)
@@ -123,7 +123,7 @@ func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
 
 // Else its card could be deleted first. After a kill, the node would keep a copy of somebody whom it does not list.
 func TestAMemberIsKnownUntilItIsGoneFromTheDisk(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		var beforeWrite atomic.Pointer[func()]
 		disk := t.Local.Machine.Disk
 		t.Local.Machine.Disk = func(path string, data []byte) error {
@@ -147,7 +147,7 @@ func TestAMemberIsKnownUntilItIsGoneFromTheDisk(t *testing.T) {
 
 // A teammate may have fetched the rows in between.
 func TestAChangeAndItsUndoAreNews(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		ana, bo := start(t, root, "ana"), start(t, root, "bo")
 		bo.join(ana)

@@ -21,13 +21,13 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // A tunnel counts HTTP requests: it sees one for each node that joins, and no more.
-func TestTunnel(t *testing.T) { sim.Run(t, testTunnel) }
+func TestTunnel(t *testing.T) { simulation.Run(t, testTunnel) }
 
-func testTunnel(t *sim.T) {
+func testTunnel(t *simulation.T) {
 	root := t.TempDir()
 	var requests atomic.Int32
 	var public atomic.Value
@@ -58,9 +58,9 @@ func testTunnel(t *sim.T) {
 }
 
 // Members that others only talk about change nothing.
-func TestMadeUpMembers(t *testing.T) { sim.Run(t, testMadeUpMembers) }
+func TestMadeUpMembers(t *testing.T) { simulation.Run(t, testMadeUpMembers) }
 
-func testMadeUpMembers(t *sim.T) {
+func testMadeUpMembers(t *simulation.T) {
 	root := t.TempDir()
 	ana, liar := start(t, root, "ana"), start(t, root, "liar")
 	liar.join(ana)
@@ -96,9 +96,9 @@ func (n *node) sayAlive(id identity.ID, incarnation, version uint32) {
 
 // A member says that another one has a different name and is dead, so that memberlist believes it
 // for good.
-func TestLiesAboutAMember(t *testing.T) { sim.Run(t, testLiesAboutAMember) }
+func TestLiesAboutAMember(t *testing.T) { simulation.Run(t, testLiesAboutAMember) }
 
-func testLiesAboutAMember(t *sim.T) {
+func testLiesAboutAMember(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, liar := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "liar")
 	ana.invite(ben, liar)
@@ -118,9 +118,9 @@ func testLiesAboutAMember(t *sim.T) {
 	ana.sees("liar")
 }
 
-func TestCancel(t *testing.T) { sim.Run(t, testCancel) }
+func TestCancel(t *testing.T) { simulation.Run(t, testCancel) }
 
-func testCancel(t *sim.T) {
+func testCancel(t *simulation.T) {
 	root := t.TempDir()
 	asked, cancelled := make(chan bool), make(chan bool)
 	ana := start(t, root, "ana")
@@ -144,9 +144,9 @@ func testCancel(t *sim.T) {
 }
 
 // A member that asks more than fits into the memory is refused, until there is room again.
-func TestFlood(t *testing.T) { sim.Run(t, testFlood) }
+func TestFlood(t *testing.T) { simulation.Run(t, testFlood) }
 
-func testFlood(t *sim.T) {
+func testFlood(t *simulation.T) {
 	root := t.TempDir()
 	goOn := make(chan bool)
 	ana := start(t, root, "ana")

@@ -4,12 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
-func TestRemoveOneOfTwoWithTheSameName(t *testing.T) { sim.Run(t, testRemoveOneOfTwoWithTheSameName) }
+func TestRemoveOneOfTwoWithTheSameName(t *testing.T) {
+	simulation.Run(t, testRemoveOneOfTwoWithTheSameName)
+}
 
-func testRemoveOneOfTwoWithTheSameName(t *sim.T) {
+func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 	ana, ben, other := start(t, t.TempDir(), "ana"), start(t, t.TempDir(), "ben"), start(t, t.TempDir(), "ana")
 	ana.invite(ben, other)
 	ana.sees("ana ben")

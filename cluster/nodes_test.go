@@ -16,7 +16,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // node is a real node on this machine.
@@ -84,7 +84,7 @@ func start(t testing.TB, root, name string, change ...func(*cluster.Config)) *no
 func startAt(t testing.TB, address, root, name string, change ...func(*cluster.Config)) *node {
 	t.Helper()
 	m, pace := machine.This(), 200*time.Millisecond
-	if simulated, ok := t.(*sim.T); ok {
+	if simulated, ok := t.(*simulation.T); ok {
 		m, pace = simulated.Local.Machine, 0
 	}
 	folder, err := m.Disk.OpenFolder(root, name)

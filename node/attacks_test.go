@@ -12,14 +12,14 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // Nothing gets around the password: no odd path, no header that a proxy may add, no page of
 // another site, and no name that leads to this machine (DNS rebinding).
-func TestNoWayAroundThePassword(t *testing.T) { sim.Run(t, testNoWayAroundThePassword) }
+func TestNoWayAroundThePassword(t *testing.T) { simulation.Run(t, testNoWayAroundThePassword) }
 
-func testNoWayAroundThePassword(t *sim.T) {
+func testNoWayAroundThePassword(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	ask := func(request string) *http.Response {
 		t.Helper()
@@ -70,9 +70,9 @@ func testNoWayAroundThePassword(t *sim.T) {
 }
 
 // A member gives false labels. They teach only who chose that.
-func TestFalseLabels(t *testing.T) { sim.Run(t, testFalseLabels) }
+func TestFalseLabels(t *testing.T) { simulation.Run(t, testFalseLabels) }
 
-func testFalseLabels(t *sim.T) {
+func testFalseLabels(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	start(t, root, "bo", passengers(1, "Age"), ana)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // flats makes up 80 flats. write gets their area, heating and rent, and returns a line.
@@ -48,7 +48,7 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 			func(area float64, heating int, rent float64) string { return usual(area, heating, math.Log(rent)) },
 		},
 	} {
-		sim.RunCase(t, name, func(t *sim.T) {
+		simulation.RunCase(t, name, func(t *simulation.T) {
 			nodes := runAll(t, t.TempDir(), owner(t, "ana", flats(1, names, usual)), owner(t, "bo", flats(2, c.names, c.write)))
 			check := func(where, got, want string) {
 				if want == "" && got != "" || want != "" && strings.Count(got, want) != 1 {
@@ -79,10 +79,10 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 }
 
 func TestAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *testing.T) {
-	sim.Run(t, testAFindingTellsAStrangerNoRareWordAndNoExactNumber)
+	simulation.Run(t, testAFindingTellsAStrangerNoRareWordAndNoExactNumber)
 }
 
-func testAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *sim.T) {
+func testAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *simulation.T) {
 	ana := flats(1, "built,area,heating,rent", func(area float64, heating int, rent float64) string {
 		return fmt.Sprintf("%.0f,%s,%.0f", area, []string{"gas", "oil", "wood"}[heating], rent)
 	}) + "1990,123.456,peat,1300\n"

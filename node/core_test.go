@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"caucus/node"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
-func TestTheCoreAnswersWithoutAddOns(t *testing.T) { sim.Run(t, testTheCoreAnswersWithoutAddOns) }
+func TestTheCoreAnswersWithoutAddOns(t *testing.T) {
+	simulation.Run(t, testTheCoreAnswersWithoutAddOns)
+}
 
-func testTheCoreAnswersWithoutAddOns(t *sim.T) {
+func testTheCoreAnswersWithoutAddOns(t *simulation.T) {
 	root := t.TempDir()
 	ana := run(t, root, node.Config{Name: "ana", Model: passengers(0, "Age"), CoreOnly: true})
 	bo := run(t, root, node.Config{Name: "bo", Model: passengers(1, "Age"), CoreOnly: true}, ana)

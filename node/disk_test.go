@@ -19,7 +19,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // told is what a node tells its owner.
@@ -42,7 +42,7 @@ func (t *told) String() string {
 
 // aDay starts a node in root that does all that writes: it joins a lender, learns from their labels, and gets its own.
 // It returns nil if the node does not start.
-func aDay(t *sim.T, root string, lender *running, out *told) *running {
+func aDay(t *simulation.T, root string, lender *running, out *told) *running {
 	iris := dataset.Iris()
 	model, err := train.New(t.Context(), iris, train.Options{Kind: "bayes"})
 	if err != nil {
@@ -87,9 +87,9 @@ func written(root string) (paths []string) {
 
 // Each thing that a node writes on a good day is blocked in turn: a folder has the name of a file, or the other
 // way round. That works for root, too. The node names it, and votes if it has started.
-func TestEachWriteFails(t *testing.T) { sim.Run(t, testEachWriteFails) }
+func TestEachWriteFails(t *testing.T) { simulation.Run(t, testEachWriteFails) }
 
-func testEachWriteFails(t *sim.T) {
+func testEachWriteFails(t *simulation.T) {
 	good, ben := t.TempDir(), startLender(t, t.TempDir(), "ben", "tree", dataset.Iris())
 	if err := addFlower(t, ben); err != nil {
 		t.Fatal(err)
@@ -123,9 +123,9 @@ func testEachWriteFails(t *sim.T) {
 }
 
 // What a node knows of its team is written when there is room again, although nothing else has changed.
-func TestTheTeamIsWrittenDownLater(t *testing.T) { sim.Run(t, testTheTeamIsWrittenDownLater) }
+func TestTheTeamIsWrittenDownLater(t *testing.T) { simulation.Run(t, testTheTeamIsWrittenDownLater) }
 
-func testTheTeamIsWrittenDownLater(t *sim.T) {
+func testTheTeamIsWrittenDownLater(t *simulation.T) {
 	root, out := t.TempDir(), &told{}
 	ana := run(t, root, node.Config{
 		Name: "ana", Model: passengers(0, "Age"), Listen: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(out, nil)),

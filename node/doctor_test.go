@@ -6,15 +6,15 @@ import (
 	"testing"
 
 	"caucus/cluster/machine"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // Where there is no network, nothing that one types helps.
 func TestDoctorSaysWhyNobodyReachesANode(t *testing.T) {
-	sim.Run(t, testDoctorSaysWhyNobodyReachesANode)
+	simulation.Run(t, testDoctorSaysWhyNobodyReachesANode)
 }
 
-func testDoctorSaysWhyNobodyReachesANode(t *sim.T) {
+func testDoctorSaysWhyNobodyReachesANode(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(0, "Age"))
 	found, err := clientOf(n).Doctor(t.Context())
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // patients are made up. Most of those with high sugar are ill.
@@ -52,10 +52,10 @@ func reply(t testing.TB, n *running, query string) (c api.Consensus) {
 }
 
 func TestLabelsCountAgainstACopyWhoseOwnerIsAway(t *testing.T) {
-	sim.Run(t, testLabelsCountAgainstACopyWhoseOwnerIsAway)
+	simulation.Run(t, testLabelsCountAgainstACopyWhoseOwnerIsAway)
 }
 
-func testLabelsCountAgainstACopyWhoseOwnerIsAway(t *sim.T) {
+func testLabelsCountAgainstACopyWhoseOwnerIsAway(t *simulation.T) {
 	root, ana := t.TempDir(), owner(t, "ana", patients(40, 1, "0", "1"))
 	ana.Table, ana.For = nil, api.ForAnyone
 	nodes := runAll(t, root, ana, lending(t, owner(t, "bo", patients(400, 2, "1", "0"))))
@@ -68,9 +68,11 @@ func testLabelsCountAgainstACopyWhoseOwnerIsAway(t *sim.T) {
 	}
 }
 
-func TestWhoKnowsTheColdIsNotThrownOut(t *testing.T) { sim.Run(t, testWhoKnowsTheColdIsNotThrownOut) }
+func TestWhoKnowsTheColdIsNotThrownOut(t *testing.T) {
+	simulation.Run(t, testWhoKnowsTheColdIsNotThrownOut)
+}
 
-func testWhoKnowsTheColdIsNotThrownOut(t *sim.T) {
+func testWhoKnowsTheColdIsNotThrownOut(t *simulation.T) {
 	days := func(name string, from int, weather string) node.Config {
 		csv := "temperature,weather\n"
 		for i := range 180 {
@@ -83,10 +85,10 @@ func testWhoKnowsTheColdIsNotThrownOut(t *sim.T) {
 }
 
 func TestTheLabelsOfARemovedMemberTeachNoMore(t *testing.T) {
-	sim.Run(t, testTheLabelsOfARemovedMemberTeachNoMore)
+	simulation.Run(t, testTheLabelsOfARemovedMemberTeachNoMore)
 }
 
-func testTheLabelsOfARemovedMemberTeachNoMore(t *sim.T) {
+func testTheLabelsOfARemovedMemberTeachNoMore(t *simulation.T) {
 	root := t.TempDir()
 	bo := start(t, root, "bo", passengers(0, "Age"))
 	teach(t, start(t, root, "ana", passengers(1, "Age"), bo), "Age,Survived\n1,yes\n2,yes\n")
@@ -109,7 +111,7 @@ func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
 		"other codes": {"1", "2", "bo has the labels 1, 2, and you have 0, 1"},
 		"minus one":   {"-1", "1", "bo has the labels -1, 1, and you have 0, 1"},
 	} {
-		sim.RunCase(t, name, func(t *sim.T) {
+		simulation.RunCase(t, name, func(t *simulation.T) {
 			n := runAll(t, t.TempDir(), owner(t, "ana", patients(60, 1, "0", "1")), owner(t, "bo", patients(200, 2, c.well, c.ill)))[0]
 			if e := onNewPatients(t, n, ""); e.Joint.Correct < 260 {
 				t.Errorf("%+v", e.Joint)
@@ -126,10 +128,10 @@ func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
 }
 
 func TestMembersWithTheSameRowsAreNoWorseThanTheirMean(t *testing.T) {
-	sim.Run(t, testMembersWithTheSameRowsAreNoWorseThanTheirMean)
+	simulation.Run(t, testMembersWithTheSameRowsAreNoWorseThanTheirMean)
 }
 
-func testMembersWithTheSameRowsAreNoWorseThanTheirMean(t *sim.T) {
+func testMembersWithTheSameRowsAreNoWorseThanTheirMean(t *simulation.T) {
 	var configs []node.Config
 	for _, kind := range []string{"linear", "boost", "randforest"} {
 		c := owner(t, kind, patients(200, 1, "0", "1"))
@@ -147,10 +149,10 @@ func testMembersWithTheSameRowsAreNoWorseThanTheirMean(t *sim.T) {
 
 // Five people have 30 houses each, dealt out by chance.
 func TestWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *testing.T) {
-	sim.Run(t, testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer)
+	simulation.Run(t, testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer)
 }
 
-func testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *sim.T) {
+func testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *simulation.T) {
 	var configs []node.Config
 	for i := range 5 {
 		configs = append(configs, owner(t, fmt.Sprint("seller-", i), houseTable(houses(30, uint64(10+i)), 1)))
@@ -173,9 +175,11 @@ func testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *sim.T) {
 }
 
 // A model with one column has seen nearly each new row, but only by chance.
-func TestRowsThatAreEqualByChanceCount(t *testing.T) { sim.Run(t, testRowsThatAreEqualByChanceCount) }
+func TestRowsThatAreEqualByChanceCount(t *testing.T) {
+	simulation.Run(t, testRowsThatAreEqualByChanceCount)
+}
 
-func testRowsThatAreEqualByChanceCount(t *sim.T) {
+func testRowsThatAreEqualByChanceCount(t *simulation.T) {
 	ages := "age,state\n"
 	for i := range 600 {
 		ages += fmt.Sprintf("%d,%d\n", 20+i%60, i/7%2)
@@ -191,9 +195,11 @@ func testRowsThatAreEqualByChanceCount(t *sim.T) {
 }
 
 // ana has only small children, and her model decides. It cannot know how much a tall one weighs.
-func TestARowOutsideTheRowsOfWhoDecides(t *testing.T) { sim.Run(t, testARowOutsideTheRowsOfWhoDecides) }
+func TestARowOutsideTheRowsOfWhoDecides(t *testing.T) {
+	simulation.Run(t, testARowOutsideTheRowsOfWhoDecides)
+}
 
-func testARowOutsideTheRowsOfWhoDecides(t *sim.T) {
+func testARowOutsideTheRowsOfWhoDecides(t *simulation.T) {
 	children := func(tallest int, more float64) string {
 		csv := "height,weight\n"
 		for i := range 120 {

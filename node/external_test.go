@@ -16,7 +16,7 @@ import (
 	"caucus/node/addon/batch"
 	"caucus/node/addon/upstream"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // flakyApp is a model server for Iris that can be slow, or down behind its tunnel.
@@ -44,7 +44,7 @@ func (a *flakyApp) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func startApp(t *sim.T, name string, join ...*running) (*running, *flakyApp) {
+func startApp(t *simulation.T, name string, join ...*running) (*running, *flakyApp) {
 	app, iris := &flakyApp{}, dataset.Iris()
 	options := upstream.Options{Machine: t.Local.Machine, Labels: iris.Labels, Columns: iris.Columns}
 	model, err := upstream.Open(t.Context(), t.Local.Serve("127.0.0.1:0", app), options)
@@ -55,7 +55,7 @@ func startApp(t *sim.T, name string, join ...*running) (*running, *flakyApp) {
 }
 
 // predictFile predicts a file with one flower, and returns the output file and the messages.
-func predictFile(t *sim.T, n *running, o api.Options) (output, messages string, err error) {
+func predictFile(t *simulation.T, n *running, o api.Options) (output, messages string, err error) {
 	folder := t.TempDir()
 	f := batch.File{Data: filepath.Join(folder, "in.csv"), Save: filepath.Join(folder, "out.csv")}
 	f.Say = func(format string, args ...any) { messages += fmt.Sprintf(format, args...) }
@@ -70,7 +70,7 @@ func predictFile(t *sim.T, n *running, o api.Options) (output, messages string, 
 }
 
 func TestAFileWaitsForASlowTeammateButNotAHungOne(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, _ := startApp(t, "ana")
 		_, app := startApp(t, "bo", ana)
 		for _, c := range []struct {
@@ -89,7 +89,7 @@ func TestAFileWaitsForASlowTeammateButNotAHungOne(t *testing.T) {
 }
 
 func TestAFileWithoutVotesFails(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, app := startApp(t, "ana")
 		app.delay.Store(int64(3 * time.Second))
 		if output, _, err := predictFile(t, ana, api.Options{Timeout: "1s"}); !errors.Is(err, batch.ErrNoVotes) || output != "" {
@@ -103,7 +103,7 @@ func TestAFileWithoutVotesFails(t *testing.T) {
 }
 
 func TestTeammatesSeeAnAppGoDownAndComeBack(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		const flower = "/consensus?features=5.1,3.5,1.4,0.2&wait=all"
 		ana, _ := startApp(t, "ana")
 		bo, app := startApp(t, "bo", ana)

@@ -12,7 +12,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // cells makes a table of made-up rows. Each column is a function of the row's number and of four values of it, which are the
@@ -54,7 +54,7 @@ func TestTheSameRowsSavedOtherwise(t *testing.T) {
 		"an edited column":            {"mass,depth,kind", func(_ int, x [4]float64) []any { return []any{x[0], (1 + x[0] - x[3]) / 2 * 1.1, kind(x)} }, "other_columns"},
 		"another unit":                {"mass,depth,kind", func(_ int, x [4]float64) []any { return []any{2.2 * x[0], x[1], kind(x)} }, "other_columns"},
 	} {
-		sim.RunCase(t, name, func(t *sim.T) {
+		simulation.RunCase(t, name, func(t *simulation.T) {
 			nodes := runAll(t, t.TempDir(), learner(t, "linear", seeds(300, 1)), learner(t, "tree", cells(300, 1, c.header, c.line)))
 			eventually(t, "[held_out "+c.want+"]", func() string { return fmt.Sprint(origins(t, nodes[0], 2)) })
 			if gave := sent(t, nodes[1])[api.SentHeldOut]; (gave > 0) != (c.want == "held_out") {
@@ -68,10 +68,10 @@ func TestTheSameRowsSavedOtherwise(t *testing.T) {
 }
 
 func TestAMemberKnowsThatItHasLearntFromAFile(t *testing.T) {
-	sim.Run(t, testAMemberKnowsThatItHasLearntFromAFile)
+	simulation.Run(t, testAMemberKnowsThatItHasLearntFromAFile)
 }
 
-func testAMemberKnowsThatItHasLearntFromAFile(t *sim.T) {
+func testAMemberKnowsThatItHasLearntFromAFile(t *simulation.T) {
 	nodes := runAll(t, t.TempDir(), learner(t, "linear", seeds(300, 1)), learner(t, "knn", seeds(300, 2)))
 	scoreboard(t, nodes[0], 2)
 	narrow := func(_ int, x [4]float64) []any { return []any{x[0], x[1], kind(x)} }
@@ -111,9 +111,11 @@ func testAMemberKnowsThatItHasLearntFromAFile(t *sim.T) {
 	}
 }
 
-func TestAModelFileOfFewWordsIsMeasured(t *testing.T) { sim.Run(t, testAModelFileOfFewWordsIsMeasured) }
+func TestAModelFileOfFewWordsIsMeasured(t *testing.T) {
+	simulation.Run(t, testAModelFileOfFewWordsIsMeasured)
+}
 
-func testAModelFileOfFewWordsIsMeasured(t *sim.T) {
+func testAModelFileOfFewWordsIsMeasured(t *simulation.T) {
 	words := func(_ int, x [4]float64) []any {
 		word := func(x float64) string { return []string{"low", "mid", "high"}[int(3*x)] }
 		return []any{word(x[0]), word(x[1]), word(x[2]), kind(x)}
@@ -132,10 +134,10 @@ func testAModelFileOfFewWordsIsMeasured(t *sim.T) {
 }
 
 func TestTheWeightsOutlastARestartAndARemoval(t *testing.T) {
-	sim.Run(t, testTheWeightsOutlastARestartAndARemoval)
+	simulation.Run(t, testTheWeightsOutlastARestartAndARemoval)
 }
 
-func testTheWeightsOutlastARestartAndARemoval(t *sim.T) {
+func testTheWeightsOutlastARestartAndARemoval(t *simulation.T) {
 	root, csv := t.TempDir(), seeds(300, 1)
 	ana, weak := learner(t, "linear", csv), lending(t, learner(t, "tree", csv, "mass"))
 	same := lending(t, student(t, "boost", csv))
@@ -167,10 +169,10 @@ func testTheWeightsOutlastARestartAndARemoval(t *sim.T) {
 }
 
 func TestATeammateCannotTellWhichRowsAreLabelled(t *testing.T) {
-	sim.Run(t, testATeammateCannotTellWhichRowsAreLabelled)
+	simulation.Run(t, testATeammateCannotTellWhichRowsAreLabelled)
 }
 
-func testATeammateCannotTellWhichRowsAreLabelled(t *sim.T) {
+func testATeammateCannotTellWhichRowsAreLabelled(t *simulation.T) {
 	csv := seeds(4000, 1)
 	ana := learner(t, "linear", csv)
 	ana.Here = true
@@ -186,10 +188,10 @@ func testATeammateCannotTellWhichRowsAreLabelled(t *sim.T) {
 }
 
 func TestAPoorOutsiderDoesNotSilenceAGoodTeammate(t *testing.T) {
-	sim.Run(t, testAPoorOutsiderDoesNotSilenceAGoodTeammate)
+	simulation.Run(t, testAPoorOutsiderDoesNotSilenceAGoodTeammate)
 }
 
-func testAPoorOutsiderDoesNotSilenceAGoodTeammate(t *sim.T) {
+func testAPoorOutsiderDoesNotSilenceAGoodTeammate(t *simulation.T) {
 	csv := seeds(400, 1)
 	contrary := cells(400, 2, "mass,depth,width,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[1], x[2], kind([4]float64{x[1], 0, 0, 0.5})} })
 	n := runAll(t, t.TempDir(), learner(t, "knn", csv), learner(t, "linear", csv), learner(t, "tree", contrary))[0]
@@ -200,10 +202,10 @@ func testAPoorOutsiderDoesNotSilenceAGoodTeammate(t *sim.T) {
 }
 
 func TestHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *testing.T) {
-	sim.Run(t, testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn)
+	simulation.Run(t, testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn)
 }
 
-func testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *sim.T) {
+func testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *simulation.T) {
 	csv := cells(400, 1, "mass,bill,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[0] - x[3], kind(x)} })
 	n := runAll(t, t.TempDir(), learner(t, "boost", csv), learner(t, "linear", csv, "bill"))[0]
 	eventually(t, "[held_out held_out]", func() string { return fmt.Sprint(origins(t, n, 2)) })
@@ -216,10 +218,10 @@ func testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *sim.T) {
 }
 
 func TestNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *testing.T) {
-	sim.Run(t, testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks)
+	simulation.Run(t, testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks)
 }
 
-func testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *sim.T) {
+func testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *simulation.T) {
 	measured := func(hivOfFirst float64) string {
 		csv := cells(300, 1, "mass,hiv,kind", func(row int, x [4]float64) []any {
 			return []any{x[0], map[bool]float64{true: hivOfFirst, false: x[1]}[row == 0], kind(x)}

@@ -11,11 +11,11 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/node"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // follow starts a node with a link, and returns the result of its first attempt to join.
-func follow(t *sim.T, root, name, address, text string) (*running, error) {
+func follow(t *simulation.T, root, name, address, text string) (*running, error) {
 	t.Helper()
 	link, err := identity.ParseLink(text)
 	if err != nil {
@@ -40,7 +40,7 @@ func inOneTeam(a, b *running) bool {
 func TestALinkLeadsToAMemberOnThisMachine(t *testing.T) {
 	for _, successor := range []string{"nobody", "a stranger", "an old teammate", "the newcomer"} {
 		t.Run(successor+" has the address of the sender", func(t *testing.T) {
-			sim.Run(t, func(t *sim.T) {
+			simulation.Run(t, func(t *simulation.T) {
 				root, model, address := t.TempDir(), passengers(1, "Age"), "127.0.0.1:0"
 				ana := start(t, root, "ana", model)
 				bo, link := start(t, root, "bo", model, ana), ana.JoinLink()
@@ -62,7 +62,7 @@ func TestALinkLeadsToAMemberOnThisMachine(t *testing.T) {
 }
 
 func TestAnOldLinkDoesNotLeadToARemovedMember(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		root, model := t.TempDir(), passengers(1, "Age")
 		ana := start(t, root, "ana", model)
 		bo, removed, link := start(t, root, "bo", model, ana), start(t, root, "eve", model, ana), ana.JoinLink()
@@ -81,7 +81,7 @@ func TestAnOldLinkDoesNotLeadToARemovedMember(t *testing.T) {
 }
 
 func TestAnswersSayThatTheJoinHasFailed(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		root, model := t.TempDir(), passengers(1, "Age")
 		says := func(n *running, text string) func() string {
 			return func() string { return fmt.Sprint(strings.Contains(get(n, "/consensus?Age=3"), text)) }

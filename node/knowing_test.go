@@ -11,11 +11,11 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // startWith runs a node that has learnt from a table, and tells the others where its rows lie.
-func startWith(t *sim.T, root, name, csv string, join ...*running) *running {
+func startWith(t *simulation.T, root, name, csv string, join ...*running) *running {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "kind"})
 	if err != nil {
@@ -39,9 +39,9 @@ func fruits(kind string, weight int) string {
 }
 
 // Each knows one kind of fruit only. Alone they know nothing, and together they tell all three apart.
-func TestEachKnowsAPart(t *testing.T) { sim.Run(t, testEachKnowsAPart) }
+func TestEachKnowsAPart(t *testing.T) { simulation.Run(t, testEachKnowsAPart) }
 
-func testEachKnowsAPart(t *sim.T) {
+func testEachKnowsAPart(t *simulation.T) {
 	root := t.TempDir()
 	ana := startWith(t, root, "ana", fruits("plum", 30))
 	bo := startWith(t, root, "bo", fruits("pear", 150), ana)
@@ -59,9 +59,11 @@ func testEachKnowsAPart(t *sim.T) {
 }
 
 // A column that is the same in each file says whose rows these are. So it is not unknown.
-func TestAColumnThatIsTheSameInEachFile(t *testing.T) { sim.Run(t, testAColumnThatIsTheSameInEachFile) }
+func TestAColumnThatIsTheSameInEachFile(t *testing.T) {
+	simulation.Run(t, testAColumnThatIsTheSameInEachFile)
+}
 
-func testAColumnThatIsTheSameInEachFile(t *sim.T) {
+func testAColumnThatIsTheSameInEachFile(t *simulation.T) {
 	root := t.TempDir()
 	var nodes []*running
 	for _, class := range []string{"1", "3"} {

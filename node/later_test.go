@@ -11,14 +11,14 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestTheIntervalForALaterDateHoldsARisingNumber(t *testing.T) {
-	sim.Run(t, testTheIntervalForALaterDateHoldsARisingNumber)
+	simulation.Run(t, testTheIntervalForALaterDateHoldsARisingNumber)
 }
 
-func testTheIntervalForALaterDateHoldsARisingNumber(t *sim.T) {
+func testTheIntervalForALaterDateHoldsARisingNumber(t *simulation.T) {
 	week := func(i int) string { return time.Date(2022, 1, 3+7*i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
 	file := "week,sales\n"
 	for i := range 70 {

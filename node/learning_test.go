@@ -5,12 +5,12 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
-func TestOneVoteCanCountMost(t *testing.T) { sim.Run(t, testOneVoteCanCountMost) }
+func TestOneVoteCanCountMost(t *testing.T) { simulation.Run(t, testOneVoteCanCountMost) }
 
-func testOneVoteCanCountMost(t *sim.T) {
+func testOneVoteCanCountMost(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	bo := start(t, root, "bo", passengers(0, "Age"), ana)

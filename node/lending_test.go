@@ -17,11 +17,11 @@ import (
 	"caucus/node"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // startLender runs a node that lends its model.
-func startLender(t *sim.T, root, name, kind string, table *dataset.Dataset, join ...*running) *running {
+func startLender(t *simulation.T, root, name, kind string, table *dataset.Dataset, join ...*running) *running {
 	t.Helper()
 	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
 	if err != nil {
@@ -81,9 +81,11 @@ func flowers(t testing.TB, first int) *dataset.Dataset {
 	return table
 }
 
-func TestTheTeamAnswersWhileOthersSleep(t *testing.T) { sim.Run(t, testTheTeamAnswersWhileOthersSleep) }
+func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
+	simulation.Run(t, testTheTeamAnswersWhileOthersSleep)
+}
 
-func testTheTeamAnswersWhileOthersSleep(t *sim.T) {
+func testTheTeamAnswersWhileOthersSleep(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", flowers(t, 0))
 	bo := startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -123,9 +125,9 @@ func (m counted) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	return m.Model.Predict(ctx, rows)
 }
 
-func TestTheQuestionStaysHere(t *testing.T) { sim.Run(t, testTheQuestionStaysHere) }
+func TestTheQuestionStaysHere(t *testing.T) { simulation.Run(t, testTheQuestionStaysHere) }
 
-func testTheQuestionStaysHere(t *sim.T) {
+func testTheQuestionStaysHere(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -152,9 +154,11 @@ func testTheQuestionStaysHere(t *sim.T) {
 }
 
 // Two people know which berries are good. A third one has mixed up the words, and votes for poison.
-func TestATeammateWhoMixedUpTheLabels(t *testing.T) { sim.Run(t, testATeammateWhoMixedUpTheLabels) }
+func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
+	simulation.Run(t, testATeammateWhoMixedUpTheLabels)
+}
 
-func testATeammateWhoMixedUpTheLabels(t *sim.T) {
+func testATeammateWhoMixedUpTheLabels(t *simulation.T) {
 	root := t.TempDir()
 	berries := func(seed int, good, bad string) *dataset.Dataset {
 		var csv strings.Builder
@@ -186,9 +190,9 @@ func testATeammateWhoMixedUpTheLabels(t *sim.T) {
 }
 
 // The copy of who lends no more, or is not in the team any more, is deleted. Who has the same table is not measured.
-func TestACopyIsDeleted(t *testing.T) { sim.Run(t, testACopyIsDeleted) }
+func TestACopyIsDeleted(t *testing.T) { simulation.Run(t, testACopyIsDeleted) }
 
-func testACopyIsDeleted(t *sim.T) {
+func testACopyIsDeleted(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	bo := startLender(t, root, "bo", "svm", dataset.Iris(), ana)
@@ -218,10 +222,10 @@ func (l lines) Write(line []byte) (int, error) {
 }
 
 func TestWhoseCopyIsDamagedIsAskedItself(t *testing.T) {
-	sim.Run(t, testWhoseCopyIsDamagedIsAskedItself)
+	simulation.Run(t, testWhoseCopyIsDamagedIsAskedItself)
 }
 
-func testWhoseCopyIsDamagedIsAskedItself(t *sim.T) {
+func testWhoseCopyIsDamagedIsAskedItself(t *simulation.T) {
 	root, log := t.TempDir(), make(lines, 100)
 	table := flowers(t, 0)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
@@ -241,9 +245,9 @@ func testWhoseCopyIsDamagedIsAskedItself(t *sim.T) {
 }
 
 // On most days there is no rain. So nothing can be said about the unit, and the cards must stay whole.
-func TestNumbersThatAreMostlyZero(t *testing.T) { sim.Run(t, testNumbersThatAreMostlyZero) }
+func TestNumbersThatAreMostlyZero(t *testing.T) { simulation.Run(t, testNumbersThatAreMostlyZero) }
 
-func testNumbersThatAreMostlyZero(t *sim.T) {
+func testNumbersThatAreMostlyZero(t *simulation.T) {
 	days := func(seed int) *dataset.Dataset {
 		csv := "humidity,wind,rain\n"
 		for i := range 200 {

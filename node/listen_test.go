@@ -4,15 +4,15 @@ import (
 	"testing"
 
 	"caucus/node/addon/upstream"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // Yesterday's port is free, but the model server that is still starting will need it.
 func TestThePortOfTheModelServerStaysFree(t *testing.T) {
-	sim.Run(t, testThePortOfTheModelServerStaysFree)
+	simulation.Run(t, testThePortOfTheModelServerStaysFree)
 }
 
-func testThePortOfTheModelServerStaysFree(t *sim.T) {
+func testThePortOfTheModelServerStaysFree(t *simulation.T) {
 	root := t.TempDir()
 	yesterday := start(t, root, "ana", passengers(0, "Age"))
 	yesterday.Close()

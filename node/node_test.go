@@ -16,7 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // always is a model that gives every row the same answer.
@@ -49,7 +49,7 @@ func passengers(label int, columns ...string) always {
 // running is a node on the simulated computer of a test.
 type running struct {
 	*node.Node
-	t *sim.T
+	t *simulation.T
 }
 
 func clientOf(n *running) *api.Client {
@@ -58,18 +58,18 @@ func clientOf(n *running) *api.Client {
 func strangerOf(n *running) *api.Client { return api.NewClient(n.URL(), "").On(n.t.Local.Machine) }
 
 // start runs a node that joins others.
-func start(t *sim.T, root, name string, m ml.Model, join ...*running) *running {
+func start(t *simulation.T, root, name string, m ml.Model, join ...*running) *running {
 	t.Helper()
 	return startAt(t, "127.0.0.1:0", root, name, m, join...)
 }
 
-func startAt(t *sim.T, address, root, name string, m ml.Model, join ...*running) *running {
+func startAt(t *simulation.T, address, root, name string, m ml.Model, join ...*running) *running {
 	t.Helper()
 	return run(t, root, node.Config{Name: name, Model: m, Listen: address, LabelsFrom: []string{"ana"}}, join...)
 }
 
 // run starts any node, and waits until it has joined the others.
-func run(t *sim.T, root string, c node.Config, join ...*running) *running {
+func run(t *simulation.T, root string, c node.Config, join ...*running) *running {
 	t.Helper()
 	c.Machine = t.Local.MachineWith(root)
 	if c.Log == nil {
@@ -140,9 +140,11 @@ func get(n *running, path string, password ...string) string {
 	return string(body)
 }
 
-func TestEverybodyKeepsTheirOwnColumns(t *testing.T) { sim.Run(t, testEverybodyKeepsTheirOwnColumns) }
+func TestEverybodyKeepsTheirOwnColumns(t *testing.T) {
+	simulation.Run(t, testEverybodyKeepsTheirOwnColumns)
+}
 
-func testEverybodyKeepsTheirOwnColumns(t *sim.T) {
+func testEverybodyKeepsTheirOwnColumns(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age", "Sex"))
 	start(t, root, "bo", passengers(1, "Age", "FamilySize"), ana)
@@ -174,9 +176,9 @@ func testEverybodyKeepsTheirOwnColumns(t *sim.T) {
 	}
 }
 
-func TestTheNextDay(t *testing.T) { sim.Run(t, testTheNextDay) }
+func TestTheNextDay(t *testing.T) { simulation.Run(t, testTheNextDay) }
 
-func testTheNextDay(t *sim.T) {
+func testTheNextDay(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	bo := start(t, root, "bo", passengers(1, "Age"), ana)
@@ -192,9 +194,9 @@ func testTheNextDay(t *sim.T) {
 	eventually(t, "yes ok 2/2: all 2 say yes", consensus(cy, "Age=29"))
 }
 
-func TestAFailedStartSaysWhy(t *testing.T) { sim.Run(t, testAFailedStartSaysWhy) }
+func TestAFailedStartSaysWhy(t *testing.T) { simulation.Run(t, testAFailedStartSaysWhy) }
 
-func testAFailedStartSaysWhy(t *sim.T) {
+func testAFailedStartSaysWhy(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	_, err := node.Start(t.Context(), node.Config{Machine: t.Local.Machine, Model: passengers(1, "Age"), Listen: addressOf(n)})
 	if err == nil || !strings.Contains(err.Error(), "choose another address with --listen") {
@@ -203,10 +205,10 @@ func testAFailedStartSaysWhy(t *sim.T) {
 }
 
 func TestOnlyQuestionsAreOpenToEverybody(t *testing.T) {
-	sim.Run(t, testOnlyQuestionsAreOpenToEverybody)
+	simulation.Run(t, testOnlyQuestionsAreOpenToEverybody)
 }
 
-func testOnlyQuestionsAreOpenToEverybody(t *sim.T) {
+func testOnlyQuestionsAreOpenToEverybody(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	for _, c := range []struct {
 		method, path string
@@ -252,9 +254,9 @@ func testOnlyQuestionsAreOpenToEverybody(t *sim.T) {
 	}
 }
 
-func TestQuestionsInAllForms(t *testing.T) { sim.Run(t, testQuestionsInAllForms) }
+func TestQuestionsInAllForms(t *testing.T) { simulation.Run(t, testQuestionsInAllForms) }
 
-func testQuestionsInAllForms(t *sim.T) {
+func testQuestionsInAllForms(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age", "Fare"))
 	for _, c := range []struct{ path, body, want string }{
 		{"/predict?feature0=1&feature1=2", "", `{"prediction":1,"label":"yes","probabilities":{"no":0,"yes":1},"model":"test","name":"ana"}`},
@@ -295,9 +297,11 @@ func testQuestionsInAllForms(t *sim.T) {
 	}
 }
 
-func TestStrangersCannotFillTheMemory(t *testing.T) { sim.Run(t, testStrangersCannotFillTheMemory) }
+func TestStrangersCannotFillTheMemory(t *testing.T) {
+	simulation.Run(t, testStrangersCannotFillTheMemory)
+}
 
-func testStrangersCannotFillTheMemory(t *sim.T) {
+func testStrangersCannotFillTheMemory(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	ask := func(rows int, password string) int {
 		body := []byte(`{"instances":[` + strings.TrimSuffix(strings.Repeat("[1],", rows), ",") + `]}`)
@@ -322,9 +326,9 @@ func testStrangersCannotFillTheMemory(t *sim.T) {
 	}
 }
 
-func TestVotesAreSentAsTheyCome(t *testing.T) { sim.Run(t, testVotesAreSentAsTheyCome) }
+func TestVotesAreSentAsTheyCome(t *testing.T) { simulation.Run(t, testVotesAreSentAsTheyCome) }
 
-func testVotesAreSentAsTheyCome(t *sim.T) {
+func testVotesAreSentAsTheyCome(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	req, _ := http.NewRequest("POST", n.URL()+"/consensus", strings.NewReader(`{"features":{"Age":1}}`))
 	req.Header.Set("Accept", "text/event-stream")

@@ -14,12 +14,12 @@ import (
 	"caucus/node"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/upstream"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // startNotebook runs the node of a notebook whose model always says plum. Its held-out votes show that it finds none of
 // the 40 pears.
-func startNotebook(t *sim.T, root, target string, least int) *running {
+func startNotebook(t *simulation.T, root, target string, least int) *running {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(plumsAndPears()), dataset.Options{Label: "kind"})
 	if err != nil {
@@ -63,7 +63,7 @@ func TestWhatHeldOutVotesShowStaysOnTheCard(t *testing.T) {
 		"too few rows have the rare label": {"kind", 50, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sim.Run(t, func(t *sim.T) {
+			simulation.Run(t, func(t *simulation.T) {
 				root := t.TempDir()
 				ana := startNotebook(t, root, c.target, c.least)
 				time.Sleep(time.Minute)

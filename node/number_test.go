@@ -15,7 +15,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 type house struct {
@@ -45,7 +45,7 @@ func houseTable(houses []house, unit float64) string {
 
 // sellers are five nodes: the first has sold the smallest houses, and the last the largest ones. One of them may
 // write its prices in another unit.
-func sellers(t *sim.T, wrong int, unit float64) []*running {
+func sellers(t *simulation.T, wrong int, unit float64) []*running {
 	t.Helper()
 	root := t.TempDir()
 	sold := houses(500, 1)
@@ -81,10 +81,10 @@ func evaluate(t testing.TB, n *running) api.Evaluation {
 }
 
 func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
-	sim.Run(t, testWhoeverKnowsSuchHousesCountsMore)
+	simulation.Run(t, testWhoeverKnowsSuchHousesCountsMore)
 }
 
-func testWhoeverKnowsSuchHousesCountsMore(t *sim.T) {
+func testWhoeverKnowsSuchHousesCountsMore(t *simulation.T) {
 	nodes := sellers(t, -1, 1)
 	e := evaluate(t, nodes[0])
 	if e.Joint.Number.R2 < 0.9 || !strings.Contains(e.Verdict, "Together you are better than each alone") {
@@ -120,9 +120,9 @@ func testWhoeverKnowsSuchHousesCountsMore(t *sim.T) {
 	}
 }
 
-func TestPricesInThousands(t *testing.T) { sim.Run(t, testPricesInThousands) }
+func TestPricesInThousands(t *testing.T) { simulation.Run(t, testPricesInThousands) }
 
-func testPricesInThousands(t *sim.T) {
+func testPricesInThousands(t *simulation.T) {
 	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 0.001))[0]
 	if m := n.Members(t.Context()).Members[1]; m.State != api.OtherTask || !strings.Contains(m.Reason, "price is from") {
 		t.Errorf("bo has the same kind of houses: %+v", m)
@@ -136,9 +136,9 @@ func testPricesInThousands(t *sim.T) {
 	}
 }
 
-func TestNumbersInAllForms(t *testing.T) { sim.Run(t, testNumbersInAllForms) }
+func TestNumbersInAllForms(t *testing.T) { simulation.Run(t, testNumbersInAllForms) }
 
-func testNumbersInAllForms(t *sim.T) {
+func testNumbersInAllForms(t *simulation.T) {
 	n := sellers(t, -1, 1)[0]
 	for _, c := range []struct{ path, body, want string }{
 		{"/consensus", `{"instances":[{"area":60},{"area":200}]}`, `"classes":[]`},

@@ -13,7 +13,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // cellRecorder is an external model that records the original cells of its rows.
@@ -31,9 +31,9 @@ func (r *cellRecorder) Predict(_ context.Context, rows []ml.Row) ([]ml.Predictio
 	return make([]ml.Prediction, len(rows)), nil
 }
 
-func TestATeammateGetsOriginalCells(t *testing.T) { sim.Run(t, testATeammateGetsOriginalCells) }
+func TestATeammateGetsOriginalCells(t *testing.T) { simulation.Run(t, testATeammateGetsOriginalCells) }
 
-func testATeammateGetsOriginalCells(t *sim.T) {
+func testATeammateGetsOriginalCells(t *simulation.T) {
 	root, model := t.TempDir(), &cellRecorder{}
 	received := func(row string) {
 		t.Helper()

@@ -13,14 +13,14 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestAPackedTeamAnswersLikeTheLiveOne(t *testing.T) {
-	sim.Run(t, testAPackedTeamAnswersLikeTheLiveOne)
+	simulation.Run(t, testAPackedTeamAnswersLikeTheLiveOne)
 }
 
-func testAPackedTeamAnswersLikeTheLiveOne(t *sim.T) {
+func testAPackedTeamAnswersLikeTheLiveOne(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "auto", flowers(t, 0))
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -87,10 +87,10 @@ func allSaid(t testing.TB, n *running, o api.Options) string {
 
 // Who packs is not in the file, and the others have one of its columns each.
 func TestAPackedTeamTakesTheColumnsOfWhoPackedIt(t *testing.T) {
-	sim.Run(t, testAPackedTeamTakesTheColumnsOfWhoPackedIt)
+	simulation.Run(t, testAPackedTeamTakesTheColumnsOfWhoPackedIt)
 }
 
-func testAPackedTeamTakesTheColumnsOfWhoPackedIt(t *sim.T) {
+func testAPackedTeamTakesTheColumnsOfWhoPackedIt(t *simulation.T) {
 	ana, years, areas := town(t, "ana", 1), "year,price\n", "area,price\n"
 	ana.Model = struct{ ml.Model }{ana.Model}
 	for _, h := range houses(100, 1) {

@@ -10,14 +10,14 @@ import (
 	"caucus/ml/onnx"
 	"caucus/node/addon/upstream"
 	"caucus/node/addon/upstream/llm"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestDoctorFindsNoFaultInAHealthyLanguageModel(t *testing.T) {
-	sim.Run(t, testDoctorFindsNoFaultInAHealthyLanguageModel)
+	simulation.Run(t, testDoctorFindsNoFaultInAHealthyLanguageModel)
 }
 
-func testDoctorFindsNoFaultInAHealthyLanguageModel(t *sim.T) {
+func testDoctorFindsNoFaultInAHealthyLanguageModel(t *simulation.T) {
 	server := t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `{"choices":[{"message":{"content":"setosa"}}],"usage":{"total_tokens":12}}`)
 	}))
@@ -38,10 +38,10 @@ const stump = `{"learner":{"objective":{"name":"binary:logistic"},"learner_model
 	"split_indices":[%d,0,0],"split_conditions":[90,5,-5],"default_left":[0,0,0]}]}}}}`
 
 func TestAFileWithItsColumnsInAnotherOrderDoesNotVote(t *testing.T) {
-	sim.Run(t, testAFileWithItsColumnsInAnotherOrderDoesNotVote)
+	simulation.Run(t, testAFileWithItsColumnsInAnotherOrderDoesNotVote)
 }
 
-func testAFileWithItsColumnsInAnotherOrderDoesNotVote(t *sim.T) {
+func testAFileWithItsColumnsInAnotherOrderDoesNotVote(t *simulation.T) {
 	root := t.TempDir()
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	ana := startWith(t, root, "ana", fruits("plum", 30)+pears)
@@ -67,9 +67,11 @@ func shows(t testing.TB, n *running, path, words string) {
 	})
 }
 
-func TestQuestionsOfRequestsAndAzureML(t *testing.T) { sim.Run(t, testQuestionsOfRequestsAndAzureML) }
+func TestQuestionsOfRequestsAndAzureML(t *testing.T) {
+	simulation.Run(t, testQuestionsOfRequestsAndAzureML)
+}
 
-func testQuestionsOfRequestsAndAzureML(t *sim.T) {
+func testQuestionsOfRequestsAndAzureML(t *simulation.T) {
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	ana := startWith(t, t.TempDir(), "ana", fruits("plum", 30)+pears)
 	for _, body := range []string{`"{\"weight\": 31, \"width\": 4}"`, `{"data": [{"weight": 31, "width": 4}]}`, `{"data": [[31, 4]]}`} {

@@ -18,7 +18,7 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // student has learnt one kind of model from a table, in an order of its own.
@@ -78,10 +78,10 @@ func sent(t testing.TB, n *running) map[string]int {
 }
 
 func TestMembersWithTheSameRowsAreExaminedByThemselves(t *testing.T) {
-	sim.Run(t, testMembersWithTheSameRowsAreExaminedByThemselves)
+	simulation.Run(t, testMembersWithTheSameRowsAreExaminedByThemselves)
 }
 
-func testMembersWithTheSameRowsAreExaminedByThemselves(t *sim.T) {
+func testMembersWithTheSameRowsAreExaminedByThemselves(t *simulation.T) {
 	for _, rows := range []int{400, 9000} { // only some rows of the second table are held out
 		csv := patients(rows, 1, "0", "1")
 		nodes := runAll(t, t.TempDir(), learner(t, "linear", csv), learner(t, "knn", csv, "sugar"), student(t, "tree", csv))
@@ -118,9 +118,11 @@ func passengerTable(rows int, seed uint64) string {
 	return csv
 }
 
-func TestTheOwnTableIsAsGoodAsNewRows(t *testing.T) { sim.Run(t, testTheOwnTableIsAsGoodAsNewRows) }
+func TestTheOwnTableIsAsGoodAsNewRows(t *testing.T) {
+	simulation.Run(t, testTheOwnTableIsAsGoodAsNewRows)
+}
 
-func testTheOwnTableIsAsGoodAsNewRows(t *sim.T) {
+func testTheOwnTableIsAsGoodAsNewRows(t *simulation.T) {
 	csv := passengerTable(1000, 1)
 	n := run(t, t.TempDir(), student(t, "randforest", csv))
 	own, asFile, fresh := scoreboard(t, n, 1).Joint, onFile(t, n, csv).Joint, onFile(t, n, passengerTable(5000, 2)).Joint
@@ -130,10 +132,10 @@ func testTheOwnTableIsAsGoodAsNewRows(t *sim.T) {
 }
 
 func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
-	sim.Run(t, testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows)
+	simulation.Run(t, testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows)
 }
 
-func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *sim.T) {
+func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *simulation.T) {
 	mine := patients(200, 1, "0", "1")
 	half := strings.Join(strings.Split(mine, "\n")[:101], "\n")
 	ana, untestable := student(t, "linear", mine), student(t, "boost", mine)
@@ -165,10 +167,10 @@ func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *sim.T) {
 }
 
 func TestWhoOnlyClaimsToHaveTheTableGetsNothing(t *testing.T) {
-	sim.Run(t, testWhoOnlyClaimsToHaveTheTableGetsNothing)
+	simulation.Run(t, testWhoOnlyClaimsToHaveTheTableGetsNothing)
 }
 
-func testWhoOnlyClaimsToHaveTheTableGetsNothing(t *sim.T) {
+func testWhoOnlyClaimsToHaveTheTableGetsNothing(t *simulation.T) {
 	root := t.TempDir()
 	n := run(t, root, town(t, "ana", 1))
 	reader, _ := spyOn(t, root, n, town(t, "bo", 1), team.Card{})
@@ -195,10 +197,10 @@ func testWhoOnlyClaimsToHaveTheTableGetsNothing(t *sim.T) {
 var heldOutTopic = cluster.Topic{Name: "held-out"}
 
 func TestAVerdictEndsWithTheOnlyTeammate(t *testing.T) {
-	sim.Run(t, testAVerdictEndsWithTheOnlyTeammate)
+	simulation.Run(t, testAVerdictEndsWithTheOnlyTeammate)
 }
 
-func testAVerdictEndsWithTheOnlyTeammate(t *sim.T) {
+func testAVerdictEndsWithTheOnlyTeammate(t *simulation.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
 	saysWorth(t, nodes[0], "The team does worse")
@@ -211,10 +213,10 @@ func testAVerdictEndsWithTheOnlyTeammate(t *sim.T) {
 }
 
 func TestARowOnWhichAMemberAbstainsIsSentOnce(t *testing.T) {
-	sim.Run(t, testARowOnWhichAMemberAbstainsIsSentOnce)
+	simulation.Run(t, testARowOnWhichAMemberAbstainsIsSentOnce)
 }
 
-func testARowOnWhichAMemberAbstainsIsSentOnce(t *sim.T) {
+func testARowOnWhichAMemberAbstainsIsSentOnce(t *simulation.T) {
 	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 1))[0]
 	scoreboard(t, n, 2)
 	for _, area := range []int{1e8, 100, 101} { // each makes a new exam
@@ -227,10 +229,10 @@ func testARowOnWhichAMemberAbstainsIsSentOnce(t *sim.T) {
 }
 
 func TestMoreRightLabelsNeverRaiseAReversedMember(t *testing.T) {
-	sim.Run(t, testMoreRightLabelsNeverRaiseAReversedMember)
+	simulation.Run(t, testMoreRightLabelsNeverRaiseAReversedMember)
 }
 
-func testMoreRightLabelsNeverRaiseAReversedMember(t *sim.T) {
+func testMoreRightLabelsNeverRaiseAReversedMember(t *simulation.T) {
 	n := runAll(t, t.TempDir(), owner(t, "ana", patients(300, 1, "0", "1")), owner(t, "bo", patients(300, 2, "1", "0")))[0]
 	for draw := range uint64(10) {
 		if _, err := clientOf(n).ClearLabels(t.Context()); err != nil {
@@ -246,10 +248,10 @@ func testMoreRightLabelsNeverRaiseAReversedMember(t *sim.T) {
 }
 
 func TestThreePatientsDontOutvoteFourHundred(t *testing.T) {
-	sim.Run(t, testThreePatientsDontOutvoteFourHundred)
+	simulation.Run(t, testThreePatientsDontOutvoteFourHundred)
 }
 
-func testThreePatientsDontOutvoteFourHundred(t *sim.T) {
+func testThreePatientsDontOutvoteFourHundred(t *simulation.T) {
 	few := owner(t, "bo", "age,sugar,state\n30,4.1,1\n50,4.5,1\n70,8.5,1\n")
 	n := runAll(t, t.TempDir(), owner(t, "ana", patients(413, 1, "0", "1")), few)[0]
 	c := reply(t, n, "age=50&sugar=5&for=anyone")
@@ -259,10 +261,10 @@ func testThreePatientsDontOutvoteFourHundred(t *sim.T) {
 }
 
 func TestAKioskKeepsItsAnswerBesideAMarket(t *testing.T) {
-	sim.Run(t, testAKioskKeepsItsAnswerBesideAMarket)
+	simulation.Run(t, testAKioskKeepsItsAnswerBesideAMarket)
 }
 
-func testAKioskKeepsItsAnswerBesideAMarket(t *sim.T) {
+func testAKioskKeepsItsAnswerBesideAMarket(t *simulation.T) {
 	shop := func(name string, size float64) node.Config {
 		random, csv := rand.New(rand.NewPCG(1, 1)), "visitors,sales\n"
 		for range 200 {
@@ -280,10 +282,10 @@ func testAKioskKeepsItsAnswerBesideAMarket(t *sim.T) {
 }
 
 func TestATeamDoesNotUnderstateARareRisk(t *testing.T) {
-	sim.Run(t, testATeamDoesNotUnderstateARareRisk)
+	simulation.Run(t, testATeamDoesNotUnderstateARareRisk)
 }
 
-func testATeamDoesNotUnderstateARareRisk(t *sim.T) {
+func testATeamDoesNotUnderstateARareRisk(t *simulation.T) {
 	loans := func(rows int, seed uint64) string { // 6 % are bad
 		random, csv := rand.New(rand.NewPCG(seed, 1)), "debt,state\n"
 		for range rows {

@@ -13,13 +13,13 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // A card with numbers that mean nothing must not break the answers of others.
-func TestStrangeCards(t *testing.T) { sim.Run(t, testStrangeCards) }
+func TestStrangeCards(t *testing.T) { simulation.Run(t, testStrangeCards) }
 
-func testStrangeCards(t *sim.T) {
+func testStrangeCards(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	wide, both := passengers(0, "Age"), passengers(0, "Age")
@@ -30,9 +30,9 @@ func testStrangeCards(t *sim.T) {
 	eventually(t, "yes minority 1/3: 1 of 3 says yes; both failed, wide failed", consensus(ana, "Age=30"))
 }
 
-func TestLabelsThatAreNoNumbers(t *testing.T) { sim.Run(t, testLabelsThatAreNoNumbers) }
+func TestLabelsThatAreNoNumbers(t *testing.T) { simulation.Run(t, testLabelsThatAreNoNumbers) }
 
-func testLabelsThatAreNoNumbers(t *sim.T) {
+func testLabelsThatAreNoNumbers(t *simulation.T) {
 	table, err := dataset.Read(strings.NewReader(houseTable(houses(100, 1), 1)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -53,10 +53,10 @@ func testLabelsThatAreNoNumbers(t *sim.T) {
 
 // Who answers few rows is not asked again for the reasons. What it says must not look like one.
 func TestReasonsWithoutWhoAnswersFewRows(t *testing.T) {
-	sim.Run(t, testReasonsWithoutWhoAnswersFewRows)
+	simulation.Run(t, testReasonsWithoutWhoAnswersFewRows)
 }
 
-func testReasonsWithoutWhoAnswersFewRows(t *sim.T) {
+func testReasonsWithoutWhoAnswersFewRows(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age", "Sex"))
 	slow := passengers(0, "Age", "Sex")
@@ -83,9 +83,9 @@ func (m once) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 	return m.always.Predict(ctx, rows)
 }
 
-func TestWhoMissedAPartOfAFile(t *testing.T) { sim.Run(t, testWhoMissedAPartOfAFile) }
+func TestWhoMissedAPartOfAFile(t *testing.T) { simulation.Run(t, testWhoMissedAPartOfAFile) }
 
-func testWhoMissedAPartOfAFile(t *sim.T) {
+func testWhoMissedAPartOfAFile(t *simulation.T) {
 	ana := start(t, t.TempDir(), "ana", once{passengers(1, "Age"), new(int)})
 	table, err := clientOf(ana).PredictTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
 	if err != nil {

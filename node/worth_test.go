@@ -22,7 +22,7 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // owner is a node with a table of its own.
@@ -54,7 +54,7 @@ func lending(t testing.TB, c node.Config) node.Config {
 	return c
 }
 
-func runAll(t *sim.T, root string, configs ...node.Config) (nodes []*running) {
+func runAll(t *simulation.T, root string, configs ...node.Config) (nodes []*running) {
 	t.Helper()
 	for i, c := range configs {
 		nodes = append(nodes, run(t, root, c, nodes[:min(i, 1)]...))
@@ -79,7 +79,7 @@ func TestNobodyLosesByJoining(t *testing.T) {
 		"lent, without groups": func(ana, bo, cy *node.Config) { ana.Groups, *bo, *cy = nil, lending(t, *bo), lending(t, *cy) },
 		"fitted elsewhere":     func(ana, _, _ *node.Config) { ana.Model = struct{ ml.Model }{ana.Model} },
 	} {
-		sim.RunCase(t, name, func(t *sim.T) {
+		simulation.RunCase(t, name, func(t *simulation.T) {
 			ana, bo, cy := town(t, "ana", 1), town(t, "bo", 4), town(t, "cy", 5)
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
@@ -146,15 +146,15 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 		"too few to tell":                                         {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
 		"have learnt from the same ones":                          {town(t, "ana", 1), untestable},
 	} {
-		sim.RunCase(t, want, func(t *sim.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
+		simulation.RunCase(t, want, func(t *simulation.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}
 }
 
 func TestLabelledRowsAreMeasuredAndTheWorthIsKept(t *testing.T) {
-	sim.Run(t, testLabelledRowsAreMeasuredAndTheWorthIsKept)
+	simulation.Run(t, testLabelledRowsAreMeasuredAndTheWorthIsKept)
 }
 
-func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *sim.T) {
+func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *simulation.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
 	if _, err := clientOf(nodes[0]).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
@@ -167,9 +167,11 @@ func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *sim.T) {
 }
 
 // The errors of dear houses are larger, and so are their intervals.
-func TestTheIntervalGrowsWithThePrice(t *testing.T) { sim.Run(t, testTheIntervalGrowsWithThePrice) }
+func TestTheIntervalGrowsWithThePrice(t *testing.T) {
+	simulation.Run(t, testTheIntervalGrowsWithThePrice)
+}
 
-func testTheIntervalGrowsWithThePrice(t *sim.T) {
+func testTheIntervalGrowsWithThePrice(t *simulation.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	price := func(area int) float64 { return 1000 * float64(area) * (1 + 0.15*random.NormFloat64()) }
 	csv := "area,price\n"
@@ -195,9 +197,9 @@ func testTheIntervalGrowsWithThePrice(t *sim.T) {
 }
 
 // A member that notes all that it is sent gets nothing from measuring but what the card has told it.
-func TestMeasuringSendsNoRow(t *testing.T) { sim.Run(t, testMeasuringSendsNoRow) }
+func TestMeasuringSendsNoRow(t *testing.T) { simulation.Run(t, testMeasuringSendsNoRow) }
 
-func testMeasuringSendsNoRow(t *sim.T) {
+func testMeasuringSendsNoRow(t *simulation.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	n := run(t, root, town(t, "ana", 1))
 	spy, heard := spyOn(t, root, n, bo, team.Card{Groups: bo.Groups})
@@ -214,7 +216,7 @@ func testMeasuringSendsNoRow(t *sim.T) {
 }
 
 // spyOn joins a node with a member that notes all that it is sent.
-func spyOn(t *sim.T, root string, n *running, bo node.Config, card team.Card) (*team.Team, chan string) {
+func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.Card) (*team.Team, chan string) {
 	folder, err := state.OpenFolder(root, bo.Name)
 	if err != nil {
 		t.Fatal(err)
@@ -256,10 +258,10 @@ func (m noting) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 }
 
 func TestATeammateWhoIsDownCostsNoOwnPart(t *testing.T) {
-	sim.Run(t, testATeammateWhoIsDownCostsNoOwnPart)
+	simulation.Run(t, testATeammateWhoIsDownCostsNoOwnPart)
 }
 
-func testATeammateWhoIsDownCostsNoOwnPart(t *sim.T) {
+func testATeammateWhoIsDownCostsNoOwnPart(t *simulation.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	nodes := runAll(t, root, town(t, "ana", 1), bo)
 	saysWorth(t, nodes[0], "The team does worse")
@@ -276,9 +278,9 @@ func (down) Predict(context.Context, []ml.Row) ([]ml.Prediction, error) {
 }
 
 // Who has sold only small houses still gets the team's price for a large one.
-func TestRowsBeyondMineAreTheTeams(t *testing.T) { sim.Run(t, testRowsBeyondMineAreTheTeams) }
+func TestRowsBeyondMineAreTheTeams(t *testing.T) { simulation.Run(t, testRowsBeyondMineAreTheTeams) }
 
-func testRowsBeyondMineAreTheTeams(t *sim.T) {
+func testRowsBeyondMineAreTheTeams(t *simulation.T) {
 	sold := houses(400, 1)
 	slices.SortFunc(sold, func(a, b house) int { return cmp.Compare(a.area, b.area) })
 	n := runAll(t, t.TempDir(), owner(t, "ana", houseTable(sold[:100], 1)), owner(t, "bo", houseTable(sold[50:], 4)))[0]

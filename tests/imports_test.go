@@ -20,7 +20,7 @@ var layers = [][]string{
 	{"node"},
 	{"configs"},
 	{"cmd"},
-	{"sim", "bench", "tests"},
+	{"bench", "tests"},
 }
 
 func layerOf(pkg string) (folder string, level int) {

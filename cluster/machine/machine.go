@@ -1,6 +1,6 @@
 // Package machine abstracts the computer that a node runs on: its network, disk and folders.
 //
-// A node gets a Machine as an argument, and reaches these only through it. [This] returns the real computer. Package sim
+// A node gets a Machine as an argument, and reaches these only through it. [This] returns the real computer. Package simulation
 // makes machines whose network is in memory, so that one test can run a whole team.
 package machine
 

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"caucus/cluster/machine"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestNgrokAgentStartsLater(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		var started atomic.Bool
 		t.Local.Serve("127.0.0.1:4040", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			if !started.Load() {

@@ -22,7 +22,7 @@ import (
 type handler = func(context.Context, identity.ID, []byte) ([]byte, error)
 
 // A network connects replicas by function calls. It has no memberlist, so a test decides who hears an announcement. The tests of
-// sim/laptop and sim/stories use real nodes.
+// tests/simulation/laptop and tests/simulation/scenarios use real nodes.
 type network struct {
 	t testing.TB
 

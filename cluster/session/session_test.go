@@ -13,7 +13,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/cluster/state"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // A node of a far later release has no protocol in common with this one. Each still hears the other's
@@ -48,7 +48,7 @@ func TestNothingInCommon(t *testing.T) {
 }
 
 // startManager starts the sessions of a node in a simulated process.
-func startManager(t *sim.T, p *sim.Process, token identity.Token) *session.Manager {
+func startManager(t *simulation.T, p *simulation.Process, token identity.Token) *session.Manager {
 	folder, err := p.Machine.Disk.OpenFolder(t.TempDir(), "node")
 	if err != nil || folder.SetToken(token, 0) != nil || folder.Close() != nil {
 		t.Fatal(err)
@@ -62,7 +62,7 @@ func startManager(t *sim.T, p *sim.Process, token identity.Token) *session.Manag
 }
 
 // startHub is startManager for a node that takes calls on port 5001.
-func startHub(t *sim.T, p *sim.Process, token identity.Token) *session.Manager {
+func startHub(t *simulation.T, p *simulation.Process, token identity.Token) *session.Manager {
 	l, err := p.Listen(":5001")
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +79,7 @@ func startHub(t *sim.T, p *sim.Process, token identity.Token) *session.Manager {
 // yamux gives up a ping after 10 s. The timeouts lie on both sides of that.
 func TestCheckEndsOnlyASilentSession(t *testing.T) {
 	for _, timeout := range []time.Duration{2 * time.Second, 10 * time.Second, 20 * time.Second} {
-		sim.RunCase(t, timeout.String(), func(t *sim.T) {
+		simulation.RunCase(t, timeout.String(), func(t *simulation.T) {
 			ana, bo, token := t.NewHost("ana"), t.NewHost("bo"), identity.NewToken()
 			hub := startHub(t, ana.Start(), token)
 			caller := startManager(t, bo.Start(), token)
@@ -110,9 +110,9 @@ func TestCheckEndsOnlyASilentSession(t *testing.T) {
 	}
 }
 
-func TestOneBeyondTheLimitIsToldWhy(t *testing.T) { sim.Run(t, testOneBeyondTheLimitIsToldWhy) }
+func TestOneBeyondTheLimitIsToldWhy(t *testing.T) { simulation.Run(t, testOneBeyondTheLimitIsToldWhy) }
 
-func testOneBeyondTheLimitIsToldWhy(t *sim.T) {
+func testOneBeyondTheLimitIsToldWhy(t *simulation.T) {
 	token := identity.NewToken()
 	startHub(t, t.Local, token)
 	var last *session.Manager

@@ -13,7 +13,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // keeping returns a node that keeps a table as its test.
@@ -28,7 +28,7 @@ func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Conf
 }
 
 // measured starts a keeper and a student, and returns them when the student has a rank.
-func measured(t *sim.T, keeper, student node.Config) (ana, bo running) {
+func measured(t *simulation.T, keeper, student node.Config) (ana, bo running) {
 	t.Helper()
 	ana = start(t, keeper)
 	bo = start(t, student, ana)
@@ -42,10 +42,10 @@ func markOfBo(keeper running) string {
 }
 
 func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
-	sim.Run(t, testAMarkOutlastsWhatTheKeeperChanges)
+	simulation.Run(t, testAMarkOutlastsWhatTheKeeperChanges)
 }
 
-func testAMarkOutlastsWhatTheKeeperChanges(t *sim.T) {
+func testAMarkOutlastsWhatTheKeeperChanges(t *simulation.T) {
 	test, student := header+patients(5, 60), lab(t, "bo", patients(2, 150))
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), test)
 	ana, bo := measured(t, keeper, student)
@@ -73,10 +73,10 @@ func testAMarkOutlastsWhatTheKeeperChanges(t *sim.T) {
 }
 
 func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
-	sim.Run(t, testACopyThatHasLearntTheTestIsNotAsked)
+	simulation.Run(t, testACopyThatHasLearntTheTestIsNotAsked)
 }
 
-func testACopyThatHasLearntTheTestIsNotAsked(t *sim.T) {
+func testACopyThatHasLearntTheTestIsNotAsked(t *simulation.T) {
 	test := patients(5, 100)
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+test)
 	lender := lending(t, lab(t, "bo", test))
@@ -100,10 +100,10 @@ func testACopyThatHasLearntTheTestIsNotAsked(t *sim.T) {
 }
 
 func TestTheNextClassDoesNotSeeTheLastOne(t *testing.T) {
-	sim.Run(t, testTheNextClassDoesNotSeeTheLastOne)
+	simulation.Run(t, testTheNextClassDoesNotSeeTheLastOne)
 }
 
-func testTheNextClassDoesNotSeeTheLastOne(t *sim.T) {
+func testTheNextClassDoesNotSeeTheLastOne(t *simulation.T) {
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60))
 	ana, _ := measured(t, keeper, lab(t, "bo", patients(2, 150)))
 	check(t, ana.Close())
@@ -116,10 +116,10 @@ func testTheNextClassDoesNotSeeTheLastOne(t *sim.T) {
 }
 
 func TestASecondTestDoesNotReplaceTheBoard(t *testing.T) {
-	sim.Run(t, testASecondTestDoesNotReplaceTheBoard)
+	simulation.Run(t, testASecondTestDoesNotReplaceTheBoard)
 }
 
-func testASecondTestDoesNotReplaceTheBoard(t *sim.T) {
+func testASecondTestDoesNotReplaceTheBoard(t *simulation.T) {
 	teacher, bo := measured(t, keeping(t, lab(t, "teacher", patients(1, 200)), header+patients(5, 60)), lab(t, "bo", patients(2, 150)))
 	eventually(t, `"keeper":"teacher"`, func() any { return bo.asOwner("GET /board") })
 	start(t, keeping(t, lab(t, "al", patients(3, 150)), header+patients(6, 30)), teacher)
@@ -128,10 +128,10 @@ func testASecondTestDoesNotReplaceTheBoard(t *sim.T) {
 }
 
 func TestAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *testing.T) {
-	sim.Run(t, testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn)
+	simulation.Run(t, testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn)
 }
 
-func testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *sim.T) {
+func testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *simulation.T) {
 	config := learning(t, "ana", "weight,diagnosis\n"+regexp.MustCompile(`,.*,`).ReplaceAllString(patients(1, 200), ","), "diagnosis")
 	ana := start(t, keeping(t, config, header+strings.ReplaceAll(patients(5, 60), "Dr Clark", "Dr Quillfeather")))
 	_, err := ana.owner.AddTable(t.Context(), api.TestTable{CSV: "weight,diagnosis\n70.5,well\n99.5,ill\n"})
@@ -146,10 +146,10 @@ func testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *sim.T) {
 }
 
 func TestAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *testing.T) {
-	sim.Run(t, testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust)
+	simulation.Run(t, testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust)
 }
 
-func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *sim.T) {
+func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *simulation.T) {
 	rows := func(shift, from, to int) (text string) { // the answers are chance
 		for i := from; i < to; i++ {
 			text += fmt.Sprintf("%v,%v,%s\n", i%20*7+shift, i/20*7+shift, []string{"ill", "well"}[table.Hash(0, fmt.Sprint(i))>>8%2])

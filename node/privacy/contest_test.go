@@ -20,11 +20,11 @@ import (
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // teacher returns a node that hands out these rows, without the doctor.
-func teacher(t *sim.T, rows, label string) node.Config {
+func teacher(t *simulation.T, rows, label string) node.Config {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "all.csv")
 	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
@@ -42,10 +42,10 @@ func teacher(t *sim.T, rows, label string) node.Config {
 }
 
 func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
-	sim.Run(t, testNoHiddenAnswerAndNoDroppedCellLeaves)
+	simulation.Run(t, testNoHiddenAnswerAndNoDroppedCellLeaves)
 }
 
-func testNoHiddenAnswerAndNoDroppedCellLeaves(t *sim.T) {
+func testNoHiddenAnswerAndNoDroppedCellLeaves(t *simulation.T) {
 	for label, answer := range map[string]string{"diagnosis": "Zebulonitis", "weight": "187.6543"} {
 		rows := strings.ReplaceAll(patients(1, 200), "Dr Clark", "Dr Quillfeather")
 		handedOut := string(teacher(t, rows, label).HiddenTest.Offered.CSV)
@@ -78,7 +78,7 @@ func testNoHiddenAnswerAndNoDroppedCellLeaves(t *sim.T) {
 }
 
 // through returns a tunnel to a node. change sees each reply on its way.
-func through(t *sim.T, n running, change func([]byte) []byte) string {
+func through(t *simulation.T, n running, change func([]byte) []byte) string {
 	to, _ := url.Parse(n.URL())
 	proxy := httputil.NewSingleHostReverseProxy(to)
 	proxy.ModifyResponse = func(r *http.Response) error {
@@ -91,9 +91,9 @@ func through(t *sim.T, n running, change func([]byte) []byte) string {
 	return t.Local.Serve("127.0.0.1:0", proxy)
 }
 
-func TestOnlyMembersGetTheTable(t *testing.T) { sim.Run(t, testOnlyMembersGetTheTable) }
+func TestOnlyMembersGetTheTable(t *testing.T) { simulation.Run(t, testOnlyMembersGetTheTable) }
 
-func testOnlyMembersGetTheTable(t *sim.T) {
+func testOnlyMembersGetTheTable(t *simulation.T) {
 	config := teacher(t, patients(1, 200), "diagnosis")
 	config.MembersOnly = true
 	ana := start(t, config)
@@ -141,10 +141,10 @@ func testOnlyMembersGetTheTable(t *sim.T) {
 }
 
 func TestGuestsDoNotSeeAMemberWithMembersOnly(t *testing.T) {
-	sim.Run(t, testGuestsDoNotSeeAMemberWithMembersOnly)
+	simulation.Run(t, testGuestsDoNotSeeAMemberWithMembersOnly)
 }
 
-func testGuestsDoNotSeeAMemberWithMembersOnly(t *sim.T) {
+func testGuestsDoNotSeeAMemberWithMembersOnly(t *simulation.T) {
 	ana := start(t, teacher(t, patients(1, 200), "diagnosis"))
 	shy := lab(t, "shy", patients(3, 150))
 	shy.MembersOnly = true
@@ -158,9 +158,11 @@ func testGuestsDoNotSeeAMemberWithMembersOnly(t *sim.T) {
 	}
 }
 
-func TestWithHereOnlyCopiesGetTheTest(t *testing.T) { sim.Run(t, testWithHereOnlyCopiesGetTheTest) }
+func TestWithHereOnlyCopiesGetTheTest(t *testing.T) {
+	simulation.Run(t, testWithHereOnlyCopiesGetTheTest)
+}
 
-func testWithHereOnlyCopiesGetTheTest(t *sim.T) {
+func testWithHereOnlyCopiesGetTheTest(t *simulation.T) {
 	config := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 50)+planted)
 	config.Here = true
 	ana := start(t, config)
@@ -183,9 +185,11 @@ func lending(t testing.TB, c node.Config) node.Config {
 }
 
 // Files are often sorted by their answer, and so are the folders of pictures.
-func TestTheOrderOfTheTestTellsNothing(t *testing.T) { sim.Run(t, testTheOrderOfTheTestTellsNothing) }
+func TestTheOrderOfTheTestTellsNothing(t *testing.T) {
+	simulation.Run(t, testTheOrderOfTheTestTellsNothing)
+}
 
-func testTheOrderOfTheTestTellsNothing(t *sim.T) {
+func testTheOrderOfTheTestTellsNothing(t *simulation.T) {
 	config, rows := lab(t, "ana", patients(1, 200)), header
 	for i := range 100 {
 		rows += fmt.Sprintf("%d.25,1980-01-01,Dr Adams,70,%s\n", i+10, []string{"well", "ill"}[i/50])
@@ -207,10 +211,10 @@ func testTheOrderOfTheTestTellsNothing(t *sim.T) {
 
 // The rows are then asked in another order.
 func TestDroppingAColumnIsNoTryOfTheOthers(t *testing.T) {
-	sim.Run(t, testDroppingAColumnIsNoTryOfTheOthers)
+	simulation.Run(t, testDroppingAColumnIsNoTryOfTheOthers)
 }
 
-func testDroppingAColumnIsNoTryOfTheOthers(t *sim.T) {
+func testDroppingAColumnIsNoTryOfTheOthers(t *simulation.T) {
 	config, student := lab(t, "ana", patients(1, 200)), lab(t, "bo", patients(2, 150))
 	rows := "room," + header
 	for line := range strings.Lines(patients(5, 60)) {

@@ -10,14 +10,14 @@ import (
 
 	"caucus/ml/picture"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestEachRouteRefusesTheCostlyPictureOfAStranger(t *testing.T) {
-	sim.RunAlone(t, testEachRouteRefusesTheCostlyPictureOfAStranger)
+	simulation.RunAlone(t, testEachRouteRefusesTheCostlyPictureOfAStranger)
 }
 
-func testEachRouteRefusesTheCostlyPictureOfAStranger(t *sim.T) {
+func testEachRouteRefusesTheCostlyPictureOfAStranger(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	file := []byte("RIFF\x12\x00\x00\x00WEBPVP8L\x05\x00\x00\x00\x2f\x57\xdb\xd5\x06\x00") // 7000 x 7000 pixels
 	cells, _ := json.Marshal([]string{picture.Inline(file)})
@@ -29,10 +29,10 @@ func testEachRouteRefusesTheCostlyPictureOfAStranger(t *sim.T) {
 }
 
 func TestOfVeryManyLabelledPicturesASampleIsRead(t *testing.T) {
-	sim.RunAlone(t, testOfVeryManyLabelledPicturesASampleIsRead)
+	simulation.RunAlone(t, testOfVeryManyLabelledPicturesASampleIsRead)
 }
 
-func testOfVeryManyLabelledPicturesASampleIsRead(t *sim.T) {
+func testOfVeryManyLabelledPicturesASampleIsRead(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	test := api.TestTable{CSV: "picture,label\n" + strings.Repeat("a.jpg,day\n", 3500)}
 	file := photo(t, 240, 8, 1)
@@ -46,10 +46,10 @@ func testOfVeryManyLabelledPicturesASampleIsRead(t *sim.T) {
 
 // A few bytes can be a large picture, so small questions of strangers take turns, too.
 func TestFewStrangersAskAboutPicturesAtOnce(t *testing.T) {
-	sim.RunAlone(t, testFewStrangersAskAboutPicturesAtOnce)
+	simulation.RunAlone(t, testFewStrangersAskAboutPicturesAtOnce)
 }
 
-func testFewStrangersAskAboutPicturesAtOnce(t *sim.T) {
+func testFewStrangersAskAboutPicturesAtOnce(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	for range 2 { // the node waits for their questions
 		stranger, err := t.Local.Dial(t.Context(), &net.Dialer{}, strings.TrimPrefix(ana.URL(), "http://"))

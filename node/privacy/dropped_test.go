@@ -16,7 +16,7 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // people returns a file of 500 people. Without their names, it has 12 different rows.
@@ -31,7 +31,7 @@ func people() api.TestTable {
 func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
 	t.Parallel()
 	for name, dropYesterday := range map[string][]string{"labelled before the drop": nil, "labelled after it": {"name"}} {
-		sim.RunCase(t, name, func(t *sim.T) {
+		simulation.RunCase(t, name, func(t *simulation.T) {
 			config := lab(t, "ana", patients(1, 60))
 			config.Drop = dropYesterday
 			yesterday := start(t, config)
@@ -57,9 +57,11 @@ func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
 	}
 }
 
-func TestEqualRowsOfOneFileStayApart(t *testing.T) { sim.Run(t, testEqualRowsOfOneFileStayApart) }
+func TestEqualRowsOfOneFileStayApart(t *testing.T) {
+	simulation.Run(t, testEqualRowsOfOneFileStayApart)
+}
 
-func testEqualRowsOfOneFileStayApart(t *sim.T) {
+func testEqualRowsOfOneFileStayApart(t *simulation.T) {
 	nameless := api.TestTable{CSV: regexp.MustCompile(`(?m)^[^,]*,`).ReplaceAllString(people().CSV, "")}
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	for range 2 { // the second time adds nothing
@@ -72,7 +74,7 @@ func testEqualRowsOfOneFileStayApart(t *sim.T) {
 
 // allThatIsTold returns what a member and a stranger get from a node with this table, of which it has labelled the
 // first rows. Each such node is in a team with the same token, since the digest depends on that.
-func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
+func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "diagnosis", Drop: []string{"hiv"}})
 	check(t, err)
 	c := lab(t, "ana", patients(1, 20))
@@ -103,9 +105,11 @@ func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
 	return all
 }
 
-func TestADroppedCellChangesNoToldByte(t *testing.T) { sim.Run(t, testADroppedCellChangesNoToldByte) }
+func TestADroppedCellChangesNoToldByte(t *testing.T) {
+	simulation.Run(t, testADroppedCellChangesNoToldByte)
+}
 
-func testADroppedCellChangesNoToldByte(t *sim.T) {
+func testADroppedCellChangesNoToldByte(t *simulation.T) {
 	// The table is large enough that row hashes choose the held-out rows, and that only a sample of the labelled rows is
 	// sent. The patient whose cell changes has a duplicate.
 	rows := patients(1, 1) + patients(1, 3100) + patients(2, 3100)
@@ -123,10 +127,10 @@ func testADroppedCellChangesNoToldByte(t *sim.T) {
 }
 
 func TestWithoutADropTheDigestIsThatOf050(t *testing.T) {
-	sim.Run(t, testWithoutADropTheDigestIsThatOf050)
+	simulation.Run(t, testWithoutADropTheDigestIsThatOf050)
 }
 
-func testWithoutADropTheDigestIsThatOf050(t *sim.T) {
+func testWithoutADropTheDigestIsThatOf050(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.Token = &identity.Token{1}
 	bo := newWitness(t, start(t, config))

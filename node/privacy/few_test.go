@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
-func TestAMostlyEmptyColumnTellsNoCell(t *testing.T) { sim.Run(t, testAMostlyEmptyColumnTellsNoCell) }
+func TestAMostlyEmptyColumnTellsNoCell(t *testing.T) {
+	simulation.Run(t, testAMostlyEmptyColumnTellsNoCell)
+}
 
-func testAMostlyEmptyColumnTellsNoCell(t *sim.T) {
+func testAMostlyEmptyColumnTellsNoCell(t *simulation.T) {
 	rows := ""
 	for row := range strings.Lines(patients(1, 200)) {
 		cells := strings.Split(row, ",")
@@ -30,9 +32,11 @@ func testAMostlyEmptyColumnTellsNoCell(t *sim.T) {
 	lacks(t, all, `[^.\w:](7300|7700|8100)\b`)
 }
 
-func TestATableOfThreeRowsTellsNoValue(t *testing.T) { sim.Run(t, testATableOfThreeRowsTellsNoValue) }
+func TestATableOfThreeRowsTellsNoValue(t *testing.T) {
+	simulation.Run(t, testATableOfThreeRowsTellsNoValue)
+}
 
-func testATableOfThreeRowsTellsNoValue(t *sim.T) {
+func testATableOfThreeRowsTellsNoValue(t *simulation.T) {
 	const rows = "7300,1931-01-01,Dr Xu,5100,ill\n7700,1932-01-01,Dr Xu,5500,well\n8100,1933-01-01,Dr Yew,5900,well\n"
 	ana := start(t, lab(t, "ana", rows))
 	bo := newWitness(t, ana)
@@ -43,10 +47,10 @@ func testATableOfThreeRowsTellsNoValue(t *sim.T) {
 }
 
 func TestLabelledRowsGoWithoutDroppedColumns(t *testing.T) {
-	sim.Run(t, testLabelledRowsGoWithoutDroppedColumns)
+	simulation.Run(t, testLabelledRowsGoWithoutDroppedColumns)
 }
 
-func testLabelledRowsGoWithoutDroppedColumns(t *sim.T) {
+func testLabelledRowsGoWithoutDroppedColumns(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	yesterday := start(t, config)
 	has(t, yesterday.asOwner(`POST /labels/table {"csv": "Full name,weight,diagnosis\nZebulon,61,well\n"}`), "200")
@@ -65,10 +69,10 @@ func testLabelledRowsGoWithoutDroppedColumns(t *sim.T) {
 }
 
 func TestAnEvaluationSaysHowFewRowsAReportMayTell(t *testing.T) {
-	sim.Run(t, testAnEvaluationSaysHowFewRowsAReportMayTell)
+	simulation.Run(t, testAnEvaluationSaysHowFewRowsAReportMayTell)
 }
 
-func testAnEvaluationSaysHowFewRowsAReportMayTell(t *sim.T) {
+func testAnEvaluationSaysHowFewRowsAReportMayTell(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MinRows, config.Groups = 20, nil
 	ana := start(t, config)

@@ -7,14 +7,14 @@ import (
 	"caucus/cluster"
 	"caucus/node/api"
 	"caucus/node/privacy"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestTheGateRefusesWhatItDoesNotKnow(t *testing.T) {
-	sim.Run(t, testTheGateRefusesWhatItDoesNotKnow)
+	simulation.Run(t, testTheGateRefusesWhatItDoesNotKnow)
 }
 
-func testTheGateRefusesWhatItDoesNotKnow(t *sim.T) {
+func testTheGateRefusesWhatItDoesNotKnow(t *simulation.T) {
 	bo := newWitness(t, start(t, lab(t, "ana", patients(1, 60))))
 	c, ana := bo.team.Cluster, bo.team.Refresh().Members[1].ID
 	bo.gate.Store(new(privacy.OpenCounter(c, bo.team.Folder).Gate(privacy.Switches{}, bo.team)))

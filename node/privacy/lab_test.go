@@ -20,7 +20,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 const (
@@ -48,13 +48,13 @@ func patients(seed uint64, n int) string {
 }
 
 // lab returns a node that has learnt from these rows.
-func lab(t *sim.T, name, rows string) node.Config {
+func lab(t *simulation.T, name, rows string) node.Config {
 	t.Helper()
 	return learning(t, name, header+rows, "diagnosis")
 }
 
 // learning returns a node that has learnt a column from a table.
-func learning(t *sim.T, name, text, label string) node.Config {
+func learning(t *simulation.T, name, text, label string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: label})
 	check(t, err)
@@ -70,10 +70,10 @@ func learning(t *sim.T, name, text, label string) node.Config {
 type running struct {
 	*node.Node
 	owner *api.Client
-	t     *sim.T
+	t     *simulation.T
 }
 
-func start(t *sim.T, c node.Config, join ...running) running {
+func start(t *simulation.T, c node.Config, join ...running) running {
 	t.Helper()
 	for _, other := range join {
 		c.Join = append(c.Join, other.link())

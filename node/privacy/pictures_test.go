@@ -25,7 +25,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/upstream"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 const position = "52.5163 N 13.3777 E"
@@ -52,7 +52,7 @@ func linkTo(t testing.TB, name string, file []byte) string {
 }
 
 // photographer returns a node that has learnt to tell night from day.
-func photographer(t *sim.T, name string) node.Config {
+func photographer(t *simulation.T, name string) node.Config {
 	folder := t.TempDir()
 	for i := range 20 {
 		path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".jpg"))
@@ -95,7 +95,7 @@ func (a *photoApp) uploads() (got []string) {
 }
 
 // startApp starts a member whose model is a photoApp. Its node passes on the files as they came.
-func startApp(t *sim.T, team running) (*photoApp, running, node.Config) {
+func startApp(t *simulation.T, team running) (*photoApp, running, node.Config) {
 	app, c := &photoApp{}, lab(t, "cy", patients(1, 20))
 	server := t.Local.Serve("127.0.0.1:0", app)
 	var err error
@@ -132,9 +132,11 @@ func stored(t testing.TB, folder string) (all string) {
 	return all
 }
 
-func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) { sim.RunAlone(t, testOnlyThePixelsOfAPhotoLeave) }
+func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) {
+	simulation.RunAlone(t, testOnlyThePixelsOfAPhotoLeave)
+}
 
-func testOnlyThePixelsOfAPhotoLeave(t *sim.T) {
+func testOnlyThePixelsOfAPhotoLeave(t *simulation.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	bo := start(t, photographer(t, "bo"), ana)
@@ -170,9 +172,9 @@ func testOnlyThePixelsOfAPhotoLeave(t *sim.T) {
 	lacks(t, stored(t, ofApp.StateRoot)+bo.asOwner("GET /labels"), `at home|"ana":2`)
 }
 
-func TestPicturesStayHere(t *testing.T) { sim.RunAlone(t, testPicturesStayHere) }
+func TestPicturesStayHere(t *testing.T) { simulation.RunAlone(t, testPicturesStayHere) }
 
-func testPicturesStayHere(t *sim.T) {
+func testPicturesStayHere(t *simulation.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	app, _, _ := startApp(t, ana)
@@ -187,9 +189,11 @@ func testPicturesStayHere(t *sim.T) {
 	}
 }
 
-func TestWhatANodeOfPicturesRefuses(t *testing.T) { sim.RunAlone(t, testWhatANodeOfPicturesRefuses) }
+func TestWhatANodeOfPicturesRefuses(t *testing.T) {
+	simulation.RunAlone(t, testWhatANodeOfPicturesRefuses)
+}
 
-func testWhatANodeOfPicturesRefuses(t *sim.T) {
+func testWhatANodeOfPicturesRefuses(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	links, _ := json.Marshal([]string{linkTo(t, "private.jpg", photo(t, 230, 40, 1))})
 	has(t, ana.stranger("POST /consensus "+string(links)), "401 ", "needs the password")
@@ -208,10 +212,10 @@ func testWhatANodeOfPicturesRefuses(t *sim.T) {
 }
 
 func TestLabelledPicturesStayHereOrItSaysSo(t *testing.T) {
-	sim.RunAlone(t, testLabelledPicturesStayHereOrItSaysSo)
+	simulation.RunAlone(t, testLabelledPicturesStayHereOrItSaysSo)
 }
 
-func testLabelledPicturesStayHereOrItSaysSo(t *sim.T) {
+func testLabelledPicturesStayHereOrItSaysSo(t *simulation.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	app, cy, _ := startApp(t, ana)

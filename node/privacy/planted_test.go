@@ -20,14 +20,14 @@ import (
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/team"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // A witness is a member that asks for all that it can, and writes down all that it gets.
 type witness struct {
 	ml.Model
 	team *team.Team
-	t    *sim.T
+	t    *simulation.T
 	gate atomic.Pointer[cluster.Gate] // if it has one
 
 	mu     sync.Mutex
@@ -37,11 +37,11 @@ type witness struct {
 
 const askedRows = "rows that it is asked" // a member cannot tell what they are
 
-func newWitness(t *sim.T, n running) *witness {
+func newWitness(t *simulation.T, n running) *witness {
 	return witnessOf(t, lab(t, "bo", patients(2, 150)), n)
 }
 
-func witnessOf(t *sim.T, bo node.Config, n running) *witness {
+func witnessOf(t *simulation.T, bo node.Config, n running) *witness {
 	w := &witness{Model: bo.Model, t: t, counts: map[string]int{}}
 	folder, err := state.OpenFolder(bo.StateRoot, "bo")
 	check(t, err)
@@ -166,9 +166,9 @@ func probe(n running) (all string) {
 	return all
 }
 
-func TestNoValueOfASingleRowLeaves(t *testing.T) { sim.Run(t, testNoValueOfASingleRowLeaves) }
+func TestNoValueOfASingleRowLeaves(t *testing.T) { simulation.Run(t, testNoValueOfASingleRowLeaves) }
 
-func testNoValueOfASingleRowLeaves(t *sim.T) {
+func testNoValueOfASingleRowLeaves(t *simulation.T) {
 	ana := start(t, lab(t, "ana", patients(1, 210)+planted))
 	bo := newWitness(t, ana)
 	ana.waitUntilMeasured()
@@ -183,9 +183,9 @@ func testNoValueOfASingleRowLeaves(t *sim.T) {
 	lacks(t, ana.asOwner("GET /privacy"), secrets) // the owner hands the privacy sheet to others
 }
 
-func TestTheSheetCountsWhatWasSent(t *testing.T) { sim.Run(t, testTheSheetCountsWhatWasSent) }
+func TestTheSheetCountsWhatWasSent(t *testing.T) { simulation.Run(t, testTheSheetCountsWhatWasSent) }
 
-func testTheSheetCountsWhatWasSent(t *sim.T) {
+func testTheSheetCountsWhatWasSent(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 210)+planted)
 	config.LentCopy, _ = lend.Pack(config.Model, "")
 	ana := start(t, config)
@@ -209,10 +209,10 @@ func testTheSheetCountsWhatWasSent(t *sim.T) {
 }
 
 func TestWithHereNoQuestionAndNoLabelledRowLeaves(t *testing.T) {
-	sim.Run(t, testWithHereNoQuestionAndNoLabelledRowLeaves)
+	simulation.Run(t, testWithHereNoQuestionAndNoLabelledRowLeaves)
 }
 
-func testWithHereNoQuestionAndNoLabelledRowLeaves(t *sim.T) {
+func testWithHereNoQuestionAndNoLabelledRowLeaves(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 210))
 	config.Switches = privacy.Switches{Here: true}
 	ana := start(t, config)
@@ -244,7 +244,7 @@ func testWithHereNoQuestionAndNoLabelledRowLeaves(t *sim.T) {
 // elsewhere is a model on another host.
 type elsewhere struct {
 	ml.Model
-	t *sim.T
+	t *simulation.T
 }
 
 func (e elsewhere) Card() ml.Card {
@@ -258,9 +258,9 @@ func (e elsewhere) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction,
 	return e.Model.Predict(ctx, rows)
 }
 
-func TestHereHoldsOnEveryRoute(t *testing.T) { sim.Run(t, testHereHoldsOnEveryRoute) }
+func TestHereHoldsOnEveryRoute(t *testing.T) { simulation.Run(t, testHereHoldsOnEveryRoute) }
 
-func testHereHoldsOnEveryRoute(t *sim.T) {
+func testHereHoldsOnEveryRoute(t *simulation.T) {
 	for _, here := range []string{"?here=true", ""} {
 		config := lab(t, "ana", patients(1, 60))
 		config.Model, config.Here = elsewhere{config.Model, t}, here == ""

@@ -17,7 +17,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/team"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // A rule says why a number or a text may leave. It reports whether a value keeps to that.
@@ -174,9 +174,9 @@ func checkRules(t testing.TB, told ...any) {
 	}
 }
 
-func TestAllThatIsToldHasARule(t *testing.T) { sim.Run(t, testAllThatIsToldHasARule) }
+func TestAllThatIsToldHasARule(t *testing.T) { simulation.Run(t, testAllThatIsToldHasARule) }
 
-func testAllThatIsToldHasARule(t *sim.T) {
+func testAllThatIsToldHasARule(t *simulation.T) {
 	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.News{})
 	checkRules(t, api.Prediction{}, api.Predictions{}, api.Consensus{}, api.Batch{}, api.ScoredTable{})
 }
@@ -184,7 +184,7 @@ func testAllThatIsToldHasARule(t *sim.T) {
 func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 	t.Parallel()
 	for _, target := range []string{"diagnosis", "weight"} {
-		sim.RunCase(t, target, func(t *sim.T) {
+		simulation.RunCase(t, target, func(t *simulation.T) {
 			c := learning(t, "ana", header+patients(1, 210)+planted, target)
 			ana := start(t, c)
 			stranger, err := api.NewClient(ana.URL(), "").On(t.Local.Machine).Card(t.Context())
@@ -215,9 +215,11 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 	}
 }
 
-func TestAllThatIsToldOfARoundHasARule(t *testing.T) { sim.Run(t, testAllThatIsToldOfARoundHasARule) }
+func TestAllThatIsToldOfARoundHasARule(t *testing.T) {
+	simulation.Run(t, testAllThatIsToldOfARoundHasARule)
+}
 
-func testAllThatIsToldOfARoundHasARule(t *sim.T) {
+func testAllThatIsToldOfARoundHasARule(t *simulation.T) {
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	bo := newWitness(t, ana)
 	ana.asOwner("GET /consensus?weight=90&wait=all")

@@ -13,12 +13,14 @@ import (
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/team"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
-func TestMembersOnlyAnswersNoStranger(t *testing.T) { sim.Run(t, testMembersOnlyAnswersNoStranger) }
+func TestMembersOnlyAnswersNoStranger(t *testing.T) {
+	simulation.Run(t, testMembersOnlyAnswersNoStranger)
+}
 
-func testMembersOnlyAnswersNoStranger(t *sim.T) {
+func testMembersOnlyAnswersNoStranger(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MembersOnly = true
 	ana := start(t, config)
@@ -35,9 +37,11 @@ func testMembersOnlyAnswersNoStranger(t *sim.T) {
 	has(t, fmt.Sprint(ana.sent("")), "map[]")
 }
 
-func TestMembersOnlyHoldsAtTeammates(t *testing.T) { sim.Run(t, testMembersOnlyHoldsAtTeammates) }
+func TestMembersOnlyHoldsAtTeammates(t *testing.T) {
+	simulation.Run(t, testMembersOnlyHoldsAtTeammates)
+}
 
-func testMembersOnlyHoldsAtTeammates(t *sim.T) {
+func testMembersOnlyHoldsAtTeammates(t *simulation.T) {
 	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+planted)
 	config.MembersOnly = true
 	config.LentCopy, _ = lend.Pack(config.Model, "")
@@ -67,9 +71,11 @@ func testMembersOnlyHoldsAtTeammates(t *sim.T) {
 	}
 }
 
-func TestTeammatesForgetWhatIsTakenBack(t *testing.T) { sim.Run(t, testTeammatesForgetWhatIsTakenBack) }
+func TestTeammatesForgetWhatIsTakenBack(t *testing.T) {
+	simulation.Run(t, testTeammatesForgetWhatIsTakenBack)
+}
 
-func testTeammatesForgetWhatIsTakenBack(t *sim.T) {
+func testTeammatesForgetWhatIsTakenBack(t *simulation.T) {
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"ana"}
@@ -87,9 +93,11 @@ func testTeammatesForgetWhatIsTakenBack(t *sim.T) {
 	has(t, ana.asOwner("POST /labels/undo"), "409", "nothing to take back")
 }
 
-func TestTheSavedSheetKeepsTextAsText(t *testing.T) { sim.Run(t, testTheSavedSheetKeepsTextAsText) }
+func TestTheSavedSheetKeepsTextAsText(t *testing.T) {
+	simulation.Run(t, testTheSavedSheetKeepsTextAsText)
+}
 
-func testTheSavedSheetKeepsTextAsText(t *sim.T) {
+func testTheSavedSheetKeepsTextAsText(t *simulation.T) {
 	const tag = "<img src=x onerror=alert(1)>"
 	rows := strings.NewReplacer("Dr Adams", tag, "well", "</p>"+tag).Replace(patients(1, 60))
 	var page strings.Builder
@@ -100,9 +108,9 @@ func testTheSavedSheetKeepsTextAsText(t *sim.T) {
 	lacks(t, page.String(), "<img|<h2>Nothing")
 }
 
-func TestEachSentenceOfTheSheet(t *testing.T) { sim.Run(t, testEachSentenceOfTheSheet) }
+func TestEachSentenceOfTheSheet(t *testing.T) { simulation.Run(t, testEachSentenceOfTheSheet) }
 
-func testEachSentenceOfTheSheet(t *sim.T) {
+func testEachSentenceOfTheSheet(t *simulation.T) {
 	f := lab(t, "ana", patients(1, 60)).PrivacyFacts()
 	f.MembersOnly, f.Server, f.Nearby, f.Public, f.Card.Lends = true, true, true, "srv.us", true
 	f.Card.Number, f.Card.Groups.Same = &ml.NumberCard{Min: 1, Max: 9, Typical: 4}, []ml.Column{{Name: "site", Min: 3, Max: 3}}
@@ -115,9 +123,11 @@ func testEachSentenceOfTheSheet(t *sim.T) {
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
 }
 
-func TestTheSheetBeginsWithFiveLines(t *testing.T) { sim.Run(t, testTheSheetBeginsWithFiveLines) }
+func TestTheSheetBeginsWithFiveLines(t *testing.T) {
+	simulation.Run(t, testTheSheetBeginsWithFiveLines)
+}
 
-func testTheSheetBeginsWithFiveLines(t *sim.T) {
+func testTheSheetBeginsWithFiveLines(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MinRows, config.Drop = 5, []string{"name"}
 	short := func() string {
@@ -142,10 +152,10 @@ func testTheSheetBeginsWithFiveLines(t *sim.T) {
 }
 
 func TestTheSheetCountsRowsForAModelElsewhere(t *testing.T) {
-	sim.Run(t, testTheSheetCountsRowsForAModelElsewhere)
+	simulation.Run(t, testTheSheetCountsRowsForAModelElsewhere)
 }
 
-func testTheSheetCountsRowsForAModelElsewhere(t *sim.T) {
+func testTheSheetCountsRowsForAModelElsewhere(t *simulation.T) {
 	config := lab(t, "relay", patients(1, 60))
 	near := start(t, config)
 	config.Model, config.StateRoot = elsewhere{config.Model, t}, t.TempDir()
@@ -162,9 +172,11 @@ func testTheSheetCountsRowsForAModelElsewhere(t *sim.T) {
 	}
 }
 
-func TestTheInvitationHasTheSwitches(t *testing.T) { sim.Run(t, testTheInvitationHasTheSwitches) }
+func TestTheInvitationHasTheSwitches(t *testing.T) {
+	simulation.Run(t, testTheInvitationHasTheSwitches)
+}
 
-func testTheInvitationHasTheSwitches(t *sim.T) {
+func testTheInvitationHasTheSwitches(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	open := start(t, config).Members(t.Context())
 	lacks(t, open.Invitation+open.InvitationNote, "members-only|lend")

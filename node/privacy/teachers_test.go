@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestLabelsOfAnotherTaskTeachNothing(t *testing.T) {
-	sim.Run(t, testLabelsOfAnotherTaskTeachNothing)
+	simulation.Run(t, testLabelsOfAnotherTaskTeachNothing)
 }
 
-func testLabelsOfAnotherTaskTeachNothing(t *sim.T) {
+func testLabelsOfAnotherTaskTeachNothing(t *simulation.T) {
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"members"}
 	bo := start(t, config)
@@ -29,9 +29,11 @@ func testLabelsOfAnotherTaskTeachNothing(t *sim.T) {
 	lacks(t, bo.asOwner("GET /labels"), "ana")
 }
 
-func TestAFewWideRowsSwitchOffNoOthers(t *testing.T) { sim.Run(t, testAFewWideRowsSwitchOffNoOthers) }
+func TestAFewWideRowsSwitchOffNoOthers(t *testing.T) {
+	simulation.Run(t, testAFewWideRowsSwitchOffNoOthers)
+}
 
-func testAFewWideRowsSwitchOffNoOthers(t *sim.T) {
+func testAFewWideRowsSwitchOffNoOthers(t *simulation.T) {
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"ana"}
 	bo := start(t, config)

@@ -8,7 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // leavesOut has learnt from a file with one more column.
@@ -20,9 +20,9 @@ func (m leavesOut) Card() ml.Card {
 	return card
 }
 
-func TestForAsAColumnThatIsLeftOut(t *testing.T) { sim.Run(t, testForAsAColumnThatIsLeftOut) }
+func TestForAsAColumnThatIsLeftOut(t *testing.T) { simulation.Run(t, testForAsAColumnThatIsLeftOut) }
 
-func testForAsAColumnThatIsLeftOut(t *sim.T) {
+func testForAsAColumnThatIsLeftOut(t *simulation.T) {
 	config := node.Config{Model: leavesOut{&echo{column: "town"}}, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
 	config.Machine = t.Local.Machine
 	n, err := node.Start(t.Context(), config)

@@ -12,7 +12,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // echo predicts a number: the age. It has one more column, and counts the rows that it sees.
@@ -38,7 +38,7 @@ func (e *echo) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error
 	return out, nil
 }
 
-func startEcho(t *sim.T, name, column string, others ...*node.Node) (*node.Node, *echo) {
+func startEcho(t *simulation.T, name, column string, others ...*node.Node) (*node.Node, *echo) {
 	t.Helper()
 	model := &echo{column: column}
 	c := node.Config{Name: name, Model: model, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
@@ -61,9 +61,9 @@ func startEcho(t *sim.T, name, column string, others ...*node.Node) (*node.Node,
 	return n, model
 }
 
-func TestHereKeepsARowAtHome(t *testing.T) { sim.Run(t, testHereKeepsARowAtHome) }
+func TestHereKeepsARowAtHome(t *testing.T) { simulation.Run(t, testHereKeepsARowAtHome) }
 
-func testHereKeepsARowAtHome(t *sim.T) {
+func testHereKeepsARowAtHome(t *simulation.T) {
 	const tensor = `"inputs":[{"name":"Age","shape":[1],"data":[60]}]`
 	type question struct {
 		path, body string
@@ -110,9 +110,9 @@ func testHereKeepsARowAtHome(t *sim.T) {
 	}
 }
 
-func TestSmallQuestionsStaySmall(t *testing.T) { sim.Run(t, testSmallQuestionsStaySmall) }
+func TestSmallQuestionsStaySmall(t *testing.T) { simulation.Run(t, testSmallQuestionsStaySmall) }
 
-func testSmallQuestionsStaySmall(t *sim.T) {
+func testSmallQuestionsStaySmall(t *simulation.T) {
 	n, _ := startEcho(t, "ana", "town")
 	list := func(item string, n int) string { return strings.Repeat(item+",", n-1) + item }
 	long, wide := "Age"+strings.Repeat("_", 100_000), `{"Age":1`
@@ -133,9 +133,9 @@ func testSmallQuestionsStaySmall(t *sim.T) {
 	}
 }
 
-func TestTensorShapes(t *testing.T) { sim.Run(t, testTensorShapes) }
+func TestTensorShapes(t *testing.T) { simulation.Run(t, testTensorShapes) }
 
-func testTensorShapes(t *sim.T) {
+func testTensorShapes(t *simulation.T) {
 	n, _ := startEcho(t, "ana", "town")
 	for input, want := range map[string]string{
 		`"name":"x","shape":[3,2],"data":[1,2,3,4,5,6]`:   `"data":[1,3,5]`,
@@ -154,9 +154,9 @@ func testTensorShapes(t *sim.T) {
 	}
 }
 
-func TestInferenceErrorsAreJSON(t *testing.T) { sim.Run(t, testInferenceErrorsAreJSON) }
+func TestInferenceErrorsAreJSON(t *testing.T) { simulation.Run(t, testInferenceErrorsAreJSON) }
 
-func testInferenceErrorsAreJSON(t *sim.T) {
+func testInferenceErrorsAreJSON(t *simulation.T) {
 	n, _ := startEcho(t, "ana", "town")
 	for _, path := range []string{"/v2", "/v2/models/ana/infer", "/v2/models/ana/versions/1/infer"} {
 		reply, body := ask(t, n, "POST", path, "{}")
@@ -166,9 +166,9 @@ func testInferenceErrorsAreJSON(t *sim.T) {
 	}
 }
 
-func TestNotANumber(t *testing.T) { sim.Run(t, testNotANumber) }
+func TestNotANumber(t *testing.T) { simulation.Run(t, testNotANumber) }
 
-func testNotANumber(t *sim.T) {
+func testNotANumber(t *simulation.T) {
 	n, _ := startEcho(t, "ana", "town")
 	for _, model := range []string{"ana", "consensus"} {
 		_, got := ask(t, n, "POST", "/v2/models/"+model+"/infer", `{"id":"null","inputs":[{"name":"Age","shape":[2],"data":[7,NaN]}]}`)

@@ -15,7 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // survival says yes to everybody who is older than 50. It abstains where it does not know the age.
@@ -42,7 +42,7 @@ func (survival) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, erro
 	return out, nil
 }
 
-func start(t *sim.T, c node.Config) *node.Node {
+func start(t *simulation.T, c node.Config) *node.Node {
 	t.Helper()
 	c.Model, c.Listen, c.Log = survival{}, "127.0.0.1:0", slog.New(slog.DiscardHandler)
 	c.Machine = t.Local.Machine
@@ -58,7 +58,7 @@ func start(t *sim.T, c node.Config) *node.Node {
 }
 
 // ask sends a request with headers such as "Accept: text/html".
-func ask(t *sim.T, n *node.Node, method, path, body string, headers ...string) (*http.Response, string) {
+func ask(t *simulation.T, n *node.Node, method, path, body string, headers ...string) (*http.Response, string) {
 	t.Helper()
 	req, err := http.NewRequest(method, n.URL()+path, strings.NewReader(body))
 	if err != nil {
@@ -80,9 +80,9 @@ func ask(t *sim.T, n *node.Node, method, path, body string, headers ...string) (
 	return resp, string(text)
 }
 
-func TestQuestionsOfOtherPrograms(t *testing.T) { sim.Run(t, testQuestionsOfOtherPrograms) }
+func TestQuestionsOfOtherPrograms(t *testing.T) { simulation.Run(t, testQuestionsOfOtherPrograms) }
 
-func testQuestionsOfOtherPrograms(t *sim.T) {
+func testQuestionsOfOtherPrograms(t *simulation.T) {
 	n := start(t, node.Config{Name: "ana"})
 	const form, noQuotes = "application/x-www-form-urlencoded", "Names and texts need double quotes"
 	for _, c := range []struct{ about, method, path, kind, body, want string }{
@@ -119,9 +119,9 @@ func testQuestionsOfOtherPrograms(t *sim.T) {
 	}
 }
 
-func TestOpenInference(t *testing.T) { sim.Run(t, testOpenInference) }
+func TestOpenInference(t *testing.T) { simulation.Run(t, testOpenInference) }
 
-func testOpenInference(t *sim.T) {
+func testOpenInference(t *simulation.T) {
 	n := start(t, node.Config{Name: "ana"})
 	const inputs = `"inputs":[{"name":"Age","shape":[2],"datatype":"FP64","data":[60,null]}]`
 	for _, model := range []string{"ana", "consensus"} {
@@ -140,9 +140,9 @@ func testOpenInference(t *sim.T) {
 	}
 }
 
-func TestErrors(t *testing.T) { sim.Run(t, testErrors) }
+func TestErrors(t *testing.T) { simulation.Run(t, testErrors) }
 
-func testErrors(t *sim.T) {
+func testErrors(t *simulation.T) {
 	root := t.Local.Machine.Home
 	ana := start(t, node.Config{Name: "ana"})
 	link, err := identity.ParseLink(ana.JoinLink())
@@ -182,9 +182,9 @@ func testErrors(t *sim.T) {
 	}
 }
 
-func TestPagesOfOtherSites(t *testing.T) { sim.Run(t, testPagesOfOtherSites) }
+func TestPagesOfOtherSites(t *testing.T) { simulation.Run(t, testPagesOfOtherSites) }
 
-func testPagesOfOtherSites(t *sim.T) {
+func testPagesOfOtherSites(t *simulation.T) {
 	const site = "https://ana.github.io"
 	for _, c := range []struct {
 		allowed []string

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func ship(rows int) string {
@@ -31,9 +31,9 @@ func joining(teammate *person, name string) string {
 	return string(body)
 }
 
-func TestALessonNeedsOnlyThePage(t *testing.T) { sim.Run(t, testALessonNeedsOnlyThePage) }
+func TestALessonNeedsOnlyThePage(t *testing.T) { simulation.Run(t, testALessonNeedsOnlyThePage) }
 
-func testALessonNeedsOnlyThePage(t *sim.T) {
+func testALessonNeedsOnlyThePage(t *simulation.T) {
 	teacher, ana := newPerson(t, "teacher").doubleClick(), newPerson(t, "pat").start()
 	teacher.want(200, `"flowers":true`, "GET /settings", "")
 	teacher.want(200, `"name":"ship.csv"`, "PUT /files/ship.csv", ship(200))
@@ -88,10 +88,10 @@ func testALessonNeedsOnlyThePage(t *sim.T) {
 }
 
 func TestAPastedLineBringsTheProtectionsOfItsTeam(t *testing.T) {
-	sim.Run(t, testAPastedLineBringsTheProtectionsOfItsTeam)
+	simulation.Run(t, testAPastedLineBringsTheProtectionsOfItsTeam)
 }
 
-func testAPastedLineBringsTheProtectionsOfItsTeam(t *sim.T) {
+func testAPastedLineBringsTheProtectionsOfItsTeam(t *simulation.T) {
 	ana, bo := newPerson(t, "pat"), newPerson(t, "pat")
 	for _, l := range []*person{ana, bo} {
 		l.check(os.WriteFile(filepath.Join(l.Home, "ship.csv"), []byte(strings.Replace(ship(100), "Secret", "A Secret", 1)), 0o600))
@@ -106,10 +106,10 @@ func testAPastedLineBringsTheProtectionsOfItsTeam(t *sim.T) {
 }
 
 func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {
-	sim.Run(t, testLabelledRowsAreNotLeftWithoutAWord)
+	simulation.Run(t, testLabelledRowsAreNotLeftWithoutAWord)
 }
 
-func testLabelledRowsAreNotLeftWithoutAWord(t *sim.T) {
+func testLabelledRowsAreNotLeftWithoutAWord(t *simulation.T) {
 	l := newPerson(t, "pat").start()
 	l.want(200, "", "POST /labels", `[{"features":[5.1,3.5,1.4,0.2],"label":"setosa"}]`)
 	l.want(200, "", "PUT /files/ship.csv", ship(50))
@@ -117,9 +117,9 @@ func testLabelledRowsAreNotLeftWithoutAWord(t *sim.T) {
 	l.want(200, `"model":"svm"`, "PATCH /settings", `{"model":"svm"}`)
 }
 
-func TestAFailedChangeLeavesAll(t *testing.T) { sim.Run(t, testAFailedChangeLeavesAll) }
+func TestAFailedChangeLeavesAll(t *testing.T) { simulation.Run(t, testAFailedChangeLeavesAll) }
 
-func testAFailedChangeLeavesAll(t *sim.T) {
+func testAFailedChangeLeavesAll(t *simulation.T) {
 	l, dead := newPerson(t, "pat").start("--name", "ana"), "http://127.0.0.1:1"
 	l.want(400, "Does that node run?", "PATCH /settings", `{"join":"`+dead+`","name":"bo"}`)
 	l.want(200, `"name":"ana"`, "GET /members", "")
@@ -137,14 +137,14 @@ func testAFailedChangeLeavesAll(t *sim.T) {
 	token, stranger := "/#join="+strings.Repeat("A", 43), newPerson(t, "pat").start()
 	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
 	for body, words := range map[string]string{
-		`{"label":"Nothing"}`:                                       `"error":"ship.csv: `,
-		`{"model":"magic"}`:                                         "there is no model of the kind",
-		`{"params":{"max_depth":"deep"}}`:                           "must be a number",
-		`{"test":"other.csv"}`:                                      "the test cannot be used",
-		`{"hand-out":true,"here":true}`:                             "Switch one off",
-		`{"name":"../bo"}`:                                          "cannot be the name",
-		`{"join":" "}`:                                              "no link",
-		`{"join":"` + dead + `","name":"../x"}`:                     "cannot be the name",
+		`{"label":"Nothing"}`:                   `"error":"ship.csv: `,
+		`{"model":"magic"}`:                     "there is no model of the kind",
+		`{"params":{"max_depth":"deep"}}`:       "must be a number",
+		`{"test":"other.csv"}`:                  "the test cannot be used",
+		`{"hand-out":true,"here":true}`:         "Switch one off",
+		`{"name":"../bo"}`:                      "cannot be the name",
+		`{"join":" "}`:                          "no link",
+		`{"join":"` + dead + `","name":"../x"}`: "cannot be the name",
 		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Does that node run?",
 		`{"join":"` + stranger.address() + token + `"}`:             "not valid any more",
 		`{"data":` + string(path) + `}`:                             "cannot be the name",
@@ -166,10 +166,10 @@ func testAFailedChangeLeavesAll(t *sim.T) {
 }
 
 func TestOtherDataEndsHandingOutInATerminal(t *testing.T) {
-	sim.Run(t, testOtherDataEndsHandingOutInATerminal)
+	simulation.Run(t, testOtherDataEndsHandingOutInATerminal)
 }
 
-func testOtherDataEndsHandingOutInATerminal(t *sim.T) {
+func testOtherDataEndsHandingOutInATerminal(t *simulation.T) {
 	l := newPerson(t, "pat")
 	for name, rows := range map[string]int{"a.csv": 100, "b.csv": 120, "test.csv": 20} {
 		l.check(os.WriteFile(filepath.Join(l.Home, name), []byte(ship(rows)), 0o600))
@@ -183,9 +183,9 @@ func testOtherDataEndsHandingOutInATerminal(t *sim.T) {
 	l.shows("--test was for another table")
 }
 
-func TestWhatThePageEndsStaysEnded(t *testing.T) { sim.Run(t, testWhatThePageEndsStaysEnded) }
+func TestWhatThePageEndsStaysEnded(t *testing.T) { simulation.Run(t, testWhatThePageEndsStaysEnded) }
 
-func testWhatThePageEndsStaysEnded(t *sim.T) {
+func testWhatThePageEndsStaysEnded(t *simulation.T) {
 	l := newPerson(t, "pat")
 	l.check(os.WriteFile(filepath.Join(l.Home, "ship.csv"), []byte(ship(100)), 0o600))
 	l.check(os.WriteFile(filepath.Join(l.Home, "my.yaml"), []byte("data: ship.csv\ntest: ship.csv\ndrop: Secret\nmodel: tree\nparams: max_depth=1\n"), 0o600))
@@ -200,10 +200,10 @@ func testWhatThePageEndsStaysEnded(t *sim.T) {
 }
 
 func TestATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *testing.T) {
-	sim.Run(t, testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne)
+	simulation.Run(t, testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne)
 }
 
-func testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *sim.T) {
+func testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *simulation.T) {
 	teacher, ana := newPerson(t, "pat").start(), newPerson(t, "pat").start()
 	for _, l := range []*person{teacher, ana} {
 		l.want(200, "", "PUT /files/ship.csv", ship(200))
@@ -217,7 +217,7 @@ func testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *sim.T) {
 }
 
 func TestTheOldTeamGetsNothingThatIsMeantForTheNewOne(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		bo, cy := newPerson(t, "bo").serve(), newPerson(t, "cy").serve()
 		ana := newPerson(t, "ana").serve("--model", "tree", "--join", bo.link().String())
 		t.Delay(ana.Host, cy.Host, time.Second)
@@ -232,7 +232,7 @@ func TestTheOldTeamGetsNothingThatIsMeantForTheNewOne(t *testing.T) {
 }
 
 func TestACopiedFolderCannotJoinByThePage(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, twin, bo := newPerson(t, "ana").serve(), newPerson(t, "ana"), newPerson(t, "bo").serve()
 		ana.Stop()
 		ana.check(os.CopyFS(twin.Home, os.DirFS(ana.Home)))

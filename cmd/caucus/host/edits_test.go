@@ -10,7 +10,7 @@ import (
 
 	"caucus/cmd/caucus/host"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // replaced returns the lines with each match of a pattern replaced.
@@ -27,14 +27,14 @@ func TestAnUnchangedModelKeepsItsMark(t *testing.T) {
 		"the answers unit": {"height", height, "${1}000"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sim.Run(t, func(t *sim.T) {
+			simulation.Run(t, func(t *simulation.T) {
 				testAnUnchangedModelKeepsItsMark(t, edit.label, replaced(plants(1), edit.pattern, edit.with))
 			})
 		})
 	}
 }
 
-func testAnUnchangedModelKeepsItsMark(t *sim.T, label string, edited []string) {
+func testAnUnchangedModelKeepsItsMark(t *simulation.T, label string, edited []string) {
 	teacher := newPerson(t, "teacher")
 	handOut := func(lines []string) api.Board {
 		teacher.serve("--data", teacher.write("plants.csv", lines), "--label", label, "--model", "tree", "--hand-out")
@@ -65,7 +65,7 @@ func testAnUnchangedModelKeepsItsMark(t *sim.T, label string, edited []string) {
 }
 
 func TestSmallCorrectionsAreMarkedAgain(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, lines := newPerson(t, "teacher"), plants(1)
 		handOut := func(lines []string) {
 			teacher.serve("--data", teacher.write("plants.csv", lines), "--label=height", "--model=linear", "--hand-out")
@@ -91,7 +91,7 @@ func TestSmallCorrectionsAreMarkedAgain(t *testing.T) {
 }
 
 func TestWhoMissesACorrectionOfHiddenCellsHasANote(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.Stop()
 		lines, table := plants(1), teacher.handsOut()
@@ -118,7 +118,7 @@ func TestWhoMissesACorrectionOfHiddenCellsHasANote(t *testing.T) {
 }
 
 func TestSortingMakesNoNewTable(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		first, lines := teacher.handsOut(), plants(1)
 		slices.Reverse(lines[1:])
@@ -132,7 +132,7 @@ func TestSortingMakesNoNewTable(t *testing.T) {
 }
 
 func TestATestThatIsPartOfALaterOneGetsItsOwnBoardBack(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, week1, week2 := newPerson(t, "teacher"), plants(500)[:61], plants(500)
 		for i, test := range [][]string{week1, week2, week1, week2, week1[:60], week2[:100]} {
 			teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--test", teacher.write("test.csv", test))
@@ -154,9 +154,9 @@ func (f fetchAfterYes) Write(text []byte) (int, error) {
 }
 
 func TestATableThatLeavesDuringAChangeCounts(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
-		teacher.Prepare = func(_ *sim.Process, h *host.Host) {
+		teacher.Prepare = func(_ *simulation.Process, h *host.Host) {
 			h.Terminal.Err = io.MultiWriter(h.Terminal.Err, fetchAfterYes{teacher})
 		}
 		teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out")
@@ -168,7 +168,7 @@ func TestATableThatLeavesDuringAChangeCounts(t *testing.T) {
 }
 
 func TestTheBoardHasTheFilesThatVote(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
 		teacher.serve(teacher.garden(1), "--model=tree", "--test", teacher.write("test.csv", plants(1)))
 		for _, here := range []string{"--here=false", "--here"} {
@@ -182,7 +182,7 @@ func TestTheBoardHasTheFilesThatVote(t *testing.T) {
 }
 
 func TestAnAbsentLenderKeepsItsVotesOnTheTest(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
 		teacher.serve(teacher.garden(1), "--model=tree", "--test", teacher.write("test.csv", plants(1)))
 		bo.serve(bo.garden(2), "--model=linear", "--lend", "--join", teacher.link().String())
@@ -196,7 +196,7 @@ func TestAnAbsentLenderKeepsItsVotesOnTheTest(t *testing.T) {
 }
 
 func TestTheBoardNamesAColumnThatTheTestLacks(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		bo := newPerson(t, "bo")
 		bo.serve(bo.garden(2, "height", "size"), "--model=linear", "--join", teacher.link().String())
@@ -205,7 +205,7 @@ func TestTheBoardNamesAColumnThatTheTestLacks(t *testing.T) {
 }
 
 func TestAStudentKeepsHerTableWhileTheTeacherPauses(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		first, di := teacher.handsOut(), newPerson(t, "di")
 		di.serve(di.garden(2), "--model=tree", "--hand-out", "--join", teacher.link().String())
@@ -219,7 +219,7 @@ func TestAStudentKeepsHerTableWhileTheTeacherPauses(t *testing.T) {
 }
 
 func TestATryIsNotBestForBeingMeasuredAlone(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.markedTry()
 		ana.train(`{"ignore": ["height"]}`)

@@ -3,11 +3,11 @@ package host_test
 import (
 	"testing"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestOnlyAStoredCopyIsAcknowledged(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
 		ana.serve(ana.garden(1), "--model=bayes")
 		ana.FillDisk(true)

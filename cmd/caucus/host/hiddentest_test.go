@@ -19,7 +19,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // handsOut returns what a student gets.
@@ -57,7 +57,7 @@ func plants(firstID int) []string {
 }
 
 // lesson returns a teacher who hands out plants, and a student who has a mark.
-func lesson(t *sim.T) (teacher, ana *person) {
+func lesson(t *simulation.T) (teacher, ana *person) {
 	teacher = newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--drop", "grower", "--model", "bayes", "--hand-out")
 	ana = newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "bayes")
@@ -65,9 +65,11 @@ func lesson(t *sim.T) (teacher, ana *person) {
 	return teacher, ana
 }
 
-func TestAMarkFollowsTheEditsOfTheTable(t *testing.T) { sim.Run(t, testAMarkFollowsTheEditsOfTheTable) }
+func TestAMarkFollowsTheEditsOfTheTable(t *testing.T) {
+	simulation.Run(t, testAMarkFollowsTheEditsOfTheTable)
+}
 
-func testAMarkFollowsTheEditsOfTheTable(t *sim.T) {
+func testAMarkFollowsTheEditsOfTheTable(t *simulation.T) {
 	teacher, ana := lesson(t)
 	ana.has(ana.send("POST /leave", ""), "^200")
 	teacher.eventually("GET /board", `"name":"ana"[^}]*"away":true`)
@@ -110,10 +112,10 @@ func testAMarkFollowsTheEditsOfTheTable(t *sim.T) {
 }
 
 func TestANewContestNeedsAYesAndKeepsTheMarks(t *testing.T) {
-	sim.Run(t, testANewContestNeedsAYesAndKeepsTheMarks)
+	simulation.Run(t, testANewContestNeedsAYesAndKeepsTheMarks)
 }
 
-func testANewContestNeedsAYesAndKeepsTheMarks(t *sim.T) {
+func testANewContestNeedsAYesAndKeepsTheMarks(t *simulation.T) {
 	teacher, ana := lesson(t)
 	ana.Stop()
 	marks := teacher.send("GET /marks/1.csv", "")
@@ -135,10 +137,10 @@ func testANewContestNeedsAYesAndKeepsTheMarks(t *sim.T) {
 }
 
 func TestARemovalTakesOnlyOneMarkOffTheBoard(t *testing.T) {
-	sim.Run(t, testARemovalTakesOnlyOneMarkOffTheBoard)
+	simulation.Run(t, testARemovalTakesOnlyOneMarkOffTheBoard)
 }
 
-func testARemovalTakesOnlyOneMarkOffTheBoard(t *sim.T) {
+func testARemovalTakesOnlyOneMarkOffTheBoard(t *simulation.T) {
 	teacher, ana := lesson(t)
 	ana.has(ana.send("POST /leave", ""), "^200")
 	bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "bayes")
@@ -151,9 +153,11 @@ func testARemovalTakesOnlyOneMarkOffTheBoard(t *sim.T) {
 	teacher.has(teacher.markOf(1, "bo").Note, "it was removed")
 }
 
-func TestThePageLetsNothingOutUnread(t *testing.T) { sim.Run(t, testThePageLetsNothingOutUnread) }
+func TestThePageLetsNothingOutUnread(t *testing.T) {
+	simulation.Run(t, testThePageLetsNothingOutUnread)
+}
 
-func testThePageLetsNothingOutUnread(t *sim.T) {
+func testThePageLetsNothingOutUnread(t *simulation.T) {
 	teacher, ana := lesson(t)
 	out := teacher.handsOut()
 	teacher.has(teacher.send("PUT /files/more.csv", strings.Join(append(plants(1), plants(101)[1:]...), "\n")), "^200")
@@ -198,10 +202,10 @@ func testThePageLetsNothingOutUnread(t *sim.T) {
 }
 
 func TestACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *testing.T) {
-	sim.Run(t, testACopyWaitsUntilItsRowsAreMarkedAsLearnt)
+	simulation.Run(t, testACopyWaitsUntilItsRowsAreMarkedAsLearnt)
 }
 
-func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *sim.T) {
+func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *simulation.T) {
 	teacher, ana := lesson(t)
 	copies := func() int {
 		files, _ := os.ReadDir(filepath.Join(ana.folder(), "lent")) // a missing folder means no copies
@@ -223,10 +227,10 @@ func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *sim.T) {
 }
 
 func TestAKillAtAnyWriteLeavesANodeThatStarts(t *testing.T) {
-	sim.Run(t, testAKillAtAnyWriteLeavesANodeThatStarts)
+	simulation.Run(t, testAKillAtAnyWriteLeavesANodeThatStarts)
 }
 
-func testAKillAtAnyWriteLeavesANodeThatStarts(t *sim.T) {
+func testAKillAtAnyWriteLeavesANodeThatStarts(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	var mu sync.Mutex
 	var copies []string // snapshots of the state folder after each write
@@ -258,9 +262,9 @@ func testAKillAtAnyWriteLeavesANodeThatStarts(t *sim.T) {
 	}
 }
 
-func TestAContestOf060GoesOn(t *testing.T) { sim.Run(t, testAContestOf060GoesOn) }
+func TestAContestOf060GoesOn(t *testing.T) { simulation.Run(t, testAContestOf060GoesOn) }
 
-func testAContestOf060GoesOn(t *sim.T) {
+func testAContestOf060GoesOn(t *simulation.T) {
 	const stored = "../../../tests/testdata/0.6.0/"
 	teacher := newPerson(t, "teacher")
 	read := func(name string) string {
@@ -294,7 +298,7 @@ func testAContestOf060GoesOn(t *sim.T) {
 }
 
 func TestSavedMarksHaveTheLastTry(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		t.Delay(teacher.Host, ana.Host, 200*time.Millisecond)
 		ana.serve("--model", "tree")
@@ -304,10 +308,10 @@ func TestSavedMarksHaveTheLastTry(t *testing.T) {
 }
 
 func TestABoardFileWithNullIsAnEmptyBoard(t *testing.T) {
-	sim.Run(t, testABoardFileWithNullIsAnEmptyBoard)
+	simulation.Run(t, testABoardFileWithNullIsAnEmptyBoard)
 }
 
-func testABoardFileWithNullIsAnEmptyBoard(t *sim.T) {
+func testABoardFileWithNullIsAnEmptyBoard(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out").markOf(1, "teacher")
 	teacher.Stop()
@@ -317,10 +321,10 @@ func testABoardFileWithNullIsAnEmptyBoard(t *sim.T) {
 }
 
 func TestATestFileKeepsItsBoardAndItsRows(t *testing.T) {
-	sim.Run(t, testATestFileKeepsItsBoardAndItsRows)
+	simulation.Run(t, testATestFileKeepsItsBoardAndItsRows)
 }
 
-func testATestFileKeepsItsBoardAndItsRows(t *sim.T) {
+func testATestFileKeepsItsBoardAndItsRows(t *simulation.T) {
 	teacher, test := newPerson(t, "teacher"), plants(500)
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--test", teacher.write("test.csv", test))
 	first := teacher.markOf(1, "teacher")
@@ -337,10 +341,10 @@ func testATestFileKeepsItsBoardAndItsRows(t *sim.T) {
 }
 
 func TestTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *testing.T) {
-	sim.Run(t, testTheNewestRowsAreHiddenOnlyIfTheyAreHarder)
+	simulation.Run(t, testTheNewestRowsAreHiddenOnlyIfTheyAreHarder)
 }
 
-func testTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *sim.T) {
+func testTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *simulation.T) {
 	for trend, want := range map[int]bool{0: false, 1: true} {
 		lines, random := []string{"day,wait,loaves"}, rand.New(rand.NewPCG(1, 2))
 		for day := range 200 {

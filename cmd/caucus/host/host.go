@@ -1,5 +1,5 @@
 // Package host starts a node, and starts it again whenever its settings change. The terminal, the page and the
-// simulated teams of package sim all start nodes through it.
+// simulated teams of package simulation all start nodes through it.
 //
 //	flags, environment, serve.yaml ──┐
 //	                                 ├─> configs ──> makePlan ──> node.Start ──> the screen

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // lastWord returns the code at the end of a question.
@@ -15,7 +15,7 @@ func lastWord(question string) string { return question[strings.LastIndex(questi
 func TestTheAnswersOfATestFileWaitForAYes(t *testing.T) {
 	for _, handOut := range []string{"--hand-out", "--hand-out=false"} {
 		t.Run(handOut, func(t *testing.T) {
-			sim.Run(t, func(t *sim.T) {
+			simulation.Run(t, func(t *simulation.T) {
 				teacher := newPerson(t, "teacher")
 				teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--test", teacher.write("a.csv", plants(601)), handOut)
 				question := fmt.Sprint(teacher.try("--label", "height"))
@@ -32,7 +32,7 @@ func TestTheAnswersOfATestFileWaitForAYes(t *testing.T) {
 }
 
 func TestTheOldAnswersWaitForAYesAfterTheFileHasLackedThem(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, short := newPerson(t, "teacher"), plants(1)
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--hand-out")
 		for i, line := range short {
@@ -46,7 +46,7 @@ func TestTheOldAnswersWaitForAYesAfterTheFileHasLackedThem(t *testing.T) {
 }
 
 func TestTheRowsOfAnEarlierTestWaitForAYesAfterAnEditOfAColumn(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--test", teacher.write("a.csv", plants(101)), "--hand-out")
 		teacher.handsOut()
@@ -60,7 +60,7 @@ func TestTheRowsOfAnEarlierTestWaitForAYesAfterAnEditOfAColumn(t *testing.T) {
 }
 
 func TestRowsThatNobodyHasTakenStayBackOnceTheyWereATest(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, test := newPerson(t, "teacher"), plants(1)[:41]
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--hand-out")
 		teacher.serve("--hand-out=false", "--test", teacher.write("a.csv", test))
@@ -72,7 +72,7 @@ func TestRowsThatNobodyHasTakenStayBackOnceTheyWereATest(t *testing.T) {
 }
 
 func TestTheBoardStaysWhenThePredictedColumnIsRenamed(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.Stop()
 		first := teacher.markOf(1, "ana")
@@ -90,7 +90,7 @@ func TestTheBoardStaysWhenThePredictedColumnIsRenamed(t *testing.T) {
 }
 
 func TestATestFileAfterHandingOutStartsAndKeepsTheHiddenRows(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		first := teacher.handsOut()
 		teacher.serve("--hand-out", "--test", teacher.write("q.csv", plants(500)))

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // export runs "caucus export" under the person's name, and returns the path of the file.
@@ -40,7 +40,7 @@ func (p *person) askTall() (answer api.Consensus, voters string) {
 }
 
 func TestSwappedLabelsAreFoundInLentAnswers(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, bo, cy := newPerson(t, "ana"), newPerson(t, "bo"), newPerson(t, "cy")
 		args := []string{"--model=knn", "--drop=grower", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"})}
 		honest := bo.export("bo.caucus", append(args, bo.garden(2))...)
@@ -57,7 +57,7 @@ func TestSwappedLabelsAreFoundInLentAnswers(t *testing.T) {
 }
 
 func TestOfTwoFilesOfAnOwnerTheNewerVotes(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		older, newer := cy.export("1.caucus", cy.garden(2), "--model=tree"), cy.export("2.caucus", cy.garden(3), "--model=bayes")
 		for _, files := range []string{older + "," + newer, newer + "," + older} {
@@ -72,7 +72,7 @@ func TestOfTwoFilesOfAnOwnerTheNewerVotes(t *testing.T) {
 }
 
 func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		ana.serve(ana.garden(1), "--model=linear")
 		cy.serve(cy.garden(2), "--model=tree", "--lend", "--join", ana.link().String()).eventually("GET /lending", "ana")
@@ -95,7 +95,7 @@ func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
 }
 
 func TestAFileThatDoesNotVoteHasATrueReason(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		answersTo := func(row string) string {
 			return cy.export(row[:4]+".caucus", cy.garden(2), "--model=tree", "--drop=grower", "--answers", cy.write("asked.csv", []string{"height,water", row}))
@@ -113,7 +113,7 @@ func TestAFileThatDoesNotVoteHasATrueReason(t *testing.T) {
 }
 
 func TestALenderWhoJoinsAnotherTeamReadsThatHerCopyStays(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		const stays = "keeps voting there until a member removes you"
 		bo, cy, di := newPerson(t, "bo").serve(), newPerson(t, "cy"), newPerson(t, "di")
 		oldLink := bo.link().String()
@@ -130,7 +130,7 @@ func TestALenderWhoJoinsAnotherTeamReadsThatHerCopyStays(t *testing.T) {
 }
 
 func TestSwappedLabelsAreFoundInLentAnswersFromTheSameRows(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		asked := cy.write("asked.csv", []string{"height,water", "8000,5"})
 		swapped := cy.export("cy.caucus", cy.garden(1, ",yes", ",no", ",no", ",yes"), "--model=knn", "--drop=grower", "--answers", asked)
@@ -142,7 +142,7 @@ func TestSwappedLabelsAreFoundInLentAnswersFromTheSameRows(t *testing.T) {
 }
 
 func TestLentAnswersEndWithTheirTask(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.garden(1), "--model=tree", "--lend", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"}))
 		ana.serve("--data=iris").shows("--answers was for another table")
@@ -151,7 +151,7 @@ func TestLentAnswersEndWithTheirTask(t *testing.T) {
 }
 
 func TestASubmissionNamesWhoHasOtherRows(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, bo, cy := newPerson(t, "ana"), newPerson(t, "bo"), newPerson(t, "cy")
 		args := []string{"--model=knn", "--drop=grower", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"})}
 		files := bo.export("bo.caucus", append(args, bo.garden(1))...) + "," + cy.export("cy.caucus", append(args, cy.garden(2))...)
@@ -163,7 +163,7 @@ func TestASubmissionNamesWhoHasOtherRows(t *testing.T) {
 func TestALenderWhoLeavesUnheardIsTold(t *testing.T) {
 	for name, isHeard := range map[string]bool{"heard": true, "unheard": false} {
 		t.Run(name, func(t *testing.T) {
-			sim.Run(t, func(t *sim.T) {
+			simulation.Run(t, func(t *simulation.T) {
 				ana := newPerson(t, "ana").serve("--model", "tree")
 				bo := newPerson(t, "bo").serve("--join", ana.link().String(), "--model", "linear", "--lend")
 				bo.eventually("GET /lending", `"holders":\["ana"`)

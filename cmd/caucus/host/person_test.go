@@ -15,8 +15,8 @@ import (
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/host"
 	"caucus/node/api"
-	"caucus/sim"
-	"caucus/sim/laptop"
+	"caucus/tests/simulation"
+	"caucus/tests/simulation/laptop"
 )
 
 // A person has a simulated laptop, and fails the test at the first error.
@@ -30,9 +30,9 @@ type person struct {
 	beforeWrite atomic.Pointer[func(path string) error] // can make a write fail
 }
 
-func newPerson(t *sim.T, name string) *person {
+func newPerson(t *simulation.T, name string) *person {
 	p := &person{T: t.T, Laptop: laptop.New(t, name), name: name}
-	p.Prepare = func(program *sim.Process, h *host.Host) {
+	p.Prepare = func(program *simulation.Process, h *host.Host) {
 		h.Terminal.Interactive = false
 		if p.isClicked {
 			h.OpenPage, p.isClicked = func(string) {}, false

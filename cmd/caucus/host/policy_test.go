@@ -17,7 +17,7 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/train"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // The notebook as a source is in python/tests/test_export_policy.py.
@@ -78,7 +78,7 @@ func (p *person) trainFile(table string) string {
 	return p.path("m.caucus")
 }
 
-func (p *person) gainTeammate(t *sim.T) *person {
+func (p *person) gainTeammate(t *simulation.T) *person {
 	mate := newPerson(t, "mate")
 	mate.serve(mate.garden(2), "--model=tree", "--join", p.link().String())
 	time.Sleep(time.Minute)
@@ -86,7 +86,7 @@ func (p *person) gainTeammate(t *sim.T) *person {
 }
 
 // waysOut tries every way in which a model leaves, and returns the decoded bytes of each. A refusal has none.
-func (p *person) waysOut(t *sim.T, exportArgs ...string) map[string][]byte {
+func (p *person) waysOut(t *simulation.T, exportArgs ...string) map[string][]byte {
 	mate := p.gainTeammate(t)
 	mate.Stop()
 	out, folder := map[string][]byte{}, os.DirFS(mate.folder())
@@ -107,10 +107,10 @@ func (p *person) waysOut(t *sim.T, exportArgs ...string) map[string][]byte {
 }
 
 // forEachSource runs a test with the arguments that name each source of a model. The control must find the marker.
-func forEachSource(t *testing.T, test func(t *sim.T, p *person, args []string, isUpload, isControl bool)) {
+func forEachSource(t *testing.T, test func(t *simulation.T, p *person, args []string, isUpload, isControl bool)) {
 	for _, source := range []string{"table", "upload", "model file", "model file and table"} {
 		for _, isControl := range []bool{false, true} {
-			sim.RunCase(t, fmt.Sprint(source, " control=", isControl), func(t *sim.T) {
+			simulation.RunCase(t, fmt.Sprint(source, " control=", isControl), func(t *simulation.T) {
 				p := newPerson(t, "ana")
 				table := p.write("t.csv", markedPlants())
 				args := []string{table, "--model=tree"}
@@ -129,7 +129,7 @@ func forEachSource(t *testing.T, test func(t *sim.T, p *person, args []string, i
 }
 
 func TestADroppedColumnTakesNoWayOut(t *testing.T) {
-	forEachSource(t, func(t *sim.T, p *person, args []string, isUpload, isControl bool) {
+	forEachSource(t, func(t *simulation.T, p *person, args []string, isUpload, isControl bool) {
 		drop := "doctor"
 		if isControl {
 			drop = "grower"
@@ -154,7 +154,7 @@ func TestADroppedColumnTakesNoWayOut(t *testing.T) {
 }
 
 func TestAHiddenRowTakesNoWayOut(t *testing.T) {
-	forEachSource(t, func(t *sim.T, p *person, args []string, isUpload, isControl bool) {
+	forEachSource(t, func(t *simulation.T, p *person, args []string, isUpload, isControl bool) {
 		if isUpload {
 			p.want(200, "", "PATCH /settings", `{"data":"t.csv","model":"tree","lend":true,"hand-out":true}`)
 		} else {
@@ -196,7 +196,7 @@ func TestAHiddenRowTakesNoWayOut(t *testing.T) {
 }
 
 func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		handedOut := teacher.write("out.csv", []string{teacher.handsOut()})
 		teacher.export("a.caucus", handedOut, "--model=tree")
@@ -208,7 +208,7 @@ func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
 }
 
 func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana, lines := newPerson(t, "ana"), plants(1)
 		all, test := ana.write("all.csv", lines), ana.write("q.csv", lines[:31])
 		train := ana.write("train.csv", slices.Concat(lines[:1], lines[28:])) // an honest split with three duplicates
@@ -226,7 +226,7 @@ func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
 }
 
 func TestAPackChecksTheTrainedRowsAndNotTheChangedFile(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.write("t.csv", plants(1)), "--model=tree", "--hand-out")
 		handedOut := ana.handsOut()
@@ -237,7 +237,7 @@ func TestAPackChecksTheTrainedRowsAndNotTheChangedFile(t *testing.T) {
 }
 
 func TestAnEditedTableWithManyEqualRowsKeepsItsHiddenRows(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		lines, random := []string{"a,b,c,d,e,label"}, rand.New(rand.NewPCG(1, 2))
 		for range 300 {
 			line := ""
@@ -259,7 +259,7 @@ func TestAnEditedTableWithManyEqualRowsKeepsItsHiddenRows(t *testing.T) {
 }
 
 func TestAModelFileKeepsItsDroppedColumnWithoutItsTable(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		table := ana.write("t.csv", markedPlants())
 		model := ana.trainFile(table)
@@ -270,14 +270,14 @@ func TestAModelFileKeepsItsDroppedColumnWithoutItsTable(t *testing.T) {
 }
 
 func TestACopyWarnsOfAMisspelledDrop(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.trainFile(ana.write("t.csv", markedPlants())), "--lend", "--drop=docter").shows("no feature docter")
 	})
 }
 
 func TestAnExportGetsThePrivacySettingsOfAnUpload(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana").serve()
 		ana.want(200, "", "PUT /files/t.csv", strings.Join(plants(1), "\n")+"\n")
 		ana.want(200, "", "PATCH /settings", `{"data":"t.csv","model":"tree","members-only":true}`)
@@ -288,7 +288,7 @@ func TestAnExportGetsThePrivacySettingsOfAnUpload(t *testing.T) {
 }
 
 func TestACopyWarnsOfAConstantColumnThatAnotherNodeDrops(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		month := func(name string, firstID int) string {
 			return ana.write(name, replaced(replaced(plants(firstID), `grower \d+`, "North"), "grower", "hospital"))
@@ -299,7 +299,7 @@ func TestACopyWarnsOfAConstantColumnThatAnotherNodeDrops(t *testing.T) {
 }
 
 func TestAPackLacksAStudentsCopyWithAColumnDroppedSince(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.serve("--lend").eventually("GET /lending", "teacher")
 		ana.Stop()

@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"testing"
 
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestARemovedTeacherRejoinsWithHerScores(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		score, table := teacher.markOf(1, "ana").Figure, teacher.handsOut()
 		ana.want(200, "teacher", "POST /members/"+ana.members().Teacher+"/remove", "")

@@ -13,7 +13,7 @@ import (
 
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func (p *person) tries() []api.Try { return replyOf[[]api.Try](p, "GET /tries", "") }
@@ -36,7 +36,7 @@ func (p *person) train(settings string) api.Try {
 }
 
 func TestOnlyAStudentAtHerLaptopSeesHerRows(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		given, shown := teacher.handsOut(), replyOf[api.TakenTable](ana, "GET /table", "")
 		text := strings.Join(shown.Columns, ",") + "\n"
@@ -58,7 +58,7 @@ func TestOnlyAStudentAtHerLaptopSeesHerRows(t *testing.T) {
 }
 
 func TestIgnoredColumnsStayInTheTableOfTheClass(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "tree", "--ignore", "water,gone")
 		bo.shows(`there is no column "gone"`)
@@ -77,7 +77,7 @@ func TestIgnoredColumnsStayInTheTableOfTheClass(t *testing.T) {
 }
 
 func TestGoingBackRestoresAMarkAndIsNoTry(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		first, exact := ana.train(`{"model": "auto"}`), teacher.markOf(1, "ana").Figure
 		ana.eventually("GET /board", fmt.Sprintf(`"name":"ana"[^}]*"figure":%v,"text":%q`, first.Mark.Figure, first.Mark.Text))
@@ -104,7 +104,7 @@ func TestGoingBackRestoresAMarkAndIsNoTry(t *testing.T) {
 }
 
 func TestAFullListOfTriesKeepsTheBest(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		_, ana := lesson(t)
 		ana.markedTry()
 		for depth := range hiddentest.MaxTries {
@@ -122,7 +122,7 @@ func TestAFullListOfTriesKeepsTheBest(t *testing.T) {
 }
 
 func TestTriesSayWhatTheBoardHas(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.markedTry()
 		ana.train(`{"model": "tree"}`)
@@ -142,7 +142,7 @@ func TestTriesSayWhatTheBoardHas(t *testing.T) {
 }
 
 func TestAStudentsFirstAnswerHasLearntWeights(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "tree", "--ignore", "height")
 		weights := func() map[string]float64 {
@@ -160,7 +160,7 @@ func TestAStudentsFirstAnswerHasLearntWeights(t *testing.T) {
 }
 
 func TestTheTerminalLeadsToTheTableOfTheClass(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
 		leaky := []string{"water,petals,blooms"}
 		for i := range 300 {
@@ -176,7 +176,7 @@ func TestTheTerminalLeadsToTheTableOfTheClass(t *testing.T) {
 }
 
 func TestAStudentWhoWasOffStartsWithTheNewTable(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		time.Sleep(10 * time.Second)
 		ana.Stop()
@@ -186,7 +186,7 @@ func TestAStudentWhoWasOffStartsWithTheNewTable(t *testing.T) {
 }
 
 func TestTheNumberOfAClassLeavesAnotherTargetAlone(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := newPerson(t, "teacher"), newPerson(t, "ana")
 		teacher.serve(teacher.garden(1), "--label=height", "--model=linear", "--hand-out")
 		ana.serve(ana.garden(2, ",yes", ",1", ",no", ",0"), "--label=blooms", "--model=bayes", "--join", teacher.link().String())

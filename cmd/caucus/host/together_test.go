@@ -15,7 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 // exactBoard returns the board of one of the person's tests.
@@ -25,11 +25,13 @@ func (p *person) exactBoard(test int) *api.Board {
 
 func TestTogetherOutlastsTheClass(t *testing.T) {
 	for _, label := range []string{"blooms", "height"} {
-		t.Run(label, func(t *testing.T) { sim.Run(t, func(t *sim.T) { testTogetherOutlastsTheClass(t, label) }) })
+		t.Run(label, func(t *testing.T) {
+			simulation.Run(t, func(t *simulation.T) { testTogetherOutlastsTheClass(t, label) })
+		})
 	}
 }
 
-func testTogetherOutlastsTheClass(t *sim.T, label string) {
+func testTogetherOutlastsTheClass(t *simulation.T, label string) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", label, "--model", "linear", "--hand-out")
 	if alone := teacher.exactBoard(1); alone.Together != nil || alone.Always == nil {
@@ -57,7 +59,7 @@ func testTogetherOutlastsTheClass(t *sim.T, label string) {
 }
 
 func TestTheTeacherReadsOneJointFigure(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, withCopies := newPerson(t, "teacher"), append(plants(1), plants(1)[1:40]...)
 		teacher.serve("--data", teacher.write("plants.csv", withCopies), "--label", "height", "--drop", "id,grower", "--model", "linear", "--hand-out")
 		newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "tree")
@@ -71,9 +73,11 @@ func TestTheTeacherReadsOneJointFigure(t *testing.T) {
 }
 
 // Each member has seen mostly one label. Only weights by who knows such rows get all three right.
-func TestTogetherWeighsAsTheTeamDoes(t *testing.T) { sim.Run(t, testTogetherWeighsAsTheTeamDoes) }
+func TestTogetherWeighsAsTheTeamDoes(t *testing.T) {
+	simulation.Run(t, testTogetherWeighsAsTheTeamDoes)
+}
 
-func testTogetherWeighsAsTheTeamDoes(t *sim.T) {
+func testTogetherWeighsAsTheTeamDoes(t *simulation.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	rows := func(counts ...int) []string {
 		lines := []string{"size,kind"}
@@ -107,9 +111,11 @@ func testTogetherWeighsAsTheTeamDoes(t *sim.T) {
 	check("without bo", 0.58, 0.18)
 }
 
-func TestOnlyTriesBuyNewJointFigures(t *testing.T) { sim.Run(t, testOnlyTriesBuyNewJointFigures) }
+func TestOnlyTriesBuyNewJointFigures(t *testing.T) {
+	simulation.Run(t, testOnlyTriesBuyNewJointFigures)
+}
 
-func testOnlyTriesBuyNewJointFigures(t *sim.T) {
+func testOnlyTriesBuyNewJointFigures(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", "height", "--model", "linear", "--hand-out")
 	ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
@@ -136,9 +142,9 @@ func testOnlyTriesBuyNewJointFigures(t *sim.T) {
 	}
 }
 
-func TestTheTeacherChangesHerName(t *testing.T) { sim.Run(t, testTheTeacherChangesHerName) }
+func TestTheTeacherChangesHerName(t *testing.T) { simulation.Run(t, testTheTeacherChangesHerName) }
 
-func testTheTeacherChangesHerName(t *sim.T) {
+func testTheTeacherChangesHerName(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.start("--data", teacher.write("plants.csv", plants(1)), "--model", "bayes", "--hand-out")
 	teacher.shows("the board calls you")
@@ -158,7 +164,7 @@ func testTheTeacherChangesHerName(t *sim.T) {
 }
 
 func TestNamesOnTheBoard(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		for name, shown := range map[string]string{"D’Arcy": `"`, "प्रिया": `"`, "Together": ` \(`, "always no": ` \(`} {
 			ana.want(200, "", "PATCH /settings", `{"name":"`+name+`"}`)
@@ -170,7 +176,7 @@ func TestNamesOnTheBoard(t *testing.T) {
 }
 
 func TestAlwaysIsTheMedianOfTheHandedOutRows(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher, lines := newPerson(t, "teacher"), []string{"size,rating"}
 		for i := range 100 {
 			lines = append(lines, fmt.Sprintf("%d.5,%v", i, []float64{1, 4.3, 4.3, 4.3, 190}[i%5]))
@@ -182,7 +188,7 @@ func TestAlwaysIsTheMedianOfTheHandedOutRows(t *testing.T) {
 
 // 0.6.0 stored figures, but no votes. So a student counts for "together" only when her node has answered again.
 func TestTogetherGetsWhoComesBackAfterAnUpdate(t *testing.T) {
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", "blooms", "--model", "linear", "--hand-out")
 		ana := newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "tree")

@@ -11,14 +11,14 @@ import (
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestUpSaysIfAnotherProgramHasItsPort(t *testing.T) {
 	note := regexp.MustCompile(`another program has port 5001\. .* use http://localhost:5002\.`)
 	for name, appAddress := range map[string]string{"taken": "127.0.0.1:5001", "free": "127.0.0.1:8000"} {
 		t.Run(name, func(t *testing.T) {
-			sim.Run(t, func(t *sim.T) {
+			simulation.Run(t, func(t *simulation.T) {
 				laptop := t.NewHost("ana")
 				app, program := laptop.Start(), laptop.Start()
 				defer app.Exit()

@@ -13,14 +13,14 @@ import (
 	"time"
 
 	"caucus/ml"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestAServerThatIsNotUnderstoodGetsFewRequests(t *testing.T) {
-	sim.Run(t, testAServerThatIsNotUnderstoodGetsFewRequests)
+	simulation.Run(t, testAServerThatIsNotUnderstoodGetsFewRequests)
 }
 
-func testAServerThatIsNotUnderstoodGetsFewRequests(t *sim.T) {
+func testAServerThatIsNotUnderstoodGetsFewRequests(t *simulation.T) {
 	var requests, withRow atomic.Int32
 	var mended atomic.Bool
 	url := t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

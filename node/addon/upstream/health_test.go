@@ -8,18 +8,18 @@ import (
 	"time"
 
 	"caucus/node/addon/upstream"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func TestHealthChecksThroughATunnelAreFew(t *testing.T) {
 	for status, limit := range map[int]int64{http.StatusNotFound: 48, http.StatusBadGateway: 80} {
 		t.Run(http.StatusText(status), func(t *testing.T) {
-			sim.Run(t, func(t *sim.T) { testHealthChecks(t, status, limit) })
+			simulation.Run(t, func(t *simulation.T) { testHealthChecks(t, status, limit) })
 		})
 	}
 }
 
-func testHealthChecks(t *sim.T, status int, limit int64) {
+func testHealthChecks(t *simulation.T, status int, limit int64) {
 	var requests atomic.Int64
 	host := t.NewHost("ana")
 	process := host.Start()

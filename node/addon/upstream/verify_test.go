@@ -11,7 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/sim"
+	"caucus/tests/simulation"
 )
 
 func optionsFor(t testing.TB, csv string) Options {
@@ -81,7 +81,7 @@ func TestVerification(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := optionsFor(t, visits())
-			sim.Run(t, func(t *sim.T) {
+			simulation.Run(t, func(t *simulation.T) {
 				o.Machine = t.Local.Machine
 				m := mustOpen(t.T, t.Local.Serve("127.0.0.1:0", c.app)+c.query, o)
 				if notes := strings.Join(m.Notes(), "\n"); !strings.Contains(notes, c.warning) || c.warning == "" && notes != "" {
@@ -99,7 +99,7 @@ func TestVerification(t *testing.T) {
 func TestARemoteServerIsVerifiedWithoutTrainingRows(t *testing.T) {
 	o := optionsFor(t, visits())
 	wait := o.Columns[1]
-	sim.Run(t, func(t *sim.T) {
+	simulation.Run(t, func(t *simulation.T) {
 		var rows atomic.Int32
 		url := t.Local.Serve(":0", waitApp("feature1", func(x float64) string {
 			rows.Add(1)

@@ -1,0 +1,127 @@
+package laptop_test
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/api"
+	"caucus/node/server"
+	"caucus/tests/simulation"
+	"caucus/tests/simulation/laptop"
+)
+
+func TestAStudentsOwnTestLeavesTheTeachersBoard(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		l := newLesson(t, 300)
+		l.addStudents(2)
+		student, lines := l.students[0], bytes.SplitAfter(loans(340), []byte("\n"))
+		test := filepath.Join(student.Home, "test.csv")
+		l.check(os.WriteFile(test, slices.Concat(slices.Delete(lines, 1, 301)...), 0o600))
+		l.check(student.Serve("--name", student.Name, "--test", test))
+		time.Sleep(time.Minute)
+		for i, p := range l.pages {
+			if board := p.board.Load(); board == nil || !strings.HasPrefix(board.Keeper, "teacher") {
+				t.Errorf("page %d shows %+v", i, board)
+			}
+		}
+		if marks, err := laptop.Call[[]api.Marks](student, "GET /marks", nil); len(marks) != 1 || marks[0].Board.Rows != 40 {
+			t.Errorf("her own marks are %+v, %v", marks, err)
+		}
+	})
+}
+
+func TestPagesFollowATeacherWhoRestarts(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		l := newLesson(t, 300)
+		l.addStudents(2)
+		l.addPhones(1)
+		_, err := laptop.Call[api.Setup](l.teacher, "PATCH /settings", api.Settings{Model: new("tree")})
+		l.check(err)
+		time.Sleep(30 * time.Second)
+		l.allTry(2)
+		l.checkDelay()
+	})
+}
+
+// Students at home probe rarely, and rely on the teacher's node.
+func TestAClassNoticesWhoIsCutOff(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		l := newLesson(t, 300)
+		l.addStudents(4)
+		await := func(viewer *laptop.Laptop, online int) {
+			for start := time.Now(); time.Since(start) < 3*time.Minute; time.Sleep(time.Second) {
+				team, _ := viewer.API().Members(t.Context())
+				if len(slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State != api.Online })) == online {
+					t.Logf("%s lists %d after %v", viewer.Name, online, time.Since(start))
+					return
+				}
+			}
+			t.Fatalf("%s does not list %d members as online", viewer.Name, online)
+		}
+		t.Cut(l.students[0].Host, l.tunnel.Server)
+		await(l.students[1], 4)
+		await(l.students[0], 1)
+		t.Mend(l.students[0].Host, l.tunnel.Server)
+		await(l.students[1], 5)
+		await(l.students[0], 5)
+	})
+}
+
+func TestGuestsGetALimitedNumberOfStreams(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		l := newLesson(t, 300)
+		open := func(want int) *http.Response {
+			reply, err := t.Local.Client().Post(l.tunnel.URL+"/board/events", "", nil)
+			if err != nil || reply.StatusCode != want {
+				t.Fatalf("want status %d: %v, %v", want, reply, err)
+			}
+			t.Cleanup(func() { reply.Body.Close() })
+			return reply
+		}
+		first := open(http.StatusOK)
+		for range server.MaxGuestStreams - 1 {
+			open(http.StatusOK)
+		}
+		open(http.StatusTooManyRequests)
+		owner := openPage(t, l.teacher.Browser, l.teacher.URL, l.teacher.Password)
+		if time.Sleep(time.Second); owner.board.Load() == nil {
+			t.Error("the guests have shut out the owner")
+		}
+		first.Body.Close()
+		time.Sleep(time.Second)
+		open(http.StatusOK)
+	})
+}
+
+func TestATunnelsRefusalIsNotBlamedOnTheLink(t *testing.T) {
+	for _, c := range []struct {
+		status             int
+		header, body, want string
+	}{
+		{403, "ERR_NGROK_725", "", "account is used up"},
+		{403, "", "ERR_NGROK_727", "account is used up"},
+		{404, "ERR_NGROK_3200", "", "tunnel is offline"},
+		{502, "ERR_NGROK_8012", "", "is not running"},
+		{403, "", "This is for members", "link is not valid"},
+	} {
+		simulation.RunCase(t, c.header+c.body, func(t *simulation.T) {
+			t.Local.Serve("127.0.0.1:80", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Ngrok-Error-Code", c.header)
+				http.Error(w, c.body, c.status)
+			}))
+			_, err := hiddentest.Take(t.Context(), t.Local.Machine, identity.Link{URL: "http://localhost", Token: new(identity.Token)})
+			if !strings.Contains(fmt.Sprint(err), c.want) {
+				t.Errorf("got %v, want %q", err, c.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,104 @@
+package scenarios
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/tests/simulation/laptop"
+)
+
+func question(colour string) *api.Features {
+	return &api.Features{ByName: map[string]ml.Value{"size": ml.Number(48), "age": ml.Number(44), "colour": ml.Text(colour)}}
+}
+
+// ask asks the team a question with a planted value.
+func (s *scenario) ask(p *person, words []string) {
+	s.planted++
+	value, here := fmt.Sprint("asked-", s.planted, "-by-", p.Name), slices.Contains(words, "here")
+	if here || p.settings.isOn("here") {
+		p.neverSent = append(p.neverSent, value)
+	}
+	s.consensus(p, value, here)
+}
+
+// consensus asks the team, and checks that the answer names every member that is missing.
+func (s *scenario) consensus(p *person, colour string, here bool) (api.Consensus, bool) {
+	q := api.Question{Features: question(colour), Options: api.Options{Wait: "all", Timeout: "10s", Here: here}}
+	if !p.hasTable() {
+		q.Features = &api.Features{List: ml.Row{ml.Number(5), ml.Number(3), ml.Number(1), ml.Number(0)}}
+	}
+	answer, err := laptop.Call[api.Consensus](p.Laptop, "POST /consensus", q)
+	if err != nil && p.Runs() {
+		s.broken("a question gets no answer", "%s: %v", p.Name, err)
+	}
+	team, ok := s.members(p)
+	if ok && err == nil {
+		s.noteRound(p, answer, team, here || p.settings.isOn("here"))
+	}
+	if !ok || err != nil || !p.hasTable() {
+		return answer, false
+	}
+	for _, other := range s.people {
+		m := s.meetings[[2]*person{p, other}]
+		if !m.hasVoted || m.token != p.token() || here || p.settings.isOn("here") || slices.Contains(answer.Missing, other.Name) {
+			continue
+		}
+		i := slices.IndexFunc(answer.Votes, func(v api.Vote) bool { return v.Name == other.Name })
+		if i < 0 || answer.Votes[i].Outcome == api.Offline {
+			s.broken("an answer does not name who is missing", "%s lacks %s: %+v", p.Name, other.Name, answer)
+		}
+	}
+	return answer, true
+}
+
+// weights has how much each vote on one question counts, by the name of its member.
+type weights map[string]float64
+
+// keepsWeights reports whether a step is only a restart, a question, or time.
+func keepsWeights(s step) bool {
+	return slices.Contains([]string{"wait", "calm", "asks", "stops", "is-killed"}, s.verb) || s.verb == "types" && len(s.words) == 0
+}
+
+// checkAnswers asks each node after a calm minute. All that are online must vote. If there were only restarts since the
+// last calm, the votes count as they did.
+func (s *scenario) checkAnswers(teams map[*person]api.Members) {
+	now, isSettled := map[*person]weights{}, true
+	for _, p := range s.running() {
+		now[p] = weights{}
+		isSettled = isSettled && s.isSettled(p, teams[p])
+		answer, ok := s.consensus(p, "red", false)
+		for i := 0; ok && i < len(answer.Votes); i++ {
+			vote := answer.Votes[i]
+			if vote.Outcome == api.OK {
+				now[p][vote.Name] = vote.Weight
+			}
+			if !slices.Contains(online(teams[p]), vote.Name) || vote.Outcome == api.NotAsked && p.settings.isOn("here") {
+				continue
+			}
+			if vote.Outcome != api.OK {
+				s.broken("a member that is online does not vote", "%s has %+v", p.Name, vote)
+			}
+			s.checkVote(p, vote)
+		}
+	}
+	sameRun := maps.EqualFunc(now, s.weights, func(weights, weights) bool { return true })
+	for _, p := range s.running() {
+		if before := s.weights[p]; sameRun && !maps.EqualFunc(now[p], before, isNear) {
+			s.broken("a restart has changed weights", "%s has %v, and had %v", p.Name, now[p], before)
+		}
+	}
+	if s.weights = now; !isSettled {
+		s.weights = nil
+	}
+}
+
+// isSettled reports whether a restart would bring a node back as it is. It would not if a file or a table waits for
+// that. And a node keeps the labelled rows of others only while it runs, so it needs their owners to get them again.
+func (s *scenario) isSettled(p *person, team api.Members) bool {
+	labels, _ := get[api.Labels](s, p, "/labels")
+	ownerIsAway := slices.ContainsFunc(sortedKeys(labels.Given), func(name string) bool { return !slices.Contains(online(team), name) })
+	return !p.isEdited && p.unsure == nil && team.NewTable == "" && !(p.settings["labels-from"] == "members" && ownerIsAway)
+}

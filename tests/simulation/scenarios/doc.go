@@ -1,0 +1,27 @@
+// Package scenarios runs random sequences of user actions and failures, to find ordering bugs. It has only tests.
+//
+// A scenario is a list of steps for three to six people, each with a simulated laptop that runs the real "caucus serve":
+//
+//	ana types data=own model=tree lend=true
+//	bo types data=own model=linear join=ana
+//	ana is-killed
+//	all calm
+//
+// While it is played, the test records what Caucus told each person. These rules must hold:
+//
+//  1. After a quiet minute, all who can reach each other list the same members. They have each other's newest model card,
+//     model copy and labelled rows, as far as their privacy settings allow (calm_test.go).
+//  2. An answer names every member that is missing. A restart changes no weight (answers_test.go).
+//  3. What Caucus reported as saved is never lost: labelled rows, settings (settings_test.go) and contest scores
+//     (contest_test.go).
+//  4. Planted secret values never appear in outgoing plaintext (secrets_test.go). Rows and columns that were kept
+//     back are not shared without the user's consent (contest_test.go).
+//  5. A change that is refused has changed nothing, and sent nothing (settings_test.go, secrets_test.go).
+//
+// steps_test.go lists the steps, and generate_test.go makes a scenario from a seed. "go test" plays a few seeds, and the
+// scenarios of found_test.go. "make simulate" plays new seeds for ten minutes. It shrinks a failing scenario to the fewest steps
+// that still fail, and prints them as a test for found_test.go. Goroutine scheduling varies between runs, so it also says
+// how often that scenario fails.
+//
+// To cover a new add-on, add a step to verbs and to the generator, and a rule where it fits.
+package scenarios

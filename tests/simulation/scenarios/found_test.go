@@ -1,0 +1,360 @@
+package scenarios
+
+import "testing"
+
+// These are scenarios that "make simulate" has found.
+
+func TestADeadLinkOnThePageSendsNothingNew(t *testing.T) {
+	play(t, `
+		ana types data=shared model=tree
+		bo types join=ana
+		ana clicks lend=true join=nowhere yes
+	`)
+}
+
+func TestWhoLosesAllMembersAtOnceSoonKnows(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		cy types join=ana
+		di types join=bo
+		ed types join=bo
+		flo types join=ana
+		bo removes di
+		all calm
+	`)
+}
+
+func TestANewTokenIsPassedOn(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		cy types join=ana
+		di types join=ana
+		all calm
+		ana cuts di
+		ana removes cy
+		ana moves-to 1
+		all calm
+	`)
+}
+
+func TestWhoIsCutOffFromAllSoonKnows(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		cy types join=ana
+		di types join=ana
+		ed types join=ana
+		flo types join=ana
+		all calm
+		ana moves-to 1
+		all calm
+	`)
+}
+
+func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
+	play(t, `
+		ana types data=shared drop=true model=tree lend=true
+		bo types data=shared join=ana model=knn labels-from=members
+		cy types data=shared join=bo model=linear
+		di types data=shared drop=true join=ana model=tree
+		all wait 2s
+		ana labels 11
+		ana labels 5
+		all wait 120ms
+		bo types
+		all wait 10s
+		ana stops
+		ana labels 2
+		all wait 2ms
+		ana labels clear
+		all wait 2ms
+		bo labels 11
+		all wait 2ms
+		bo asks
+		bo labels 5
+		ana labels clear
+		all wait 1s
+		ana labels 11
+		all wait 20ms
+		cy labels clear
+		all wait 3s
+		bo is-killed
+		bo types
+		di asks
+		ana is-killed
+		ana types
+		all wait 1ms
+		cy labels undo
+		all wait 2ms
+		cy labels undo
+		cy labels clear
+		all wait 120ms
+		bo labels 11
+		di labels undo
+		di labels 11
+		all wait 120ms
+		di asks
+		all wait 20ms
+		ana types
+		all wait 10s
+		cy labels clear
+		all wait 40ms
+		cy labels 2
+		cy labels 5
+		bo is-killed
+		bo types
+		ana types
+		bo labels undo
+		cy labels undo
+		all wait 10ms
+		all wait 30s
+		di labels 2
+		all wait 400ms
+		ana labels 11
+		ana labels clear
+		all wait 10ms
+		all wait 3s
+		ana labels undo
+		ana labels 2
+		all wait 250ms
+		all wait 1ms
+		all calm
+		bo types
+		all calm
+		di is-killed
+		di types
+		all wait 100ms
+		all calm
+		bo types
+		all calm
+	`)
+}
+
+func TestWhoIsOfflineDoesNotJoinTwoTables(t *testing.T) {
+	play(t, `
+		ana types data=shared model=linear
+		bo types data=shared drop=true join=ana model=knn
+		cy types data=shared join=ana model=linear lend=true
+		all calm
+		bo is-killed
+		all calm
+		ana types
+	`)
+}
+
+func TestWhoPastesTheirOwnLinkKeepsTheirPort(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		all calm
+		ana stops
+		bo stops
+		ana types join=ana yes
+		bo types join=bo yes
+	`)
+}
+
+func TestAKillDuringAChangeLeavesNoDropBehind(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true lend=true
+		ana crashes-at 4
+		ana clicks data=shared drop=true
+		ana types
+	`)
+}
+
+func TestADroppedColumnStaysDroppedInAnotherTable(t *testing.T) {
+	play(t, `
+		ana types data=own drop=true model=tree lend=true
+		bo types join=ana
+		ana types data=other
+		ana types
+	`)
+}
+
+func TestAnExportKeepsBackWhatTheNodeDoes(t *testing.T) {
+	play(t, `
+		ana types data=own drop=true model=tree
+		ana exports table
+		ana types hand-out=true yes
+		ana exports table
+	`)
+}
+
+func TestARefusedChangeLeavesNoDropBehind(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true lend=true
+		ana clicks data=shared drop=true join=nowhere yes
+		ana types
+	`)
+}
+
+func TestAKillMixesNoOldAndNewSettings(t *testing.T) {
+	play(t, `
+		ana types data=shared hand-out=true
+		ana types data=other
+		all wait 400ms
+		ana crashes-at 7
+		ana types hand-out=true yes
+		ana types
+	`)
+}
+
+func TestAnUndoAfterARestartReachesAll(t *testing.T) {
+	play(t, `
+		bo lags flo 120ms
+		cy lags flo 250ms
+		di lags bo 10ms
+		di lags cy 2ms
+		flo lags cy 250ms
+		flo lags ed 10ms
+		ana types data=own drop=true model=tree lend=true labels-from=members
+		bo types data=own join=ana model=linear
+		cy types data=own drop=true join=ana model=knn lend=true
+		di types data=own drop=true join=cy model=knn lend=true
+		ed types data=own drop=true join=bo model=tree
+		flo types data=own join=di model=knn lend=true labels-from=members
+		cy labels 2
+		all wait 100ms
+		all calm
+		cy labels 5
+		cy labels 2
+		cy clicks model=linear lend=true
+		cy labels undo
+	`)
+}
+
+func TestARemovalDuringAMeasurementLosesNoMark(t *testing.T) {
+	play(t, `
+		ana types data=own drop=true hand-out=true model=knn lend=true
+		bo types join=ana model=linear
+		cy types data=own join=ana model=linear lend=true
+		all calm
+		ana types
+		all wait 100ms
+		cy removes bo
+	`)
+}
+
+func TestTheLinkOfARemovedMemberLeadsToAnotherTeam(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types join=ana
+		cy types join=bo
+		all calm
+		cy removes bo
+		ana types join=bo
+		bo types
+	`)
+}
+
+func TestTheLinkOfARemovedMemberMayLeadBackToTheTeam(t *testing.T) {
+	play(t, `
+		ana tunnels
+		ana types
+		bo types join=ana
+		cy types join=ana
+		bo removes cy
+		bo clicks join=cy yes
+	`)
+}
+
+func TestALinkMayLeadToAnotherTeamLater(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types join=ana
+		cy types join=bo
+		cy removes bo
+		bo stops
+		ana types join=bo
+		all calm
+		bo types
+	`)
+}
+
+func TestAnAbsentLendersVotesOutlastLateLabelledRows(t *testing.T) {
+	play(t, `
+		cy lags ana 250ms
+		ana types data=own model=linear
+		bo types data=own join=ana model=tree lend=true answers=asked
+		cy types data=own join=ana model=tree labels-from=members
+		ana labels 5
+		all calm
+		bo stops
+		all calm
+		cy types
+	`)
+}
+
+func TestLeavingJustAfterAStartTakesTheCopyBack(t *testing.T) {
+	play(t, `
+		bo lags ana 40ms
+		cy lags ana 250ms
+		ana types data=own hand-out=true lend=true
+		bo types join=ana labels-from=members
+		cy types join=ana lend=true
+		all wait 2s
+		bo stops
+		all wait 30s
+		all calm
+		cy types
+		all wait 1s
+		cy leaves
+		bo types
+		all calm
+		bo has
+	`)
+}
+
+func TestAFileWithTheNameOfAnEarlierMemberGetsItsOwnMark(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types join=ana
+		all calm
+		ana leaves
+		bo exports table
+		ana clicks with=bo
+	`)
+}
+
+// A student behind a tunnel calls seldom after so long, but her question brings the teacher back.
+func TestAStudentAtHomeFindsHerTeacherAfterABreak(t *testing.T) {
+	play(t, `
+		ana is-at-home
+		ana tunnels
+		bo is-at-home
+		ana types data=own hand-out=true
+		bo types join=ana
+		all calm
+		ana stops
+		all wait 11m
+		all calm
+		ana types
+	`)
+}
+
+func TestRoundsSurviveAPartitionAndTheirAskers(t *testing.T) {
+	play(t, `
+		ana types data=shared
+		bo types join=ana data=shared
+		cy types join=ana data=shared
+		di types join=ana data=shared
+		all calm
+		cy moves-to 1
+		di moves-to 1
+		ana asks
+		cy asks
+		ana asks here
+		all wait 30s
+		bo asks
+		di rotates
+		di asks
+		ana is-killed
+		cy leaves
+		di moves-to 0
+		all calm
+		ana types
+	`)
+}

@@ -1,0 +1,25 @@
+package scenarios
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestSeeds(t *testing.T) {
+	for seed := range uint64(5) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { play(t, generate(seed)) })
+	}
+}
+
+func TestANewNameKeepsTheClassAndItsMarks(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true drop=true model=tree
+		bo types join=ana model=tree
+		all calm
+		ana renames
+		bo renames
+		all calm
+		ana types
+		all calm
+	`)
+}
