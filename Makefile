@@ -5,7 +5,7 @@ MARKS_current = not pretrained
 MARKS_oldest = not current
 MARKS_pretrained = pretrained
 
-.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners contest peers peers-lock bench compose-scene
+.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners contest peers peers-lock bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -109,5 +109,5 @@ bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 1h -run TestAWholeLesson -v ./tests/simulation/laptop
 	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./tests/e2e | grep 'want\|FAIL'
 
-compose-scene: ## play docker-compose.yml as a user would (needs Docker with Compose v2)
+test-compose: ## play docker-compose.yml as a user would (needs Docker with Compose v2)
 	go test -tags compose -count=1 -timeout 15m -run TestCompose -v ./tests

@@ -19,7 +19,7 @@ import (
 // TestCompose plays docker-compose.yml as users have it: the same files, on free ports.
 func TestCompose(t *testing.T) {
 	ports := freePorts(t, "knn", "randforest", "svm")
-	environment := append(os.Environ(), "COMPOSE_PROJECT_NAME=caucus-scene",
+	environment := append(os.Environ(), "COMPOSE_PROJECT_NAME=caucus-test",
 		"KNN_PORT="+ports["knn"], "RANDFOREST_PORT="+ports["randforest"], "SVM_PORT="+ports["svm"])
 	compose := func(args ...string) string {
 		t.Helper()
