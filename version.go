@@ -1,4 +1,4 @@
-// Package caucus provides the program's version and its embedded example data.
+// Package caucus provides the version of the binary, and where to install it from.
 package caucus
 
 import (

@@ -234,9 +234,6 @@ func writeFiles(t *testing.T, folder string) {
 		}
 		return string(content)
 	}
-	if err := os.CopyFS(filepath.Join(folder, "docs/flowers"), os.DirFS("docs/flowers")); err != nil {
-		t.Fatal(err)
-	}
 	for name, content := range map[string]string{
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
 		"patients.csv": patients + rows[:half], "new-patients.csv": patients + rows[half:],

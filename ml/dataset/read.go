@@ -2,7 +2,7 @@ package dataset
 
 import (
 	"bytes"
-	_ "embed"
+	"embed"
 	"fmt"
 	"io"
 	"os"
@@ -83,6 +83,14 @@ func withNotes(err error, notes []string) error {
 
 //go:embed data/iris.csv
 var irisFile []byte
+
+// Flowers holds the Iris rows in FlowersDir, as one CSV file per species.
+//
+//go:embed data/flowers
+var Flowers embed.FS
+
+// FlowersDir is the directory of the files in Flowers.
+const FlowersDir = "data/flowers"
 
 // Iris returns the classic Iris data set of 150 flowers.
 func Iris() *Dataset {

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/resume"
@@ -32,8 +31,8 @@ type demoNode struct {
 func (h *Host) openTeam(data configs.Data) (team []demoNode, err error) {
 	kinds := []string{"knn", "randforest", "svm"}
 	list, open := os.ReadDir, h.OpenTable
-	if data.File == configs.Example && !state.Exists(data.File) {
-		data.File, list, open = "docs/flowers", caucus.Flowers.ReadDir, openExample
+	if isExample(data.File) && !state.Exists(data.File) {
+		data.File, list, open = dataset.FlowersDir, dataset.Flowers.ReadDir, openExample
 	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
 		t, err := h.OpenTable(data)
 		for _, kind := range kinds {
@@ -71,9 +70,14 @@ func (h *Host) openTeam(data configs.Data) (team []demoNode, err error) {
 
 const maxDemoNodes = 20
 
+// isExample reports whether --data names the built-in example. The README of 0.3.0 calls it docs/flowers.
+func isExample(name string) bool {
+	return name == configs.Example || filepath.Clean(name) == filepath.FromSlash("docs/flowers")
+}
+
 // openExample reads a table of the built-in example folder. It has the signature of OpenTable.
 func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
-	text, err := caucus.Flowers.ReadFile(filepath.ToSlash(data.File))
+	text, err := dataset.Flowers.ReadFile(filepath.ToSlash(data.File))
 	if err != nil {
 		return nil, err
 	}

@@ -24,9 +24,9 @@ func export(t *testing.T, table, name string) string {
 
 func TestALessonWithMailedFiles(t *testing.T) {
 	p := newPerson(t)
-	p.dropPath(export(t, "../../../docs/flowers/laptop-1.csv", "north.caucus"))
+	p.dropPath(export(t, "../../../ml/dataset/data/flowers/laptop-1.csv", "north.caucus"))
 	p.see("#mail-outcome", "the votes of north.caucus")
-	p.pressAndChoose("#mail-add", export(t, "../../../docs/flowers/laptop-2.csv", "south.caucus"))
+	p.pressAndChoose("#mail-add", export(t, "../../../ml/dataset/data/flowers/laptop-2.csv", "south.caucus"))
 	p.see("#mail-outcome", "the votes of south.caucus")
 	p.holds(`!document.querySelector("#uploads button")`) // files in use cannot be deleted
 

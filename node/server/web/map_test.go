@@ -30,7 +30,7 @@ func flowers(t *testing.T) []*node.Node {
 	t.Helper()
 	var tables []*dataset.Dataset
 	for i := range 3 {
-		csv, err := os.ReadFile(fmt.Sprintf("../../../docs/flowers/laptop-%d.csv", i+1))
+		csv, err := os.ReadFile(fmt.Sprintf("../../../ml/dataset/data/flowers/laptop-%d.csv", i+1))
 		if err != nil {
 			t.Fatal(err)
 		}
