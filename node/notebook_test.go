@@ -12,7 +12,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node"
-	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/upstream"
 	"caucus/tests/simulation"
 )

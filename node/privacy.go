@@ -9,9 +9,9 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/lend/answers"
+	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/upstream"
 	"caucus/node/api"
 	"caucus/node/privacy"

@@ -16,7 +16,9 @@ var layers = [][]string{
 	{"node/team"},
 	{"node/consensus", "node/privacy"},
 	{"node/server"}, // the core ends here
+	{"node/addon/scoring"},
 	{"node/addon"},
+	{"node/addon/evaluate"},
 	{"node"},
 	{"configs"},
 	{"cmd"},

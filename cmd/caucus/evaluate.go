@@ -15,8 +15,8 @@ import (
 
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
-	"caucus/node/addon/evaluate/report"
 	"caucus/node/addon/output"
+	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
 )
 

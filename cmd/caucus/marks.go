@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/node/addon/evaluate/report"
+	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
 )
 

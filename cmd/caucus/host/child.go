@@ -22,7 +22,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node"
-	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/scoring/heldout"
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/question"

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/evaluate/collect"
-	"caucus/node/addon/evaluate/heldout"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/collect"
+	"caucus/node/addon/scoring/heldout"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"
@@ -17,7 +17,7 @@ import (
 )
 
 // gatherEvidence collects the votes on all rows with known answers: this node's table, labelled rows and hidden test.
-func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.Evidence) {
+func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev validation.Evidence) {
 	e.mu.Lock()
 	ev.View, ev.FileResults, ev.FileSwaps = v, maps.Clone(e.results.Tests), maps.Clone(e.results.Swaps)
 	e.mu.Unlock()
@@ -51,7 +51,7 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 }
 
 // onLabelled adds to ev the members' votes on the rows that users have labelled, at this node or at a teammate's.
-func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
+func (e *Examiner) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
 	labelled := slices.Concat(others, mine)
@@ -92,7 +92,7 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 // sentRows prepares for scoring the votes on rows that were sent to members: labelled rows, a hidden test or a test file.
 // If such a row is also in this node's table, members with the same table were trained on it, so their out-of-fold votes
 // from ev.Table replace their replies. Missing ones are not requested: that would reveal which sent rows are in the table.
-func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []judge.Row {
+func (e *Examiner) sentRows(ev *validation.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []validation.Row {
 	if asked.Len() == 0 {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 		if !m.CanVote() {
 			continue
 		}
-		hasHeldOut := judge.CanAskByIndex(m) && m.Lacks(filled) == ""
+		hasHeldOut := validation.CanAskByIndex(m) && m.Lacks(filled) == ""
 		for k, row := range found {
 			b := &votes[k][j]
 			// m says only that it was trained on some of the rows. If it has this node's table, isOwnRow tells which ones, so
@@ -120,23 +120,23 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 			if hasHeldOut && examined[row] != nil && examined[row][j].Abstain == "" {
 				*b = examined[row][j]
 			} else {
-				b.Origin = judge.OriginOf(m, b.Origin, isOwnRow[k])
+				b.Origin = validation.OriginOf(m, b.Origin, isOwnRow[k])
 			}
 		}
 	}
 	return e.newRows(v, asked, answers, found, votes)
 }
 
-// newRows calls judge.NewRow for each row. inTable has each row's index in this node's training table, or -1. The index is
+// newRows calls validation.NewRow for each row. inTable has each row's index in this node's training table, or -1. The index is
 // needed so that a training row does not count as its own neighbour when its similarity to the training data is measured.
-func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []judge.Row {
+func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {
 		groups[k] = e.groups.Of(row)
 	}
-	all := make([]judge.Row, len(votes))
+	all := make([]validation.Row, len(votes))
 	for k, location := range v.Similarity().Locate(asked, groups) {
-		all[k] = judge.NewRow(v, answers[k], votes[k], location)
+		all[k] = validation.NewRow(v, answers[k], votes[k], location)
 		all[k].Index, all[k].TableRow = k, inTable[k]
 		if asked.FromFile {
 			all[k].OwnRowScore = v.OwnExam.Fading.OwnRowScore(location) * v.Similarity().Within(asked, k)

@@ -1,6 +1,6 @@
 // Package evaluate runs the exam: it asks the voters about rows with known answers, to learn how much each vote counts.
 //
-//	evidence.go, table.go, file.go ──> package collect ──> package judge ──────────────────> package finding
+//	evidence.go, table.go, file.go ──> package collect ──> package validation ──────────────────> package finding
 //	choose the rows                    gets the votes      fits weights, scores the members  sentences for users
 //
 // Rows that users have labelled, and test files, are sent unchanged to each teammate or, failing that, to the local copy of
@@ -26,12 +26,12 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/ml/train"
-	"caucus/node/addon/evaluate/collect"
-	"caucus/node/addon/evaluate/finding"
-	"caucus/node/addon/evaluate/heldout"
-	"caucus/node/addon/evaluate/judge"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/labels"
+	"caucus/node/addon/scoring/collect"
+	"caucus/node/addon/scoring/finding"
+	"caucus/node/addon/scoring/heldout"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/consensus"
@@ -61,7 +61,7 @@ type Examiner struct {
 	initialCard ml.Card     // this node's card at startup; its columns may be renamed later
 	groups      *groups.Set // clusters of the training rows; nil if this node does not publish them
 	votes       collect.Cache
-	last        atomic.Pointer[judge.Result]
+	last        atomic.Pointer[validation.Result]
 
 	waiting   atomic.Int32 // number of callers that wait for the exam; see Hurry
 	isDelayed atomic.Bool  // true while debounce delays the exam
@@ -77,9 +77,9 @@ type Examiner struct {
 type results struct {
 	Card uint32 `json:"card"` // checksum of this node's model card and Config.For; if it changes, the results are discarded
 	team.OwnExam
-	Trust team.Trust                       `json:"trust"`
-	Tests map[identity.ID]judge.FileResult `json:"tests,omitempty"`
-	Swaps map[identity.ID]judge.FileSwap   `json:"swaps,omitempty"`
+	Trust team.Trust                            `json:"trust"`
+	Tests map[identity.ID]validation.FileResult `json:"tests,omitempty"`
+	Swaps map[identity.ID]validation.FileSwap   `json:"swaps,omitempty"`
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
@@ -162,7 +162,7 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 	if ctx.Err() != nil { // the votes of a cancelled exam are incomplete
 		return
 	}
-	r := judge.Judge(evidence)
+	r := validation.Run(evidence)
 	if e.Table != nil || v.Labelled > 0 {
 		r.Own.Fingerprint = v.Fingerprint
 	}
@@ -195,7 +195,7 @@ func (e *Examiner) load() {
 	if json.Unmarshal(text, &e.results) != nil || e.results.Card != crc32.ChecksumIEEE(card) {
 		e.results = results{Card: crc32.ChecksumIEEE(card)}
 	}
-	none := judge.Judge(judge.Evidence{View: e.team.Now()})
+	none := validation.Run(validation.Evidence{View: e.team.Now()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
 		f.Trust, f.OwnExam, f.Weights, f.For = none.Trust, e.results.OwnExam, none.Weights, e.For
@@ -212,10 +212,10 @@ func (e *Examiner) updateResults(change func(*results)) {
 	defer e.mu.Unlock()
 	before, _ := json.Marshal(e.results)
 	change(&e.results)
-	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ judge.FileResult) bool {
+	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ validation.FileResult) bool {
 		return !e.team.Knows(id)
 	})
-	maps.DeleteFunc(e.results.Swaps, func(id identity.ID, _ judge.FileSwap) bool { return !e.team.Knows(id) })
+	maps.DeleteFunc(e.results.Swaps, func(id identity.ID, _ validation.FileSwap) bool { return !e.team.Knows(id) })
 	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
 		if err := e.team.Folder.WriteOrRetry(resultsFile, text); err != nil {
 			e.team.Log.Warn("cannot write down what the team is worth, so it is measured again", "error", err)

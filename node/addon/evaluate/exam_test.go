@@ -11,8 +11,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/judge"
 	"caucus/node/addon/labels"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -64,7 +64,7 @@ func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Wei
 		}
 		return own, nil
 	}
-	r := judge.Judge(e.gatherEvidence(t.Context(), team.Build(f)))
+	r := validation.Run(e.gatherEvidence(t.Context(), team.Build(f)))
 	f.Trust = r.Trust
 	return r.Weights, team.Build(f)
 }

@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/evaluate/finding"
-	"caucus/node/addon/evaluate/heldout"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/finding"
+	"caucus/node/addon/scoring/heldout"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
@@ -34,7 +34,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.HeldOut.NewFinder()
 	}
-	var waiting []judge.Row
+	var waiting []validation.Row
 	var answered int // number of rows that have a right answer
 	var notes []string
 	var missing string // names the members that did not vote on some batch
@@ -54,7 +54,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 			waiting = nil
 		}
 		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Truth, votes)
-		more = slices.DeleteFunc(more, func(row judge.Row) bool { return row.Answer == "" })
+		more = slices.DeleteFunc(more, func(row validation.Row) bool { return row.Answer == "" })
 		waiting, answered = append(waiting, more...), answered+len(more)
 	}
 	if answered == 0 {
@@ -76,11 +76,11 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 
 // resultFor returns a copy of the last evaluation's result, or an empty result if the voters, their models or the labelled
 // rows have changed since. Either way, it gets the current weights of v.
-func (e *Examiner) resultFor(v *team.View) *judge.Result {
+func (e *Examiner) resultFor(v *team.View) *validation.Result {
 	r := *e.last.Load()
 	isSame := func(a, b *team.Member) bool { return a.ID == b.ID }
 	if r.View.Fingerprint != v.Fingerprint || !slices.EqualFunc(r.View.Voters, v.Voters, isSame) || !slices.Equal(r.View.Labels, v.Labels) {
-		r = *judge.Judge(judge.Evidence{View: v})
+		r = *validation.Run(validation.Evidence{View: v})
 	}
 	if e.Table != nil && v.Schema == v.Self.Profile {
 		r.TableRows = e.Table.Len()
@@ -90,14 +90,14 @@ func (e *Examiner) resultFor(v *team.View) *judge.Result {
 }
 
 // addFile adds a batch of a test file's rows to the scoreboard, and saves what they show about each member's leakage (see
-// judge.FileResult). If that differs from what was saved before, the exam runs again.
-func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge.Row) {
+// validation.FileResult). If that differs from what was saved before, the exam runs again.
+func (e *Examiner) addFile(ctx context.Context, board *validation.Board, rows []validation.Row) {
 	if board.NeedsBaseline(rows) {
 		board.Baseline, _ = e.baseline(ctx, board.View) // on error, this node's model serves as the baseline
 	}
 	settled := board.AddFile(rows)
 	e.updateResults(func(kept *results) {
-		tests := map[identity.ID]judge.FileResult{}
+		tests := map[identity.ID]validation.FileResult{}
 		maps.Copy(tests, kept.Tests)
 		if maps.Copy(tests, settled); !maps.Equal(tests, kept.Tests) {
 			kept.Tests = tests
@@ -107,7 +107,7 @@ func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge
 }
 
 // saveSwaps saves whose classes the whole test file shows to be swapped. If that is news, the exam runs again.
-func (e *Examiner) saveSwaps(board *judge.Board) {
+func (e *Examiner) saveSwaps(board *validation.Board) {
 	e.updateResults(func(kept *results) {
 		if swaps := board.UpdateSwaps(kept.Swaps); !maps.Equal(swaps, kept.Swaps) {
 			kept.Swaps = swaps

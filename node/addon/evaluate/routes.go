@@ -7,8 +7,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/node/addon/batch"
-	"caucus/node/addon/evaluate/report"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/scoring/report"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/consensus"

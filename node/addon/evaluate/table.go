@@ -8,8 +8,8 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/train"
-	"caucus/node/addon/evaluate/collect"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/collect"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"
@@ -20,7 +20,7 @@ const maxTableRows = 3000 // members are scored on at most this many rows of thi
 
 // onTable collects votes on this node's training table. Members with the same table give their out-of-fold predictions. For
 // a member with other rows, the local copy of its model predicts.
-func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, error) {
+func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]validation.Row, error) {
 	var inTable []int
 	switch {
 	case v.Self.HasFolds():
@@ -41,11 +41,11 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	}
 	q.Answerers = func(m *team.Member) []*team.Member {
 		switch {
-		case judge.CanAskByIndex(m) && m.Copy != nil && m.Copy.Table.HeldOut != nil:
+		case validation.CanAskByIndex(m) && m.Copy != nil && m.Copy.Table.HeldOut != nil:
 			return []*team.Member{m}
-		case judge.CanAskByIndex(m):
+		case validation.CanAskByIndex(m):
 			return []*team.Member{m.AnsweredBy(nil)}
-		case m.HasLentModel() && judge.OnTable(m) == vote.OtherRows:
+		case m.HasLentModel() && validation.OnTable(m) == vote.OtherRows:
 			return []*team.Member{m.AnsweredBy(m.Lent)}
 		}
 		return nil
@@ -53,7 +53,7 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	votes := e.votes.Ask(ctx, v, q)
 	for j, m := range v.Voters {
 		for k := 0; k < len(votes) && m.CanVote(); k++ {
-			votes[k][j].Origin = judge.OriginOf(m, votes[k][j].Origin, true)
+			votes[k][j].Origin = validation.OriginOf(m, votes[k][j].Origin, true)
 		}
 	}
 	return e.ownRows(v, q.Rows, inTable, votes), nil
@@ -69,10 +69,10 @@ func needsTable(v *team.View) bool {
 // onMeans collects votes on this node's table without revealing its rows: each row is replaced by the mean of its cluster.
 // It does nothing unless some voter m with needs[m] can be asked. Rate-limited members, such as language models, are
 // skipped because requests cost money.
-func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]judge.Row, error) {
+func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]validation.Row, error) {
 	answerers := func(m *team.Member) []*team.Member {
 		switch {
-		case m.HasLentModel() && (needs[m] || judge.OnTable(m) == vote.OtherRows):
+		case m.HasLentModel() && (needs[m] || validation.OnTable(m) == vote.OtherRows):
 			return []*team.Member{m.AnsweredBy(m.Lent)}
 		case needs[m] && m.MaxRows == 0 && !m.TakesFile() && !(v.Self.MembersOnly && v.IsShutOut(m)):
 			return []*team.Member{m.AnsweredBy(nil)}
@@ -146,7 +146,7 @@ func (e *Examiner) groupOf(row int) int {
 
 // ownRows pairs the votes on this node's table with the right answers, for scoring. It drops rows whose answer no model can
 // give.
-func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []judge.Row {
+func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	answers := make([]string, len(inTable))
 	for k, row := range inTable {
 		answers[k] = e.Table.Answer(row)
@@ -155,7 +155,7 @@ func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, vot
 	for k, row := range inTable {
 		all[k].Group = e.groupOf(row)
 	}
-	return slices.DeleteFunc(all, func(row judge.Row) bool { return math.IsNaN(row.Number) })
+	return slices.DeleteFunc(all, func(row validation.Row) bool { return math.IsNaN(row.Number) })
 }
 
 // baselineModel chooses the reference model that members are compared with. It returns this node's model if that is of kind

@@ -17,7 +17,7 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/evaluate/collect"
+	"caucus/node/addon/scoring/collect"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"

@@ -7,7 +7,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/scoring/heldout"
 	"caucus/node/question"
 )
 

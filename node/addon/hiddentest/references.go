@@ -14,7 +14,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/evaluate/collect"
+	"caucus/node/addon/scoring/collect"
 	"caucus/node/api"
 	"caucus/node/team"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"caucus/node/addon/evaluate/report"
+	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
 	"caucus/node/server"
 )

@@ -9,8 +9,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/collect"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/collect"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -28,7 +28,7 @@ func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots
 		if p := predictions[i]; p.Abstain == "" {
 			s.Predictions[id] = ml.Prediction{Label: p.Label, Probabilities: p.Probabilities, Number: ballots[i].Predicted()}
 		} else {
-			s.Predictions[id] = ml.Prediction{Abstain: judge.NoVote.Abstain}
+			s.Predictions[id] = ml.Prediction{Abstain: validation.NoVote.Abstain}
 		}
 	}
 	return s
@@ -57,7 +57,7 @@ func (t *Test) together(self *team.Member, papers map[identity.ID]paper) (figure
 		}
 		members = append(members, m.ID)
 	}
-	return t.grade(t.paperOf(v, judge.OutOfFold(v, rows))), members
+	return t.grade(t.paperOf(v, validation.OutOfFold(v, rows))), members
 }
 
 // viewOf rebuilds a team from the cards in the papers, as if all its members were online. Its models must not be asked.
@@ -84,10 +84,10 @@ func (t *Test) viewOf(self *team.Member, papers map[identity.ID]paper) *team.Vie
 }
 
 // rowsFor returns the test's rows with their right answers, and without votes.
-func (t *Test) rowsFor(v *team.View) []judge.Row {
-	rows, votes := make([]judge.Row, t.Len()), collect.NoVotes(v, t.Len())
+func (t *Test) rowsFor(v *team.View) []validation.Row {
+	rows, votes := make([]validation.Row, t.Len()), collect.NoVotes(v, t.Len())
 	for i, location := range v.Similarity().Locate(t.asked, nil) {
-		rows[i] = judge.NewRow(v, t.answers[i], votes[i], location)
+		rows[i] = validation.NewRow(v, t.answers[i], votes[i], location)
 	}
 	t.SetFolds(rows)
 	return rows
@@ -95,7 +95,7 @@ func (t *Test) rowsFor(v *team.View) []judge.Row {
 
 // SetFolds sets each row's Index, which selects its cross-validation fold. Duplicates of a row, and the rows of one person,
 // get the same Index, and so share a fold.
-func (t *Test) SetFolds(rows []judge.Row) {
+func (t *Test) SetFolds(rows []validation.Row) {
 	indexes := map[uint64]int{}
 	for i := range rows {
 		group := t.ids[i]

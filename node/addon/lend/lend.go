@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/scoring/heldout"
 	"caucus/node/privacy"
 	"caucus/node/server"
 	"caucus/node/team"

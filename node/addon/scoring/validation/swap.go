@@ -1,10 +1,10 @@
-package judge
+package validation
 
 import (
 	"maps"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/evaluate/metrics"
+	"caucus/node/addon/scoring/metrics"
 	"caucus/node/team/compare"
 	"caucus/node/vote"
 )

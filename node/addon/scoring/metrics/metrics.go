@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
-	"caucus/node/addon/evaluate/finding"
+	"caucus/node/addon/scoring/finding"
 	"caucus/node/api"
 	"caucus/node/vote"
 )

@@ -11,7 +11,7 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/train"
-	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/scoring/heldout"
 )
 
 // votesOf fits a tree on a made-up table, after edit has changed the cells of each line.

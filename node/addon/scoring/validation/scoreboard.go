@@ -1,4 +1,4 @@
-package judge
+package validation
 
 import (
 	"cmp"
@@ -10,8 +10,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/finding"
-	"caucus/node/addon/evaluate/metrics"
+	"caucus/node/addon/scoring/finding"
+	"caucus/node/addon/scoring/metrics"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/team/compare"

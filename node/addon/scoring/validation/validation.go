@@ -1,4 +1,4 @@
-// Package judge evaluates votes on rows with known answers. It computes each member's score and trust (a multiplier for its
+// Package validation evaluates votes on rows with known answers. It computes each member's score and trust (a multiplier for its
 // vote), and the self weight (extra weight for this node's vote on rows like its own). It uses no network, clock or file.
 //
 // To guard against leakage, each vote has a vote.Origin, which limits what the vote may be used for.
@@ -12,7 +12,7 @@
 //	worth.go       tests whether the team beats this node's model
 //	outoffold.go   cross-validates the joint answer
 //	scoreboard.go  scores each member
-package judge
+package validation
 
 import (
 	"cmp"
@@ -73,7 +73,7 @@ func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Lo
 	return Row{Row: row, Answer: answer, Similarity: location.Weights, OwnRowScore: 1, TableRow: -1}
 }
 
-// A Result holds what Judge learns from Evidence: how much each member's vote should count, including this node's own.
+// A Result holds what Run learns from Evidence: how much each member's vote should count, including this node's own.
 type Result struct {
 	Evidence
 	Trust   team.Trust
@@ -84,9 +84,9 @@ type Result struct {
 	table     []Row      // Evidence.Table without the rows that are also in Labelled
 }
 
-// Judge checks the votes for leakage, then fits a weight multiplier (trust) for each voter, and the extra weight of this
+// Run checks the votes for leakage, then fits a weight multiplier (trust) for each voter, and the extra weight of this
 // node's vote.
-func Judge(e Evidence) *Result {
+func Run(e Evidence) *Result {
 	r := &Result{Evidence: e, standings: e.review(nil)}
 	r.table, r.Means = e.notLabelled(e.Table), e.notLabelled(e.Means)
 	if r.Trust = r.learn(); e.Test != nil {

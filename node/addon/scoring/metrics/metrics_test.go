@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/node/addon/evaluate/finding"
-	"caucus/node/addon/evaluate/metrics"
+	"caucus/node/addon/scoring/finding"
+	"caucus/node/addon/scoring/metrics"
 	"caucus/node/api"
 	"caucus/node/vote"
 )

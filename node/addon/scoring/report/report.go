@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"caucus/ml"
-	"caucus/node/addon/evaluate/finding"
-	"caucus/node/addon/evaluate/metrics"
+	"caucus/node/addon/scoring/finding"
+	"caucus/node/addon/scoring/metrics"
 	"caucus/node/api"
 	"caucus/node/api/plain"
 )

@@ -1,4 +1,4 @@
-package judge_test
+package validation_test
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -28,21 +28,21 @@ func TestThirtyWhoGuessAreNoBetterTogether(t *testing.T) {
 	facts.Self, facts.Others = facts.Others[0], facts.Others[1:]
 	v, random, accuracy := team.Build(facts), rand.New(rand.NewPCG(1, 1)), 0.0
 	for range classes {
-		test := make([]judge.Row, rows)
+		test := make([]validation.Row, rows)
 		for i := range test {
 			votes := make([]vote.Ballot, voters)
 			for j := range votes {
 				votes[j], _ = vote.New(random.IntN(2), nil, 0.99, []int{0, 1}, 2)
 			}
-			test[i] = judge.NewRow(v, v.Labels[random.IntN(2)], votes, weight.Location{Weights: slices.Repeat([]float64{1}, voters)})
+			test[i] = validation.NewRow(v, v.Labels[random.IntN(2)], votes, weight.Location{Weights: slices.Repeat([]float64{1}, voters)})
 			test[i].Index = i
 		}
 		flipped := slices.Clone(test)
 		for i := 0; i < rows; i += 5 {
 			flipped[i].Label = 1 - test[i].Label
 		}
-		other := judge.OutOfFold(v, flipped)
-		for i, joint := range judge.OutOfFold(v, test) {
+		other := validation.OutOfFold(v, flipped)
+		for i, joint := range validation.OutOfFold(v, test) {
 			if i%5 == 0 && joint.Label != other[i].Label {
 				t.Fatalf("the joint answer to row %d depends on the right answers of its fold", i)
 			}

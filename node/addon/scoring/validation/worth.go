@@ -1,4 +1,4 @@
-package judge
+package validation
 
 import (
 	"cmp"
@@ -7,7 +7,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"caucus/node/addon/evaluate/finding"
+	"caucus/node/addon/scoring/finding"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote"

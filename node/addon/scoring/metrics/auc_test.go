@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"caucus/node/addon/evaluate/metrics"
+	"caucus/node/addon/scoring/metrics"
 	"caucus/node/vote"
 )
 

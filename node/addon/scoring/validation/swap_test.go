@@ -1,15 +1,15 @@
-package judge_test
+package validation_test
 
 import (
 	"strings"
 	"testing"
 
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/team"
 )
 
 // elsewhere puts the rows where no teammate has training rows, so that only the AUC can show a swap.
-func elsewhere(rows []judge.Row) []judge.Row {
+func elsewhere(rows []validation.Row) []validation.Row {
 	for k := range rows {
 		rows[k].Density = []float64{2, 0}
 	}
@@ -17,7 +17,7 @@ func elsewhere(rows []judge.Row) []judge.Row {
 }
 
 // invert makes a voter give each class the probability of the other.
-func invert(rows []judge.Row, voter int) []judge.Row {
+func invert(rows []validation.Row, voter int) []validation.Row {
 	for _, row := range rows {
 		b := &row.Votes[voter]
 		b.Label, b.Probabilities = 1-b.Label, []float64{b.Probabilities[1], b.Probabilities[0]}
@@ -38,7 +38,7 @@ func TestAnAUCFarBelowChanceMeansSwappedLabels(t *testing.T) {
 		{"out of fold on the same table", builtIn("bo", 0.8), 300, false},
 	} {
 		class := newClass(1, builtIn("ana", 0.8), c.bo)
-		r := judge.Judge(judge.Evidence{View: class.view, Table: invert(elsewhere(class.rows(c.rows, true)), 1), TableRows: c.rows})
+		r := validation.Run(validation.Evidence{View: class.view, Table: invert(elsewhere(class.rows(c.rows, true)), 1), TableRows: c.rows})
 		if doubt, note := r.Own.Doubts["bo"], scores(r)[1].Note; doubt.Swapped != c.want || strings.Contains(note, "swapped") != c.want {
 			t.Errorf("%s: the doubt is %+v, and the note %q", c.name, doubt, note)
 		}
@@ -48,16 +48,16 @@ func TestAnAUCFarBelowChanceMeansSwappedLabels(t *testing.T) {
 func TestASwapOnATestFileHoldsUntilTheTableChanges(t *testing.T) {
 	ana, bo := builtIn("ana", 0.8), lender("bo", 0.8, 0.8)
 	c := newClass(1, ana, bo)
-	e := judge.Evidence{View: c.view}
-	isDoubtedAfter := func(file []judge.Row) bool {
-		board := judge.Judge(e).NewBoard("", "")
+	e := validation.Evidence{View: c.view}
+	isDoubtedAfter := func(file []validation.Row) bool {
+		board := validation.Run(e).NewBoard("", "")
 		board.AddFile(file)
 		e.FileSwaps = board.UpdateSwaps(e.FileSwaps)
-		return judge.Judge(e).Own.Doubts["bo"].Swapped
+		return validation.Run(e).Own.Doubts["bo"].Swapped
 	}
 	for _, step := range []struct {
 		name string
-		file []judge.Row
+		file []validation.Row
 		want bool
 	}{
 		{"the file itself is swapped", invert(invert(c.rows(200, false), 0), 1), false},
@@ -71,7 +71,7 @@ func TestASwapOnATestFileHoldsUntilTheTableChanges(t *testing.T) {
 		}
 	}
 	e.View = newClass(1, ana, bo.with(func(c *team.Card) { c.Digest = "fixed" })).view
-	if doubts := judge.Judge(e).Own.Doubts; len(doubts) > 0 {
+	if doubts := validation.Run(e).Own.Doubts; len(doubts) > 0 {
 		t.Errorf("bo has another table, and the doubts are %v", doubts)
 	}
 }

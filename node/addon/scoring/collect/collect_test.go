@@ -11,7 +11,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/collect"
+	"caucus/node/addon/scoring/collect"
 	"caucus/node/question"
 	"caucus/node/team"
 )

@@ -1,4 +1,4 @@
-package judge_test
+package validation_test
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -48,7 +48,7 @@ func TestOnlyAFactTakesRankAndWeight(t *testing.T) {
 	} {
 		e := newClass(1, builtIn("ana", 0.8), c.bo).evidence(c.labelled)
 		e.HasCells = map[identity.ID]bool{"bo": c.hasCells}
-		board := judge.Judge(e).Scoreboard("", api.ForAnyone)
+		board := validation.Run(e).Scoreboard("", api.ForAnyone)
 		if bo := board.Members[1]; !hasFinding(board, c.code) || bo.Rank > 0 != c.ranked || bo.Counts < c.least || bo.Counts > c.most {
 			t.Errorf("%s: bo has rank %d, and counts %v\n%v", c.name, bo.Rank, bo.Counts, board.Findings)
 		}
@@ -59,8 +59,8 @@ func TestAFileGivesALeakTheWeightThatItEarns(t *testing.T) {
 	for right, want := range map[float64]float64{0.55: 0, 0.97: 1} {
 		c := newClass(1, builtIn("ana", 0.8), leaky("bo", right, team.LeakColumn))
 		e := c.evidence(0)
-		e.FileResults = judge.Judge(e).NewBoard("", "").AddFile(c.rows(400, false))
-		if bo := scores(judge.Judge(e))[1]; bo.Rank > 0 || math.Abs(bo.Counts-want) > 0.2 || !strings.Contains(bo.Note, "weight comes from new rows") {
+		e.FileResults = validation.Run(e).NewBoard("", "").AddFile(c.rows(400, false))
+		if bo := scores(validation.Run(e))[1]; bo.Rank > 0 || math.Abs(bo.Counts-want) > 0.2 || !strings.Contains(bo.Note, "weight comes from new rows") {
 			t.Errorf("bo is right in %v of the file: %+v", right, bo)
 		}
 	}
@@ -68,7 +68,7 @@ func TestAFileGivesALeakTheWeightThatItEarns(t *testing.T) {
 
 func TestIfAllHaveALeakNoNewRowsAreClaimed(t *testing.T) {
 	e := newClass(1, leaky("ana", 0.6, team.LeakColumn), leaky("bo", 0.6, team.LeakFrozen)).evidence(0)
-	for _, s := range scores(judge.Judge(e)) {
+	for _, s := range scores(validation.Run(e)) {
 		if !strings.Contains(s.Note, "To settle this") || strings.Contains(s.Note, "counts") {
 			t.Errorf("%s: %s", s.Name, s.Note)
 		}
@@ -76,7 +76,7 @@ func TestIfAllHaveALeakNoNewRowsAreClaimed(t *testing.T) {
 }
 
 func TestALeakCountsWhileTheTrustIsKept(t *testing.T) {
-	r := judge.Judge(newClass(1, builtIn("ana", 0.8), leaky("bo", 0.6, team.LeakColumn), builtIn("cy", 0.8)).evidence(0))
+	r := validation.Run(newClass(1, builtIn("ana", 0.8), leaky("bo", 0.6, team.LeakColumn), builtIn("cy", 0.8)).evidence(0))
 	kept := r.KeepTrust(map[identity.ID]float64{"ana": 0.7, "cy": 1e-6, "away": 2})
 	if kept["ana"] != 0.7 || kept["away"] != 2 || kept["bo"] == 0 || kept["bo"] > 1e-4 || kept["cy"] < 1 {
 		t.Errorf("got %v", kept)
@@ -85,18 +85,18 @@ func TestALeakCountsWhileTheTrustIsKept(t *testing.T) {
 
 func TestTheScoreboardHasTheSharesForAnyone(t *testing.T) {
 	e := newClass(1, builtIn("ana", 0.9), lender("bo", 0.5, 0.5)).evidence(0)
-	ana := scores(judge.Judge(e))[0]
+	ana := scores(validation.Run(e))[0]
 	if ana.Counts < 0.8 || ana.CountsAnyone == nil || *ana.CountsAnyone != 0.5 {
 		t.Errorf("%+v", ana)
 	}
-	if ana := judge.Judge(e).Scoreboard("", api.ForAnyone).Members[0]; ana.Counts != 0.5 || ana.CountsAnyone != nil {
+	if ana := validation.Run(e).Scoreboard("", api.ForAnyone).Members[0]; ana.Counts != 0.5 || ana.CountsAnyone != nil {
 		t.Errorf("for anyone: %+v", ana)
 	}
 }
 
 func TestTheScoreboardNamesTheFigureForLaterDates(t *testing.T) {
 	ana := builtIn("ana", 0.9).with(func(c *team.Card) { c.Later = &ml.Later{Column: "day", Accuracy: 0.7} })
-	notes := fmt.Sprint(judge.Judge(newClass(1, ana).evidence(0)).Scoreboard("", "").Notes)
+	notes := fmt.Sprint(validation.Run(newClass(1, ana).evidence(0)).Scoreboard("", "").Notes)
 	if want := "For later dates (day), ana is right in 70% of the rows"; !strings.Contains(notes, want) {
 		t.Errorf("got %s", notes)
 	}

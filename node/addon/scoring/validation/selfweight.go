@@ -1,4 +1,4 @@
-package judge
+package validation
 
 import (
 	"math"
@@ -7,7 +7,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/train"
-	"caucus/node/addon/evaluate/finding"
+	"caucus/node/addon/scoring/finding"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/team/compare"

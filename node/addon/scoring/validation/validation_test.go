@@ -1,4 +1,4 @@
-package judge_test
+package validation_test
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -102,19 +102,19 @@ func (c *class) vote(label int, right, luckOfRow float64) vote.Ballot {
 	return vote.Ballot{Label: label, Probabilities: vote.FromLabel(label, right, 2)}
 }
 
-func (c *class) rows(n int, inTable bool) (rows []judge.Row) {
+func (c *class) rows(n int, inTable bool) (rows []validation.Row) {
 	for k := range n {
 		label, luck, ones := c.IntN(2), c.Float64(), slices.Repeat([]float64{1}, len(c.members))
-		row := judge.Row{Row: weight.Row{Label: label, Density: ones, Index: k}, Answer: c.view.Labels[label], Similarity: ones, OwnRowScore: 1, TableRow: -1}
+		row := validation.Row{Row: weight.Row{Label: label, Density: ones, Index: k}, Answer: c.view.Labels[label], Similarity: ones, OwnRowScore: 1, TableRow: -1}
 		for j, m := range c.view.Voters {
 			b := c.vote(label, c.members[j].onNew, luck)
 			if inTable {
 				row.TableRow, b = k, c.vote(label, cmp.Or(c.members[j].onTable, c.members[j].onNew), luck)
 			}
-			if inTable && judge.CanAskByIndex(m) {
+			if inTable && validation.CanAskByIndex(m) {
 				b.Origin = vote.HeldOut
 			}
-			b.Origin = judge.OriginOf(m, b.Origin, inTable)
+			b.Origin = validation.OriginOf(m, b.Origin, inTable)
 			row.Votes = append(row.Votes, b)
 		}
 		rows = append(rows, row)
@@ -126,8 +126,8 @@ func (c *class) rows(n int, inTable bool) (rows []judge.Row) {
 const auto = 0.82
 
 // evidence has 600 rows of the table, and some labelled ones.
-func (c *class) evidence(labelled int) judge.Evidence {
-	e := judge.Evidence{View: c.view, Table: c.rows(600, true), Labelled: c.rows(labelled, false), TableRows: 600, LabelledCount: labelled}
+func (c *class) evidence(labelled int) validation.Evidence {
+	e := validation.Evidence{View: c.view, Table: c.rows(600, true), Labelled: c.rows(labelled, false), TableRows: 600, LabelledCount: labelled}
 	if e.NeedsBaseline(nil) {
 		e.Baseline = map[int]vote.Ballot{}
 		for k, row := range e.Table {
@@ -137,11 +137,11 @@ func (c *class) evidence(labelled int) judge.Evidence {
 	return e
 }
 
-func scores(r *judge.Result) []api.Score { return r.Scoreboard("", "").Members }
+func scores(r *validation.Result) []api.Score { return r.Scoreboard("", "").Members }
 
 func Example() {
 	c := newClass(1, builtIn("ana", 0.8), reporter("bo", 0.8, 0.85), lender("cy", 0.8, 1))
-	result := judge.Judge(c.evidence(0))
+	result := validation.Run(c.evidence(0))
 	for _, s := range scores(result) {
 		fmt.Printf("%s: %s, rank %d, trust %.1f\n", s.Name, s.Origin, s.Rank, result.Trust.Learnt(identity.ID(s.Name)))
 	}
@@ -192,7 +192,7 @@ func TestWhatEachOriginMayDo(t *testing.T) {
 		{"reported votes that new rows confirm", reporter("bo", 0.97, 0), 100, "", true, higher, false},
 	} {
 		e := newClass(1, ana, c.bo).evidence(c.labelled)
-		r := judge.Judge(e)
+		r := validation.Run(e)
 		board, code := r.Scoreboard("", ""), ""
 		for _, f := range board.Findings {
 			if f.Values["member"] == "bo" && f.Text == board.Members[1].Note {
@@ -214,7 +214,7 @@ func TestSeededTeams(t *testing.T) {
 		skill := func() float64 { return 0.7 + 0.15*random.Float64() }
 		cheat := []func(string, float64, float64) member{notebook, reporter, lender}[seed%3]
 		members := []member{builtIn("ana", skill()), builtIn("bo", skill()), reporter("cy", skill(), 0), cheat("dee", skill(), 0.95+0.05*random.Float64())}
-		r := judge.Judge(newClass(seed, members...).evidence([]int{0, 200}[seed%2]))
+		r := validation.Run(newClass(seed, members...).evidence([]int{0, 200}[seed%2]))
 		for j, s := range scores(r) {
 			right := members[j].onNew
 			if s.Rank == 0 && j < 3 || s.Rank > 0 && math.Abs(s.Accuracy-right) > 3.5*math.Sqrt(right*(1-right)/float64(s.Counted)) {
@@ -222,7 +222,7 @@ func TestSeededTeams(t *testing.T) {
 			}
 		}
 		members[3].onTable = 0.5 // keep the rows and the random numbers, but remove the member's knowledge
-		honest := judge.Judge(newClass(seed, members...).evidence([]int{0, 200}[seed%2]))
+		honest := validation.Run(newClass(seed, members...).evidence([]int{0, 200}[seed%2]))
 		proven := max(r.Trust.Learnt("ana"), r.Trust.Learnt("bo"))
 		if gain := r.Trust.Learnt("dee"); seed%2 == 0 && max(gain, r.Trust.Learnt("cy")) > proven*1.001 || seed%3 == 2 && gain > honest.Trust.Learnt("dee")*1.001 {
 			t.Errorf("seed %d: the trust is %v", seed, r.Trust.Of)
@@ -261,7 +261,7 @@ func TestHowOftenNewRowsSettleItWrongly(t *testing.T) {
 }
 
 func TestTheOwnNotebookIsNotBelievedEither(t *testing.T) {
-	r := judge.Judge(newClass(1, notebook("ana", 0.8, 1), builtIn("bo", 0.8)).evidence(0))
+	r := validation.Run(newClass(1, notebook("ana", 0.8, 1), builtIn("bo", 0.8)).evidence(0))
 	if s := scores(r); s[0].Origin != "too_good" || s[1].Rank != 1 || r.Trust.Learnt("ana") > r.Trust.Learnt("bo") {
 		t.Errorf("%+v\n%v", s, r.Trust.Of)
 	}
@@ -270,39 +270,39 @@ func TestTheOwnNotebookIsNotBelievedEither(t *testing.T) {
 func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 	c := newClass(1, builtIn("ana", 0.8), notebook("bo", 0.97, 0))
 	e := c.evidence(0)
-	board := judge.Judge(e).NewBoard("", "")
+	board := validation.Run(e).NewBoard("", "")
 	e.FileResults = board.AddFile(c.rows(200, false))
-	if onFile, after := board.OfFile(200, false).Members[1], scores(judge.Judge(e))[1]; onFile.Rank != 1 || after.Rank != 1 || after.Counted != 600 {
+	if onFile, after := board.OfFile(200, false).Members[1], scores(validation.Run(e))[1]; onFile.Rank != 1 || after.Rank != 1 || after.Counted != 600 {
 		t.Errorf("on the file: %+v\nthen on the table: %+v", onFile, after)
 	}
 	c.view.Voters[1].Version += 1 << 20
-	if s := scores(judge.Judge(e))[1]; s.Origin != "too_good" {
+	if s := scores(validation.Run(e))[1]; s.Origin != "too_good" {
 		t.Errorf("bo has started again, perhaps with another model: %+v", s)
 	}
 	c.view.Voters[1].Version, c.members[1].onTable = 0, 1
 	other := c.evidence(0)
-	if other.FileResults = e.FileResults; scores(judge.Judge(other))[1].Origin != "too_good" {
+	if other.FileResults = e.FileResults; scores(validation.Run(other))[1].Origin != "too_good" {
 		t.Error("another model of bo is believed, too")
 	}
 }
 
 func TestCopiesOfARowProveNoMoreThanOne(t *testing.T) {
 	evidence := newClass(1, builtIn("ana", 0.7), builtIn("bo", 0.8)).evidence(0)
-	apart := judge.Judge(evidence).Scoreboard("", "")
+	apart := validation.Run(evidence).Scoreboard("", "")
 	timesAsWide := func(e *api.Evaluation) float64 {
 		return (e.Members[0].High - e.Members[0].Low) / (apart.Members[0].High - apart.Members[0].Low)
 	}
 	for k := range evidence.Table {
 		evidence.Table[k].Case = 1 + k%24
 	}
-	persons := judge.Judge(evidence).Scoreboard("", "")
+	persons := validation.Run(evidence).Scoreboard("", "")
 	if times := timesAsWide(persons); times > 1.3 || !strings.HasPrefix(persons.Verdict, "bo is the best") {
 		t.Errorf("the errors of a person have nothing in common, but the range is %.1f times as wide. %s", times, persons.Verdict)
 	}
 	for k := range evidence.Table {
 		evidence.Table[k] = evidence.Table[k%24]
 	}
-	copies := judge.Judge(evidence).Scoreboard("", "")
+	copies := validation.Run(evidence).Scoreboard("", "")
 	if times := timesAsWide(copies); times < 4 || times > 6 || !strings.Contains(copies.Verdict, "cannot tell") {
 		t.Errorf("with 25 copies of each row, the range is %.1f times as wide. %s", times, copies.Verdict)
 	}
@@ -310,7 +310,7 @@ func TestCopiesOfARowProveNoMoreThanOne(t *testing.T) {
 
 func TestHeldOutVotesAreNeverSurelyWorseThanChance(t *testing.T) {
 	c := newClass(1, builtIn("ana", 0.4))
-	onTable, onNew := scores(judge.Judge(c.evidence(0)))[0], scores(judge.Judge(judge.Evidence{View: c.view, Labelled: c.rows(600, false)}))[0]
+	onTable, onNew := scores(validation.Run(c.evidence(0)))[0], scores(validation.Run(validation.Evidence{View: c.view, Labelled: c.rows(600, false)}))[0]
 	if onTable.High != 0.5 || onTable.AUCRange[1] < 0.5 || onNew.High >= 0.5 {
 		t.Errorf("held-out votes reach %v and an AUC of %v, and new rows %v", onTable.High, onTable.AUCRange, onNew.High)
 	}

@@ -16,7 +16,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -63,7 +63,7 @@ func Ask(ctx context.Context, v *team.View, m *team.Member, rows []ml.Row, limit
 // NoVotes returns a table of votes, indexed by row and voter, in which nobody has answered yet.
 func NoVotes(v *team.View, rows int) (votes [][]vote.Ballot) {
 	for range rows {
-		votes = append(votes, slices.Repeat([]vote.Ballot{judge.NoVote}, len(v.Voters)))
+		votes = append(votes, slices.Repeat([]vote.Ballot{validation.NoVote}, len(v.Voters)))
 	}
 	return votes
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/node/addon/evaluate/report"
+	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/node/addon/evaluate/finding"
+	"caucus/node/addon/scoring/finding"
 	"caucus/node/api"
 )
 
