@@ -48,7 +48,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 		return err
 	}
 	student.Start(s, student.Config{Taken: test.Taken, Table: c.Table, Params: c.Params, Gate: test.Gate})
-	evaluate.Start(s, c.examConfig(heldOut, labelled, test), files)
+	evaluate.Start(s, c.evaluationConfig(heldOut, labelled, test), files)
 
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
@@ -81,7 +81,7 @@ func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
 	return lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed, Policy: c.Policy}
 }
 
-func (c Config) examConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
+func (c Config) evaluationConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
 	_, isNotebook := c.Model.(*upstream.Server)
 	return evaluate.Config{
 		Table: c.Table, HeldOut: heldOut,

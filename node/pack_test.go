@@ -43,7 +43,7 @@ func testAPackedTeamAnswersLikeTheLiveOne(t *simulation.T) {
 		}
 		alone := start(t, t.TempDir(), "file", model)
 		defer alone.Close()
-		if got, want := allSaid(t, alone, api.Options{}), allSaid(t, ana, api.Options{Here: true, For: api.ForAnyone}); got != want {
+		if got, want := allPrinted(t, alone, api.Options{}), allPrinted(t, ana, api.Options{Here: true, For: api.ForAnyone}); got != want {
 			return got + want
 		}
 		return "the same"
@@ -72,8 +72,8 @@ func testAPackedTeamAnswersLikeTheLiveOne(t *simulation.T) {
 	}
 }
 
-// allSaid returns the answers for a file, and all about one flower but times and ids.
-func allSaid(t testing.TB, n *running, o api.Options) string {
+// allPrinted returns the answers for a file, and all about one flower but times and ids.
+func allPrinted(t testing.TB, n *running, o api.Options) string {
 	t.Helper()
 	file := answers(t, n, o)
 	o.Why, o.Wait = true, "all"

@@ -77,11 +77,11 @@ func sent(t testing.TB, n *running) map[string]int {
 	return counts
 }
 
-func TestMembersWithTheSameRowsAreExaminedByThemselves(t *testing.T) {
-	simulation.Run(t, testMembersWithTheSameRowsAreExaminedByThemselves)
+func TestMembersWithTheSameRowsEvaluateThemselves(t *testing.T) {
+	simulation.Run(t, testMembersWithTheSameRowsEvaluateThemselves)
 }
 
-func testMembersWithTheSameRowsAreExaminedByThemselves(t *simulation.T) {
+func testMembersWithTheSameRowsEvaluateThemselves(t *simulation.T) {
 	for _, rows := range []int{400, 9000} { // only some rows of the second table are held out
 		csv := patients(rows, 1, "0", "1")
 		nodes := runAll(t, t.TempDir(), learner(t, "linear", csv), learner(t, "knn", csv, "sugar"), student(t, "tree", csv))

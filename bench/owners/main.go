@@ -56,7 +56,7 @@ type interval struct {
 
 // verdicts counts the nodes' verdicts on whether their team beats their own model.
 type verdicts struct {
-	said, confirmed    map[string]int // per verdict: how often it was given, and how often the test rows agreed
+	given, confirmed   map[string]int // per verdict: how often it was given, and how often the test rows agreed
 	teammates, tooGood int            // teammates judged, and how many were suspected of leakage, though all are honest
 }
 
@@ -77,7 +77,7 @@ func main() {
 		return
 	}
 	var tables []*table
-	v := &verdicts{said: map[string]int{}, confirmed: map[string]int{}}
+	v := &verdicts{given: map[string]int{}, confirmed: map[string]int{}}
 	for _, file := range files {
 		parts := strings.Split(filepath.Base(file), ".")
 		t := &table{name: parts[0], owners: ownersOf(teams.Read(file, "answer"), *alike)}
@@ -92,9 +92,9 @@ func main() {
 		t.printCalibration()
 	}
 	for _, verdict := range []string{api.Better, api.Worse} {
-		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", v.said[verdict], verdict, v.confirmed[verdict])
+		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", v.given[verdict], verdict, v.confirmed[verdict])
 	}
-	fmt.Println(v.said[api.Unknown], "cannot tell yet")
+	fmt.Println(v.given[api.Unknown], "cannot tell yet")
 	fmt.Println(v.tooGood, "of", v.teammates, "teammates are called too good")
 }
 
@@ -193,7 +193,7 @@ func (v *verdicts) count(n teams.Node, gain float64) {
 	v.teammates += len(weights.Members) - 1
 	v.tooGood += len(n.TooGood())
 	verdict := weights.Worth.Verdict
-	v.said[verdict]++
+	v.given[verdict]++
 	if verdict == api.Better && gain > 0 || verdict == api.Worse && gain < 0 {
 		v.confirmed[verdict]++
 	}

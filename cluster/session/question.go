@@ -63,7 +63,7 @@ func (m *Manager) Ask(ctx context.Context, peer identity.ID, topic string, body 
 		default:
 			reply, err = s.rpc.ask(ctx, topic, body)
 		}
-		if _, said := errors.AsType[remoteError](err); err == nil || said || ctx.Err() != nil {
+		if _, isRemote := errors.AsType[remoteError](err); err == nil || isRemote || ctx.Err() != nil {
 			break
 		}
 	}

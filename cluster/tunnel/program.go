@@ -75,7 +75,7 @@ func (p program) run(ctx context.Context, t *Tunnel) error {
 		if found := p.address.FindStringSubmatch(line); found != nil {
 			address = found[1]
 		}
-		said := reach.TunnelProblem(nil, []byte(line)) // never show the line itself: it may contain the user's ngrok token
+		reason := reach.TunnelProblem(nil, []byte(line)) // never show the line itself: it may contain the user's ngrok token
 		switch {
 		case address != "" && p.connected.MatchString(line):
 			late.Stop()
@@ -86,8 +86,8 @@ func (p program) run(ctx context.Context, t *Tunnel) error {
 			open = false
 			restart.Reset(restartAfter * t.config.Timeout)
 			t.failed(noConnection)
-		case said != "":
-			problem = refusal{errors.New(said)}
+		case reason != "":
+			problem = refusal{errors.New(reason)}
 		}
 	})
 	if ctx.Err() != nil {

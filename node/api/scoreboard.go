@@ -24,7 +24,7 @@ type Evaluation struct {
 	Sure      []Sure   `json:"sure"`      // calibration curve of the joint answer
 	Notes     []string `json:"notes,omitempty"`
 
-	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: the verdict and notes in machine-readable form
+	Findings []EvaluationFinding `json:"findings,omitempty"` // since 0.6.0: the verdict and notes in machine-readable form
 
 	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: Confusion with no extra weight for this node, if different
 
@@ -71,9 +71,9 @@ const (
 	LineBaseline = "baseline" // the plain mean of the votes, or the best constant answer
 )
 
-// An ExamFinding is one statement about an Evaluation, such as who is best. Programs should use Code and Values: Text may
+// An EvaluationFinding is one statement about an Evaluation, such as who is best. Programs should use Code and Values: Text may
 // change.
-type ExamFinding struct {
+type EvaluationFinding struct {
 	Code   string         `json:"code"`
 	Values map[string]any `json:"values,omitempty"` // a finding about a member has its name under "member"
 	Text   string         `json:"text"`

@@ -39,7 +39,7 @@ type Options struct {
 	Explain    bool          // also explain which values decide the answer; only for a single row
 	Internal   bool          // Caucus made up the rows, as for --why: skip members with MaxRows set, and leave Round.Consensus nil
 	Here       bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
-	Exam       bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
+	OutOfFold  bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
 	Unlisted   bool          // don't list the round among the recent ones, and don't announce it
 	OnVote     func(api.Vote)
 
@@ -191,11 +191,11 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
 	if o.Here {
 		m, whyNot = r.LocalVoter(m)
-	} else if o.Exam && m.AnsweredBy(nil).CanVote() {
+	} else if o.OutOfFold && m.AnsweredBy(nil).CanVote() {
 		m = m.AnsweredBy(nil)
 	}
-	if o.Exam {
-		m = m.InExam()
+	if o.OutOfFold {
+		m = m.OutOfFold()
 	}
 	if o.Internal && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")

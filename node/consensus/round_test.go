@@ -46,7 +46,7 @@ func teamOf(part float64, models ...says) *team.View { return viewOf(part, model
 
 func viewOf[M ml.Model](part float64, models ...M) *team.View {
 	f := team.Facts{Cards: map[identity.ID]*team.Profile{}}
-	f.OwnExam.SelfWeight = part
+	f.OwnValidation.SelfWeight = part
 	for i, model := range models {
 		name := string(rune('a' + i))
 		m := cluster.Member{ID: identity.ID(name), Name: name, Online: true}

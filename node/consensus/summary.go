@@ -149,7 +149,7 @@ func (r *Round) anyoneInWords(label string) string {
 func (r *Round) selfWeightNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
-	case !r.OwnExam.NoTeamVotes && (r.OwnExam.State == api.Measured || r.Measured):
+	case !r.OwnValidation.NoTeamVotes && (r.OwnValidation.State == api.Measured || r.Measured):
 	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Match < team.SameGroups }):
 		return []string{"this answer is for anyone's rows: the team is not measured on yours yet"}
 	}

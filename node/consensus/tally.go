@@ -82,7 +82,7 @@ func (r *Round) ownRowScore(row int) float64 {
 	case r.options.For == api.ForMe:
 		return 1
 	}
-	return r.OwnExam.Fading.OwnRowScore(r.locations[row]) * r.Similarity().Within(r.Rows, row)
+	return r.OwnValidation.Fading.OwnRowScore(r.locations[row]) * r.Similarity().Within(r.Rows, row)
 }
 
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
@@ -99,7 +99,7 @@ func (r *Round) decided() bool {
 		if v.outcome != "" {
 			continue
 		}
-		if isOwnSide := i == 0 || v.PoolID != 0 && v.PoolID == r.Self.PoolID; isOwnSide && r.ownRowScore(0)*r.OwnExam.SelfWeight > 0 {
+		if isOwnSide := i == 0 || v.PoolID != 0 && v.PoolID == r.Self.PoolID; isOwnSide && r.ownRowScore(0)*r.OwnValidation.SelfWeight > 0 {
 			return false
 		}
 		pending += r.weighed(0, i, vote.Ballot{}).Weight

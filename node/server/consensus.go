@@ -28,7 +28,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	case q.Features == nil:
 		v = s.AwaitWeights(c, &o)
 	default:
-		v = s.awaitStudentsExam(c, v, &o)
+		v = s.awaitStudentsEvaluation(c, v, &o)
 	}
 	if q.NoExternal && v.HasExternalVoter() {
 		return nil, problem(http.StatusConflict, "a member has an external model: leave out no_external to ask it")
@@ -61,22 +61,22 @@ func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	if o.Here { // only local models vote, so don't wait long for an evaluation that a hanging teammate delays
 		wait = weightsTimeout
 	}
-	return s.awaitExam(c, o, wait, func(v *team.View) bool { return v.Measured })
+	return s.awaitEvaluation(c, o, wait, func(v *team.View) bool { return v.Measured })
 }
 
-// awaitStudentsExam is AwaitWeights for a single row. It waits only on a student's node, which learns the vote weights only
+// awaitStudentsEvaluation is AwaitWeights for a single row. It waits only on a student's node, which learns the vote weights only
 // when a request needs them. It does not wait for classmates to finish cross-validating, because in a class there is always
 // one who has not.
-func (s *Server) awaitStudentsExam(c *gin.Context, v *team.View, o *consensus.Options) *team.View {
+func (s *Server) awaitStudentsEvaluation(c *gin.Context, v *team.View, o *consensus.Options) *team.View {
 	if s.Team.Now().Role != api.Student || o.Unlisted {
 		return v
 	}
-	return s.awaitExam(c, o, weightsTimeout, func(v *team.View) bool {
-		return v.Measured || v.OwnExam.Fingerprint == v.Fingerprint
+	return s.awaitEvaluation(c, o, weightsTimeout, func(v *team.View) bool {
+		return v.Measured || v.OwnValidation.Fingerprint == v.Fingerprint
 	})
 }
 
-func (s *Server) awaitExam(c *gin.Context, o *consensus.Options, wait time.Duration, isDone func(*team.View) bool) *team.View {
+func (s *Server) awaitEvaluation(c *gin.Context, o *consensus.Options, wait time.Duration, isDone func(*team.View) bool) *team.View {
 	if o.Timeout > 0 {
 		start := time.Now()
 		wait = min(wait, o.Timeout/2)

@@ -215,7 +215,7 @@ func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked question.Row
 	if asked.Len() > 1 {
 		v = s.AwaitWeights(c, &o)
 	} else {
-		v = s.awaitStudentsExam(c, v, &o)
+		v = s.awaitStudentsEvaluation(c, v, &o)
 	}
 	r := consensus.Ask(c.Request.Context(), v, asked, o)
 	batch := r.Batch()

@@ -77,7 +77,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	predictions, err := predict(ctx, rows)
 	if _, isRemote := m.Model.(*remote); err != nil && (isRemote || ctx.Err() != nil) {
 		return nil, cmp.Or(ctx.Err(), err)
-	} else if err != nil && m.inExam {
+	} else if err != nil && m.outOfFold {
 		return nil, errDown
 	} else if err != nil {
 		predictions, err = abstain(len(rows), err.Error()), nil // a local failure, such as a dead model server, is an abstention
@@ -88,7 +88,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	if _, isRemote := m.Model.(*remote); !isRemote {
 		m.redactReasons(m.Model, predictions)
 	}
-	if m.inExam && m.lookUp != nil {
+	if m.outOfFold && m.lookUp != nil {
 		m.lookUp(m.ID, rows, predictions)
 	}
 	return predictions, nil
@@ -158,10 +158,10 @@ func abstain(rows int, why string) []ml.Prediction {
 
 // remote is an ml.Model that asks another member over the network.
 type remote struct {
-	cluster *cluster.Cluster
-	id      identity.ID
-	card    Card
-	inExam  bool
+	cluster   *cluster.Cluster
+	id        identity.ID
+	card      Card
+	outOfFold bool
 }
 
 func (r *remote) Card() ml.Card { return r.card.Card }
@@ -177,7 +177,7 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	if r.card.Format < 8 {
 		rows = withEscapesOf(r.card.Columns, rows)
 	}
-	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows, r.inExam, r.card.TakesOriginals()))
+	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows, r.outOfFold, r.card.TakesOriginals()))
 	if err != nil {
 		return nil, err
 	}
@@ -189,7 +189,7 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.Now().Self
-		rows, inExam, err := decodeRows(question)
+		rows, outOfFold, err := decodeRows(question)
 		switch {
 		case err != nil:
 			return nil, err
@@ -200,11 +200,11 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 		}
 		predictions, err := own.model.Predict(ctx, rows)
 		switch {
-		case err != nil && inExam:
+		case err != nil && outOfFold:
 			return nil, errDown
 		case err != nil:
 			predictions = abstain(len(rows), err.Error())
-		case inExam && own.lookUp != nil:
+		case outOfFold && own.lookUp != nil:
 			own.lookUp(from, rows, predictions)
 		}
 		own.redactReasons(own.model, predictions)

@@ -94,13 +94,13 @@ func (t *Team) OwnCard() Card {
 	return t.facts.Cards[t.Folder.Key().ID()].Card
 }
 
-// InExam returns a copy of m for evaluation on rows with known answers. For rows that it was trained on, the copy gives
+// OutOfFold returns a copy of m for evaluation on rows with known answers. For rows that it was trained on, the copy gives
 // out-of-fold predictions (see LookUp). If its model fails, it returns an error instead of abstaining.
-func (m Member) InExam() *Member {
-	m.inExam = true
+func (m Member) OutOfFold() *Member {
+	m.outOfFold = true
 	if r, isRemote := m.Model.(*remote); isRemote {
-		inExam := *r
-		inExam.inExam, m.Model = true, &inExam
+		copied := *r
+		copied.outOfFold, m.Model = true, &copied
 	}
 	return &m
 }

@@ -47,7 +47,7 @@ type Answerer struct {
 	CopyTime  time.Time     // Copy.Time, or zero without a copy
 	InProcess bool          // the model runs in this process, and needs no timeout
 	timeout   time.Duration // the timeout that the member's card asks for; 0 means the default
-	inExam    bool
+	outOfFold bool
 	lookUp    LookUp // swaps in out-of-fold predictions for training rows; set only for this node
 }
 

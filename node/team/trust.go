@@ -50,8 +50,8 @@ func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Fa
 // Learnt returns a member's fitted weight factor, 1 by default. Unlike In, it does not check for swapped labels.
 func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 
-// OwnExam is the result of testing the team on this node's rows.
-type OwnExam struct {
+// OwnValidation is the result of testing the team on this node's rows.
+type OwnValidation struct {
 	api.Worth
 	Spread         ml.Spread                     `json:"spread,omitzero"`
 	FromGroupMeans bool                          `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
@@ -123,8 +123,8 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 // Formula returns the fitted parameters for combining this team's votes.
 func (v *View) Formula() weight.Formula {
 	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Margin: v.Trust.Margin}
-	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnExam.SelfWeight, v.OwnExam.Spread, v.OwnExam.FromGroupMeans
-	f.Fading = v.OwnExam.Fading
+	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnValidation.SelfWeight, v.OwnValidation.Spread, v.OwnValidation.FromGroupMeans
+	f.Fading = v.OwnValidation.Fading
 	for _, m := range v.Voters {
 		if m.CanVote() && m.Number != nil {
 			f.TargetRange = max(f.TargetRange, m.Number.Max-m.Number.Min)
@@ -151,10 +151,10 @@ func meanSkew(voters []*Member) float64 {
 // Worth says whether the team beats this node's model on this node's rows, or that this is still being measured.
 func (v *View) Worth() api.Worth {
 	if v.Measured {
-		return v.OwnExam.Worth
+		return v.OwnValidation.Worth
 	}
 	const text = "This node is measuring the team on your own rows."
-	return api.Worth{State: api.Measuring, Verdict: api.Unknown, SelfWeight: v.OwnExam.SelfWeight, Text: text}
+	return api.Worth{State: api.Measuring, Verdict: api.Unknown, SelfWeight: v.OwnValidation.SelfWeight, Text: text}
 }
 
 // fingerprint hashes everything in the view that affects the team's evaluation. If it changes, the evaluation is repeated.

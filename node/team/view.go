@@ -17,40 +17,40 @@ import (
 
 // Facts are the mutable state from which Build makes a View.
 type Facts struct {
-	Self         cluster.Member
-	Others, Away []cluster.Member         // the teammates, and those that went offline: see Cluster.MembersAndAway
-	Cards        map[identity.ID]*Profile // every member's card, including this node's
-	Copies       map[identity.ID]*Copy
-	CopyNotes    []string // warnings about mailed copies
-	Labelled     int      // incremented when labelled rows or test results change, to trigger a new evaluation
-	Trust        Trust
-	Weights      api.Weights // Trust in the form that users see
-	OwnExam      OwnExam
-	For          string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
-	Schema       *Profile // the columns that questions have; nil means those of this node's model
-	LookUp       LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
+	Self          cluster.Member
+	Others, Away  []cluster.Member         // the teammates, and those that went offline: see Cluster.MembersAndAway
+	Cards         map[identity.ID]*Profile // every member's card, including this node's
+	Copies        map[identity.ID]*Copy
+	CopyNotes     []string // warnings about mailed copies
+	Labelled      int      // incremented when labelled rows or test results change, to trigger a new evaluation
+	Trust         Trust
+	Weights       api.Weights // Trust in the form that users see
+	OwnValidation OwnValidation
+	For           string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
+	Schema        *Profile // the columns that questions have; nil means those of this node's model
+	LookUp        LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
 
 	IsTrainingRow IsTrainingRow // nil without a table or an id column
 }
 
 // A View is an immutable snapshot of the team, with everything precomputed that does not depend on the question.
 type View struct {
-	Self        *Member
-	Members     []*Member // this node first, then by name
-	Voters      []*Member // Members, except those whose model predicts something else
-	Away        []*Member // offline members that were seen in the last days
-	Labels      []string  // the union of the voters' labels; ballots index into it
-	Notes       []string  // warnings about the team, added to each joint answer
-	Labelled    int       // this field and the next four are copied from Facts
-	Trust       Trust
-	Weights     api.Weights
-	OwnExam     OwnExam
-	For         string
-	Role        string                   // this node's role in a class, or ""
-	Measured    bool                     // OwnExam, the evaluation on this node's rows, is up to date
-	Fingerprint uint64                   // changes with the voters, their models and the labelled rows
-	Similarity  func() *similarity.Index // finds the available voters whose data resembles a row; built lazily, as it is often unused
-	Findings    func() []api.Difference  // mismatches between the members' tables; built lazily
+	Self          *Member
+	Members       []*Member // this node first, then by name
+	Voters        []*Member // Members, except those whose model predicts something else
+	Away          []*Member // offline members that were seen in the last days
+	Labels        []string  // the union of the voters' labels; ballots index into it
+	Notes         []string  // warnings about the team, added to each joint answer
+	Labelled      int       // this field and the next four are copied from Facts
+	Trust         Trust
+	Weights       api.Weights
+	OwnValidation OwnValidation
+	For           string
+	Role          string                   // this node's role in a class, or ""
+	Measured      bool                     // OwnValidation, the evaluation on this node's rows, is up to date
+	Fingerprint   uint64                   // changes with the voters, their models and the labelled rows
+	Similarity    func() *similarity.Index // finds the available voters whose data resembles a row; built lazily, as it is often unused
+	Findings      func() []api.Difference  // mismatches between the members' tables; built lazily
 
 	Schema *Profile // the columns that questions have: those of this node's model, or those saved in a Packed model
 	Asked  *View    // the view to ask: this one or, if this node's model is Packed and votes alone, the packed team's
@@ -78,7 +78,7 @@ type Packed interface {
 // Build computes a view from the facts. It uses no network and no clock.
 func Build(f Facts) *View {
 	f.Cards = f.cardsWithCopies()
-	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnExam: f.OwnExam, For: f.For, Role: f.role()}
+	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnValidation: f.OwnValidation, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	v.Notes, v.isTrainingRow = slices.Clone(f.CopyNotes), f.IsTrainingRow
 	uses := map[string]int{} // how many members have each name
@@ -90,7 +90,7 @@ func Build(f Facts) *View {
 	excludeOtherScales(v.Members)
 	v.Labels = mergeLabels(v.Members)
 	matchTables(v.Members, f.Trust)
-	addDoubts(v.Members, f.OwnExam.Doubts)
+	addDoubts(v.Members, f.OwnValidation.Doubts)
 	namesakes := findNamesakes(v.Members)
 	var outdated []string
 	for _, m := range v.Members {
@@ -119,7 +119,7 @@ func Build(f Facts) *View {
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
 	v.Fingerprint, v.skew = v.fingerprint(), meanSkew(v.Voters)
-	v.Measured = v.OwnExam.Fingerprint == 0 && v.Labelled == 0 || v.OwnExam.Fingerprint == v.Fingerprint && !v.awaitsFolds()
+	v.Measured = v.OwnValidation.Fingerprint == 0 && v.Labelled == 0 || v.OwnValidation.Fingerprint == v.Fingerprint && !v.awaitsFolds()
 	v.addAway(f)
 	v.Asked, v.Schema = v, cmp.Or(f.Schema, v.Self.Profile)
 	if packed, ok := v.Self.Model.(Packed); ok {

@@ -43,7 +43,7 @@ const maxValues = 4 << 20
 
 var errTruncated = errors.New("the message is damaged: it ends too early")
 
-func encodeRows(rows []ml.Row, inExam, withOriginals bool) []byte {
+func encodeRows(rows []ml.Row, outOfFold, withOriginals bool) []byte {
 	columns := 0
 	if len(rows) > 0 {
 		columns = len(rows[0])
@@ -66,13 +66,13 @@ func encodeRows(rows []ml.Row, inExam, withOriginals bool) []byte {
 			}
 		}
 	}
-	if inExam {
+	if outOfFold {
 		b = append(b, 1)
 	}
 	return b
 }
 
-func decodeRows(b []byte) (_ []ml.Row, inExam bool, _ error) {
+func decodeRows(b []byte) (_ []ml.Row, outOfFold bool, _ error) {
 	r := reader{rest: b}
 	n, columns := r.count(1), r.count(1)
 	if columns == 0 || n > len(r.rest)/columns { // each value has a byte at least

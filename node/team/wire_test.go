@@ -14,7 +14,7 @@ func TestMessagesStayAsReleased(t *testing.T) {
 	const answer = "\x03" + "\x01\x01\x00\x02" + half + half + "\x00\x02\x00\x00" + half + "\x00\x00\x02no\x00"
 	rows := []ml.Row{{ml.Number(0.5), ml.Text("red"), {}}}
 	predictions := []ml.Prediction{{Label: 1, Trained: true, Probabilities: []float64{0.5, 0.5}}, {Number: 0.5}, {Abstain: "no"}}
-	if got, inExam, err := decodeRows([]byte(question)); string(encodeRows(rows, false, true)) != question || inExam || err != nil || !reflect.DeepEqual(got, rows) {
+	if got, outOfFold, err := decodeRows([]byte(question)); string(encodeRows(rows, false, true)) != question || outOfFold || err != nil || !reflect.DeepEqual(got, rows) {
 		t.Errorf("rows are written as %q, and read as %v, %v", encodeRows(rows, false, true), got, err)
 	}
 	if got, err := DecodePredictions([]byte(answer), 3); string(EncodePredictions(predictions)) != answer || err != nil || !reflect.DeepEqual(got, predictions) {
@@ -31,12 +31,12 @@ func TestMessagesStayAsReleased(t *testing.T) {
 func TestOriginalsAreOptionalOnTheWire(t *testing.T) {
 	rows := []ml.Row{{ml.ParseCell("01067"), ml.ParseCell(" pro"), ml.ParseCell("false"), ml.Value{}.WithOriginal("NA")}}
 	parsed := []ml.Row{{ml.Number(1067), ml.Text("pro"), ml.Text("false"), {}}}
-	for _, inExam := range []bool{false, true} {
-		got, gotExam, err := decodeRows(encodeRows(rows, inExam, true))
-		if err != nil || gotExam != inExam || !reflect.DeepEqual(got, rows) {
-			t.Errorf("got %#v, %v, %v", got, gotExam, err)
+	for _, outOfFold := range []bool{false, true} {
+		got, gotOutOfFold, err := decodeRows(encodeRows(rows, outOfFold, true))
+		if err != nil || gotOutOfFold != outOfFold || !reflect.DeepEqual(got, rows) {
+			t.Errorf("got %#v, %v, %v", got, gotOutOfFold, err)
 		}
-		if got := encodeRows(rows, inExam, false); string(got) != string(encodeRows(parsed, inExam, true)) {
+		if got := encodeRows(rows, outOfFold, false); string(got) != string(encodeRows(parsed, outOfFold, true)) {
 			t.Errorf("a released node gets %q", got)
 		}
 	}

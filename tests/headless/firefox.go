@@ -54,15 +54,15 @@ func StartFirefox(t testing.TB) *Firefox {
 	t.Cleanup(func() { kill(); <-ended })
 	defer time.AfterFunc(firefoxTimeout, kill).Stop()
 
-	var address, said string
+	var address, output string
 	for lines := bufio.NewScanner(log); address == "" && lines.Scan(); {
-		said += lines.Text() + "\n"
+		output += lines.Text() + "\n"
 		_, address, _ = strings.Cut(lines.Text(), "WebDriver BiDi listening on ")
 	}
 	go io.Copy(io.Discard, log)
 	conn, _, err := new(websocket.Dialer).Dial(address+"/session", nil)
 	if err != nil {
-		t.Fatalf("Firefox does not start: %v\n%s", err, said)
+		t.Fatalf("Firefox does not start: %v\n%s", err, output)
 	}
 	t.Cleanup(func() { conn.Close() })
 	return &Firefox{conn: conn}

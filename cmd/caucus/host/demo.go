@@ -44,7 +44,7 @@ func (h *Host) openTeam(data configs.Data) (team []demoNode, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var said []string
+	var printed []string
 	for _, file := range files {
 		name, _, _ := strings.Cut(file.Name(), ".")
 		if name == "" || file.IsDir() || strings.HasSuffix(file.Name(), ".md") {
@@ -55,11 +55,11 @@ func (h *Host) openTeam(data configs.Data) (team []demoNode, err error) {
 		}
 		one := data
 		one.File, one.InTeam = filepath.Join(data.File, file.Name()), true
-		t, err := open(one, said...)
+		t, err := open(one, printed...)
 		if err != nil {
 			return nil, err
 		}
-		said = append(said, t.Notes...)
+		printed = append(printed, t.Notes...)
 		team = append(team, demoNode{name, kinds[len(team)%len(kinds)], t})
 	}
 	if len(team) == 0 {

@@ -121,7 +121,7 @@ func readModelFile(path string) ([]byte, error) {
 }
 
 // OpenTable reads a table and prints the reader's notes about it. Pass notes that the user has already seen to skip them.
-func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, error) {
+func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, error) {
 	if d.File == "" || d.File == configs.Flowers {
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
 			h.Terminal.Say("Note: the model learns from the Iris flowers, so --drop, --label and --sheet do nothing. Name your table with --data FILE")
@@ -149,7 +149,7 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 		return nil, fmt.Errorf("there is no file %s. Say where it is with --data, or take the flowers: --data iris", d.File)
 	}
 	if err == nil && !d.IsQuiet {
-		h.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(said, note) }))
+		h.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(printed, note) }))
 	}
 	return t, err
 }

@@ -70,7 +70,7 @@ func (p *plan) files() []string {
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
 	recording := *h.Host // a copy of the Host that also records its messages for the web page
-	recording.Terminal = h.Terminal.With(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
+	recording.Terminal = h.Terminal.With(terminal.Listener{Progress: h.setProgress, Printed: func(message string) {
 		p.notes = append(p.notes, h.files.StripDir(strings.TrimPrefix(message, "Note: ")))
 	}})
 	recording.Terminal.Notes(notes)

@@ -216,7 +216,7 @@ func (s *screen) newNotes(ctx context.Context) []string {
 		}
 		team.Members, team.Differences = team.Members[:1], nil
 	}
-	for _, note := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...) {
+	for _, note := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasPrinted))...) {
 		notes = append(notes, plain.Line(note))
 	}
 	if s.hasOwnTable && s.CanTakeTable() {
@@ -269,9 +269,9 @@ func (s *screen) neighbour() string {
 	return ""
 }
 
-// wasSaid reports whether the warning d was printed before, and marks it as printed. Warnings about more than three members
+// wasPrinted reports whether the warning d was printed before, and marks it as printed. Warnings about more than three members
 // count as the same even if the members differ.
-func (s *screen) wasSaid(d api.Difference) bool {
+func (s *screen) wasPrinted(d api.Difference) bool {
 	if len(d.Members) > 3 {
 		return s.seen(fmt.Sprint(d.Kind, d.Columns))
 	}
@@ -280,7 +280,7 @@ func (s *screen) wasSaid(d api.Difference) bool {
 
 // seen records key, and reports whether it was recorded before.
 func (s *screen) seen(key string) bool {
-	said := s.notes[key]
+	printed := s.notes[key]
 	s.notes[key] = true
-	return said
+	return printed
 }

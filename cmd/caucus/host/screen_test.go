@@ -20,7 +20,7 @@ func TestTheScreenSaysAFindingOnce(t *testing.T) {
 		{api.InUnit, "bo cy di ed", "many have it", true},
 		{api.InUnit, "bo cy di ed flo", "and more come", false},
 	} {
-		if s.wasSaid(api.Difference{Kind: c.kind, Members: strings.Fields(c.members), Text: c.text}) == c.isNew {
+		if s.wasPrinted(api.Difference{Kind: c.kind, Members: strings.Fields(c.members), Text: c.text}) == c.isNew {
 			t.Errorf("%s: new should be %v", c.text, c.isNew)
 		}
 	}

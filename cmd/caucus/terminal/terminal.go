@@ -27,7 +27,7 @@ type Terminal struct {
 
 // A Listener receives a copy of the terminal's messages and progress, for the web page. Each function may be nil.
 type Listener struct {
-	Said     func(message string)
+	Printed  func(message string)
 	Progress func(what string, part float64) // may be called by several goroutines
 }
 
@@ -84,8 +84,8 @@ func (t *Terminal) Say(format string, args ...any) {
 	}
 	message := Clean(fmt.Sprintf(format, args...))
 	fmt.Fprintln(t.Err, message)
-	if t.listener.Said != nil {
-		t.listener.Said(message)
+	if t.listener.Printed != nil {
+		t.listener.Printed(message)
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // gatherEvidence collects the votes on all rows with known answers: this node's table, labelled rows and hidden test.
-func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev validation.Evidence) {
+func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev validation.Evidence) {
 	e.mu.Lock()
 	ev.View, ev.FileResults, ev.FileSwaps = v, maps.Clone(e.results.Tests), maps.Clone(e.results.Swaps)
 	e.mu.Unlock()
@@ -51,7 +51,7 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev validat
 }
 
 // onLabelled adds to ev the members' votes on the rows that users have labelled, at this node or at a teammate's.
-func (e *Examiner) onLabelled(ctx context.Context, ev *validation.Evidence) {
+func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
 	labelled := slices.Concat(others, mine)
@@ -92,14 +92,14 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *validation.Evidence) {
 // sentRows prepares for scoring the votes on rows that were sent to members: labelled rows, a hidden test or a test file.
 // If such a row is also in this node's table, members with the same table were trained on it, so their out-of-fold votes
 // from ev.Table replace their replies. Missing ones are not requested: that would reveal which sent rows are in the table.
-func (e *Examiner) sentRows(ev *validation.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []validation.Row {
+func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []validation.Row {
 	if asked.Len() == 0 {
 		return nil
 	}
 	v, found := ev.View, finder.Find(ev.View.Similarity().RowsFor(0, asked), answers)
-	examined, filled := map[int][]vote.Ballot{}, asked.Filled()
+	evaluated, filled := map[int][]vote.Ballot{}, asked.Filled()
 	for _, row := range ev.Table {
-		examined[row.TableRow] = row.Votes
+		evaluated[row.TableRow] = row.Votes
 	}
 	isOwnRow, anyFound := make([]bool, len(found)), slices.Max(found) >= 0
 	for j, m := range v.Voters {
@@ -117,8 +117,8 @@ func (e *Examiner) sentRows(ev *validation.Evidence, finder *heldout.Finder, ask
 			if j == 0 { // this node: the row is its own if its table has it, or its model recognises it as a training row
 				isOwnRow[k] = row >= 0 || b.Origin != vote.NewRow
 			}
-			if hasHeldOut && examined[row] != nil && examined[row][j].Abstain == "" {
-				*b = examined[row][j]
+			if hasHeldOut && evaluated[row] != nil && evaluated[row][j].Abstain == "" {
+				*b = evaluated[row][j]
 			} else {
 				b.Origin = validation.OriginOf(m, b.Origin, isOwnRow[k])
 			}
@@ -129,7 +129,7 @@ func (e *Examiner) sentRows(ev *validation.Evidence, finder *heldout.Finder, ask
 
 // newRows calls validation.NewRow for each row. inTable has each row's index in this node's training table, or -1. The index is
 // needed so that a training row does not count as its own neighbour when its similarity to the training data is measured.
-func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []validation.Row {
+func (e *Evaluator) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {
 		groups[k] = e.groups.Of(row)
@@ -139,7 +139,7 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 		all[k] = validation.NewRow(v, answers[k], votes[k], location)
 		all[k].Index, all[k].TableRow = k, inTable[k]
 		if asked.FromFile {
-			all[k].OwnRowScore = v.OwnExam.Fading.OwnRowScore(location) * v.Similarity().Within(asked, k)
+			all[k].OwnRowScore = v.OwnValidation.Fading.OwnRowScore(location) * v.Similarity().Within(asked, k)
 			all[k].Foreignness = location.Foreignness()
 		}
 		if inTable[k] >= 0 && e.Table.Units != nil {

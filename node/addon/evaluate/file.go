@@ -24,12 +24,12 @@ import (
 const fileBatchRows = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its right answers.
-func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o consensus.Options) (*api.Evaluation, error) {
+func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o consensus.Options) (*api.Evaluation, error) {
 	table, err := question.OpenTest(v.Schema.Card.Card, q)
 	if err != nil {
 		return nil, err
 	}
-	o.WaitAll, o.Exam = true, true
+	o.WaitAll, o.OutOfFold = true, true
 	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.HeldOut.NewFinder()
@@ -62,7 +62,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 	}
 	e.addFile(ctx, board, waiting)
 	e.saveSwaps(board)
-	var found []api.ExamFinding
+	var found []api.EvaluationFinding
 	if missing != "" {
 		found = append(found, finding.MissingVotes.With("who", missing))
 	}
@@ -76,7 +76,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 
 // resultFor returns a copy of the last evaluation's result, or an empty result if the voters, their models or the labelled
 // rows have changed since. Either way, it gets the current weights of v.
-func (e *Examiner) resultFor(v *team.View) *validation.Result {
+func (e *Evaluator) resultFor(v *team.View) *validation.Result {
 	r := *e.last.Load()
 	isSame := func(a, b *team.Member) bool { return a.ID == b.ID }
 	if r.View.Fingerprint != v.Fingerprint || !slices.EqualFunc(r.View.Voters, v.Voters, isSame) || !slices.Equal(r.View.Labels, v.Labels) {
@@ -85,13 +85,13 @@ func (e *Examiner) resultFor(v *team.View) *validation.Result {
 	if e.Table != nil && v.Schema == v.Self.Profile {
 		r.TableRows = e.Table.Len()
 	}
-	r.View, r.Trust, r.Own = v, v.Trust, v.OwnExam
+	r.View, r.Trust, r.Own = v, v.Trust, v.OwnValidation
 	return &r
 }
 
 // addFile adds a batch of a test file's rows to the scoreboard, and saves what they show about each member's leakage (see
 // validation.FileResult). If that differs from what was saved before, the exam runs again.
-func (e *Examiner) addFile(ctx context.Context, board *validation.Board, rows []validation.Row) {
+func (e *Evaluator) addFile(ctx context.Context, board *validation.Board, rows []validation.Row) {
 	if board.NeedsBaseline(rows) {
 		board.Baseline, _ = e.baseline(ctx, board.View) // on error, this node's model serves as the baseline
 	}
@@ -107,7 +107,7 @@ func (e *Examiner) addFile(ctx context.Context, board *validation.Board, rows []
 }
 
 // saveSwaps saves whose classes the whole test file shows to be swapped. If that is news, the exam runs again.
-func (e *Examiner) saveSwaps(board *validation.Board) {
+func (e *Evaluator) saveSwaps(board *validation.Board) {
 	e.updateResults(func(kept *results) {
 		if swaps := board.UpdateSwaps(kept.Swaps); !maps.Equal(swaps, kept.Swaps) {
 			kept.Swaps = swaps

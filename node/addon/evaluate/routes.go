@@ -25,13 +25,13 @@ const foldsTimeoutInClass = 3 * time.Second
 
 type routes struct {
 	*server.Server
-	exam  *Examiner
-	files *uploads.Store
+	evaluator *Evaluator
+	files     *uploads.Store
 }
 
 func (s routes) add() {
-	s.OnRound = append(s.OnRound, s.exam.StartNow)
-	s.OnAwait = append(s.OnAwait, s.exam.Hurry)
+	s.OnRound = append(s.OnRound, s.evaluator.StartNow)
+	s.OnAwait = append(s.OnAwait, s.evaluator.Hurry)
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
 		"How good each member is, and the joint answer, on the table and the labelled rows of this node.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
@@ -52,14 +52,14 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Await(c, hiddentest.BoardTimeout, s.exam.Test.IsBoardReady)
+	s.Await(c, hiddentest.BoardTimeout, s.evaluator.Test.IsBoardReady)
 	timeout := foldsTimeout
-	if s.exam.Test.HasBoard() {
+	if s.evaluator.Test.HasBoard() {
 		timeout = foldsTimeoutInClass
 	}
-	s.Await(c, timeout, s.exam.IsReady)
-	evaluation := s.exam.Scoreboard(o)
-	evaluation.MinRows, evaluation.Board = s.Team.Now().Self.Least, s.exam.Test.Board(c.Request.Context(), hiddentest.Owner)
+	s.Await(c, timeout, s.evaluator.IsReady)
+	evaluation := s.evaluator.Scoreboard(o)
+	evaluation.MinRows, evaluation.Board = s.Team.Now().Self.Least, s.evaluator.Test.Board(c.Request.Context(), hiddentest.Owner)
 	report.AddCells(evaluation)
 	return evaluation, nil
 }
@@ -129,7 +129,7 @@ func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluat
 	server.ClearReplyTimeout(c)
 	s.Await(c, foldsTimeout, func(v *team.View) bool { return !isFitting(v, o) })
 	v := s.AwaitWeights(c, &consensus.Options{For: api.ForMe, Here: o.Here}) // wait for the weights, whatever the method
-	evaluation, err := s.exam.Evaluate(c.Request.Context(), v, table, o)
+	evaluation, err := s.evaluator.Evaluate(c.Request.Context(), v, table, o)
 	if err != nil {
 		return nil, err
 	}

@@ -20,7 +20,7 @@ const maxTableRows = 3000 // members are scored on at most this many rows of thi
 
 // onTable collects votes on this node's training table. Members with the same table give their out-of-fold predictions. For
 // a member with other rows, the local copy of its model predicts.
-func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]validation.Row, error) {
+func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row, error) {
 	var inTable []int
 	switch {
 	case v.Self.HasFolds():
@@ -62,14 +62,14 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]validation.Row,
 // needsTable reports whether the exam needs out-of-fold predictions for this node's table now: for a regression's prediction
 // interval, or to compute the weight of a teammate. If this node's model has none, a built-in model is cross-validated instead.
 func needsTable(v *team.View) bool {
-	isExamined := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
-	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isExamined)
+	isEvaluated := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
+	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isEvaluated)
 }
 
 // onMeans collects votes on this node's table without revealing its rows: each row is replaced by the mean of its cluster.
 // It does nothing unless some voter m with needs[m] can be asked. Rate-limited members, such as language models, are
 // skipped because requests cost money.
-func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]validation.Row, error) {
+func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]validation.Row, error) {
 	answerers := func(m *team.Member) []*team.Member {
 		switch {
 		case m.HasLentModel() && (needs[m] || validation.OnTable(m) == vote.OtherRows):
@@ -121,7 +121,7 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 
 // onLentMeans collects votes for members that lent only their answers, in case they cannot be asked about this node's
 // cluster means. Lent answers include one for each of the lender's own cluster means; a row gets that of the nearest mean.
-func (e *Examiner) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows question.Rows, inTable []int) [][]vote.Ballot {
+func (e *Evaluator) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows question.Rows, inTable []int) [][]vote.Ballot {
 	q := collect.Questions{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
 	q.Answerers = func(m *team.Member) []*team.Member {
 		if rough := m.ByNearestGroup(); rough != nil && needs[m] {
@@ -132,12 +132,12 @@ func (e *Examiner) onLentMeans(ctx context.Context, v *team.View, needs map[*tea
 	return e.votes.Ask(ctx, v, q)
 }
 
-func (e *Examiner) meanOf(group int) ml.Row {
+func (e *Evaluator) meanOf(group int) ml.Row {
 	return e.groups.MeanRow(e.groups.ColumnsOf(e.initialCard), group)
 }
 
 // groupOf returns the cluster that a training row belongs to, or the nearest cluster if it belongs to none.
-func (e *Examiner) groupOf(row int) int {
+func (e *Evaluator) groupOf(row int) int {
 	if group := e.groups.Of(row); group >= 0 || e.groups == nil {
 		return group
 	}
@@ -146,7 +146,7 @@ func (e *Examiner) groupOf(row int) int {
 
 // ownRows pairs the votes on this node's table with the right answers, for scoring. It drops rows whose answer no model can
 // give.
-func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []validation.Row {
+func (e *Evaluator) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	answers := make([]string, len(inTable))
 	for k, row := range inTable {
 		answers[k] = e.Table.Answer(row)
@@ -161,7 +161,7 @@ func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, vot
 // baselineModel chooses the reference model that members are compared with. It returns this node's model if that is of kind
 // train.Auto, or was not fitted on this table (a loaded model file, say). Otherwise it returns nil, for which outOfFold
 // trains a new train.Auto model.
-func (e *Examiner) baselineModel(v *team.View) *train.Model {
+func (e *Evaluator) baselineModel(v *team.View) *train.Model {
 	if model, ok := v.Self.Model.(*train.Model); ok && (model.Card().Kind == train.Auto || !model.FittedOn(e.Table)) {
 		return model
 	}
@@ -169,7 +169,7 @@ func (e *Examiner) baselineModel(v *team.View) *train.Model {
 }
 
 // baseline returns the baseline model's out-of-fold vote on each table row, keyed by row index.
-func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Ballot, error) {
+func (e *Evaluator) baseline(ctx context.Context, v *team.View) (map[int]vote.Ballot, error) {
 	unseen, err := e.outOfFold(ctx, e.baselineModel(v))
 	votes := map[int]vote.Ballot{}
 	for k := 0; k < len(unseen.Rows) && err == nil; k++ {
@@ -184,7 +184,7 @@ func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Bal
 // outOfFold is like scikit-learn's cross_val_predict on this node's table; a nil model means train.Auto. Each row is
 // predicted twice: as it is (Answers), and replaced by the mean of its cluster (Blurred). The result is cached, since
 // refitting is slow.
-func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.OutOfFold, error) {
+func (e *Evaluator) outOfFold(ctx context.Context, model *train.Model) (train.OutOfFold, error) {
 	e.fitting.Lock()
 	defer e.fitting.Unlock()
 	if unseen, ok := e.refits[model]; ok {
@@ -202,7 +202,7 @@ func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.Out
 }
 
 // ownBallot converts an out-of-fold prediction into this node's vote, mapping the table's labels to the team's.
-func (e *Examiner) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, err error) {
+func (e *Evaluator) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, err error) {
 	if v.Self.Number != nil {
 		own, err = vote.NewNumber(p.Number, v.Self.Number.Most)
 	} else {
@@ -218,14 +218,14 @@ func (e *Examiner) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, er
 	return own, err
 }
 
-func (e *Examiner) tableRows(v *team.View, inTable []int) question.Rows {
+func (e *Evaluator) tableRows(v *team.View, inTable []int) question.Rows {
 	row := func(k int) ml.Row { return e.Table.Cells(inTable[k]) }
 	return e.asQuestions(v, e.Table.Columns, e.Table.Constant, len(inTable), row)
 }
 
 // asQuestions returns n rows in the form in which a user would send them: with the constant columns added, and with the
 // current column names of this node's model.
-func (e *Examiner) asQuestions(v *team.View, columns, constant []ml.Column, n int, row func(int) ml.Row) question.Rows {
+func (e *Evaluator) asQuestions(v *team.View, columns, constant []ml.Column, n int, row func(int) ml.Row) question.Rows {
 	names := ml.Names(slices.Concat(columns, constant))
 	for j, name := range names {
 		if !v.Self.Names.Has(name) && len(e.initialCard.Columns) == len(v.Self.Columns) && e.initialCard.Find(name) >= 0 {

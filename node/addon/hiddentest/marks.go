@@ -134,7 +134,7 @@ type result struct {
 	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
 	Table   string `json:"table,omitempty"`   // digest of the table that was handed out
 
-	Latest sitting `json:"latest,omitzero"` // the last time the model was asked; may be newer than Figure: see outlastsEdit
+	Latest scoringRun `json:"latest,omitzero"` // the last time the model was asked; may be newer than Figure: see outlastsEdit
 
 	// These fields let a member go back to an earlier model without raising Tries. Added in 0.7.0.
 	Earlier []uint64 `json:"earlier_answers,omitempty"` // earlier values of Answers
@@ -154,7 +154,7 @@ type result struct {
 }
 
 // A sitting identifies one run of a model on the test: what the model was asked, and what it answered.
-type sitting struct {
+type scoringRun struct {
 	Test    uint64 `json:"test"`    // hash of the questions, their answers and the handed-out table
 	Model   uint32 `json:"model"`   // the member's Version
 	Answers uint64 `json:"answers"` // hash of the predictions
@@ -180,7 +180,7 @@ func readResults(path string) (results, error) {
 
 // recordResult puts r on the leaderboard. m's previous score stays in three cases: m did not answer; the previous score came
 // from m's node, and r only from the local copy of its model; or m's model is unchanged and outlastsEdit holds.
-func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered bool) {
+func (k *keeper) recordResult(m *team.Member, r result, predicted predictionSet, hasAnswered bool) {
 	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
 	if !isKnown && len(k.results) >= maxResults || !k.team.Knows(m.ID) {
@@ -189,7 +189,7 @@ func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered 
 	r.Model, r.Tries = m.Kind, old.Tries
 	r.Version, r.Order, r.Card = k.test.version, k.test.order, hashCard(0, m)
 	r.Table, r.IsMailed = k.test.table, m.IsMailed()
-	r.Latest = sitting{table.Hash(r.Version+r.Order, r.Table), m.Version, r.Answers}
+	r.Latest = scoringRun{table.Hash(r.Version+r.Order, r.Table), m.Version, r.Answers}
 	if old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy) {
 		old.NotNow = r.Reason
 		r = old
@@ -197,7 +197,7 @@ func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered 
 		old.NotNow, old.Latest = "", r.Latest
 		r = old
 	} else if hasAnswered {
-		k.saveVotes(k.test.paperFile(m.ID), said)
+		k.saveVotes(k.test.predictionFile(m.ID), predicted)
 		r.Asked = k.test.version
 		r.Earlier = earlierAnswers(old, r)
 		if k.isNewTry(old, r) && !slices.Contains(r.Earlier, r.Answers) {

@@ -168,10 +168,10 @@ func (k *keeper) isDue(v *team.View, m *team.Member) bool {
 func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	by, whyNot := k.answerer(v, m)
 	now, r := reply{modelID: modelOf(by)}, result{Reason: whyNot}
-	var said paper
+	var predicted predictionSet
 	var err error
 	if whyNot == "" {
-		now.Predictions, said, r, err = k.ask(ctx, v, by)
+		now.Predictions, predicted, r, err = k.ask(ctx, v, by)
 	}
 	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // failed, or m changed meanwhile
 		now.Predictions, r = nil, result{Reason: "it has not answered yet"}
@@ -187,7 +187,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	k.mu.Lock()
 	k.replies[m.ID] = now
 	delete(k.busy, m.ID)
-	k.recordResult(m, r, said, now.Predictions != nil)
+	k.recordResult(m, r, predicted, now.Predictions != nil)
 	k.mu.Unlock()
 	k.team.Update(func(f *team.Facts) {
 		if now.Predictions != nil {
@@ -207,18 +207,18 @@ func (k *keeper) forgetFailure(id identity.ID) {
 }
 
 // ask sends the test's rows to m and scores its predictions.
-func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, said paper, r result, err error) {
+func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, predicted predictionSet, r result, err error) {
 	given := k.test.asked.For(m.Card.Card, m.Names)
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
 	if predictions, err = collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits); err != nil {
-		return nil, said, r, err
+		return nil, predicted, r, err
 	}
 	ballots, err := m.Ballots(given, predictions)
 	if err != nil {
-		return nil, said, r, err
+		return nil, predicted, r, err
 	}
-	said = k.test.paperOf(v, ballots)
-	r = k.test.score(v, m, ballots, said)
+	predicted = k.test.predictionSetOf(v, ballots)
+	r = k.test.score(v, m, ballots, predicted)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
 	r.ByCopy = m.Copy != nil
 	if !m.IsPictures() {
@@ -227,8 +227,8 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them
 		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
-	said.Answers, said.Submission = r.Answers, k.test.submissionOf(m, predictions, ballots)
-	return predictions, said, r, nil
+	predicted.Answers, predicted.Submission = r.Answers, k.test.submissionOf(m, predictions, ballots)
+	return predictions, predicted, r, nil
 }
 
 // keyOf hashes the test's questions, in order, and m's card. Saved votes with the same key can be used without reordering.

@@ -148,11 +148,11 @@ func (k *keeper) updateReferences(ctx context.Context) {
 }
 
 func (k *keeper) measureReferences(v *team.View, counted results) (r references) {
-	papers := map[identity.ID]paper{}
+	predictionSets := map[identity.ID]predictionSet{}
 	for _, id := range slices.Sorted(maps.Keys(counted))[:min(len(counted), session.MaxSessions)] { // bounds the memory
-		var p paper
-		if collect.Load(k.team.Folder, k.test.paperFile(id), &p) && k.test.canGrade(p) {
-			papers[id] = p
+		var p predictionSet
+		if collect.Load(k.team.Folder, k.test.predictionFile(id), &p) && k.test.canGrade(p) {
+			predictionSets[id] = p
 		}
 	}
 	isFinite := func(figure float64) bool { return figure < math.Inf(1) }
@@ -160,14 +160,14 @@ func (k *keeper) measureReferences(v *team.View, counted results) (r references)
 	if k.test.IsHidden { // members have the training rows anyway, so use the unredacted card, with the exact median
 		card = v.Self.Model.Card()
 	}
-	answer := k.test.fixedAnswer(card, papers[v.Self.ID])
+	answer := k.test.fixedAnswer(card, predictionSets[v.Self.ID])
 	if figure := k.test.gradeFixed(v, answer); isFinite(figure) {
 		r.Answer, r.Always = answer, figure
 	}
-	if len(papers) < 2 {
+	if len(predictionSets) < 2 {
 		return r
 	}
-	if figure, members := k.test.together(v.Self, papers); len(members) > 1 && isFinite(figure) {
+	if figure, members := k.test.together(v.Self, predictionSets); len(members) > 1 && isFinite(figure) {
 		r.Together, r.Members = figure, members
 	}
 	return r

@@ -16,11 +16,11 @@ import (
 	"caucus/node/vote"
 )
 
-// A paper is one model's answer sheet for a test. It is saved so that the member can be rescored, even while offline, when
+// A predictionSet holds one model's predictions on a test. It is saved so that the member can be rescored, even while offline, when
 // the test's owner corrects the right answers.
-type paper struct {
+type predictionSet struct {
 	Answers uint64            // hash of the predictions; equals result.Answers of the matching result
-	Said    map[uint64]string // predicted number or label, keyed by row id; empty for no answer
+	Said    map[uint64]string // predicted number or label, keyed by row id; empty for no answer. gob stores the name
 	Labels  []string          // this node's class labels at scoring time, to detect later renaming
 	Right   map[uint64]string // the right answers when the model answered, keyed by row id
 	Asked   map[uint64]uint64 // hash of the cells that the model was asked about, keyed by row id
@@ -28,10 +28,10 @@ type paper struct {
 	Submission submission
 }
 
-// paperOf turns a model's votes into its answer sheet. Every row is scored, so that skipping hard rows gains nothing: an
+// predictionSetOf turns a model's votes into a predictionSet. Every row is scored, so that skipping hard rows gains nothing: an
 // abstention counts as a wrong label or, in a regression, as predicting the median of this node's training targets.
-func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
-	p := paper{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
+func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSet {
+	p := predictionSet{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
 	for i, id := range distinct(t.ids) {
 		p.Right[id], p.Asked[id] = t.answers[i], t.hashes[i]
 		switch b := ballots[i]; {
@@ -51,7 +51,7 @@ func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
 }
 
 // score computes m's result. A model gets no figure if it answered no row or was trained on rows of the test.
-func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said paper) (r result) {
+func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, predicted predictionSet) (r result) {
 	voted, learnt := 0, 0
 	for _, b := range ballots {
 		if b.Abstain == "" {
@@ -65,7 +65,7 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said p
 	if m.Format < 6 { // before 0.6.0, a node also reports chance duplicates as rows it was trained on, so tolerate more
 		maxLearnt = len(ballots) / 2
 	}
-	r.Figure = t.grade(said)
+	r.Figure = t.grade(predicted)
 	switch {
 	case voted == 0 || math.IsInf(r.Figure, 0):
 		r.Figure, r.Reason = 0, "it has no answer to any row"
@@ -93,14 +93,14 @@ func isTooGood(m *team.Member, figure float64, rows int) bool {
 }
 
 // grade returns the accuracy of the predictions in p or, for a regression, their mean absolute error.
-func (t *Test) grade(p paper) (figure float64) {
+func (t *Test) grade(p predictionSet) (figure float64) {
 	for i, id := range distinct(t.ids) {
-		said := p.Said[id]
+		predicted := p.Said[id]
 		if t.isNumber {
-			number, _ := strconv.ParseFloat(said, 64)
+			number, _ := strconv.ParseFloat(predicted, 64)
 			right, _ := ml.ReadNumber(t.answers[i])
 			figure += math.Abs(number - right)
-		} else if t.isSameClass(said, t.answers[i]) {
+		} else if t.isSameClass(predicted, t.answers[i]) {
 			figure++
 		}
 	}
@@ -117,7 +117,7 @@ func (t *Test) isSameClass(a, b string) bool {
 	return i == j
 }
 
-func (t *Test) paperFile(id identity.ID) string {
+func (t *Test) predictionFile(id identity.ID) string {
 	return filepath.Join(Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.board, ".json"), id))
 }
 
@@ -129,8 +129,8 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 	if r.IsOutdated = r.Version != k.test.version && r.Reason == ""; !r.IsOutdated {
 		return r
 	}
-	var p paper
-	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
+	var p predictionSet
+	if !collect.Load(k.team.Folder, k.test.predictionFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
 		return r
 	}
 	hadOtherAnswers := k.test.isRecoded(p, r.Figure)
@@ -149,8 +149,8 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 // hadOtherCells reports whether r is from before a correction of the test's features. Members who are online are asked again
 // after such a correction, so r cannot be compared with theirs. If the handed-out table has changed too, nobody is asked again.
 func (k *keeper) hadOtherCells(id identity.ID, r result) bool {
-	var p paper
-	if r.Order == k.test.order || r.Table != k.test.table || !collect.Load(k.team.Folder, k.test.paperFile(id), &p) {
+	var p predictionSet
+	if r.Order == k.test.order || r.Table != k.test.table || !collect.Load(k.team.Folder, k.test.predictionFile(id), &p) {
 		return false
 	}
 	for i, row := range distinct(k.test.ids) {
@@ -166,7 +166,7 @@ const minRecoded = 3
 
 // isRecoded reports whether the target seems to have a new meaning since p was saved: most numbers have changed, or most
 // labels of some class. A number counts only if it has moved by more than the model's MAE (figure), so rounding is no change.
-func (t *Test) isRecoded(p paper, figure float64) bool {
+func (t *Test) isRecoded(p predictionSet, figure float64) bool {
 	rows, changed := map[string]int{}, map[string]int{} // by former class; a regression has only ""
 	for i, id := range distinct(t.ids) {
 		class, ok := p.Right[id]
@@ -195,13 +195,13 @@ func (t *Test) isRecoded(p paper, figure float64) bool {
 
 // canGrade reports whether the saved predictions p cover every row of the test, and use no label that has since been
 // renamed.
-func (t *Test) canGrade(p paper) bool {
+func (t *Test) canGrade(p predictionSet) bool {
 	isRenamed := map[string]bool{}
 	for _, label := range p.Labels {
 		isRenamed[label] = ml.MatchLabel(t.labels, label) < 0
 	}
 	return !slices.ContainsFunc(distinct(t.ids), func(id uint64) bool {
-		said, ok := p.Said[id]
-		return !ok || isRenamed[said]
+		predicted, ok := p.Said[id]
+		return !ok || isRenamed[predicted]
 	})
 }

@@ -36,11 +36,11 @@ func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots
 
 // together returns the out-of-fold score of the papers' joint answer, and the members whose votes are in it. self is the
 // test's owner, who need not have a paper.
-func (t *Test) together(self *team.Member, papers map[identity.ID]paper) (figure float64, members []identity.ID) {
-	v, ids := t.viewOf(self, papers), distinct(t.ids)
+func (t *Test) together(self *team.Member, predictionSets map[identity.ID]predictionSet) (figure float64, members []identity.ID) {
+	v, ids := t.viewOf(self, predictionSets), distinct(t.ids)
 	rows := t.rowsFor(v)
 	for j, m := range v.Voters {
-		saved := papers[m.ID].Submission.Predictions
+		saved := predictionSets[m.ID].Submission.Predictions
 		if saved == nil {
 			continue
 		}
@@ -57,13 +57,13 @@ func (t *Test) together(self *team.Member, papers map[identity.ID]paper) (figure
 		}
 		members = append(members, m.ID)
 	}
-	return t.grade(t.paperOf(v, validation.OutOfFold(v, rows))), members
+	return t.grade(t.predictionSetOf(v, validation.OutOfFold(v, rows))), members
 }
 
 // viewOf rebuilds a team from the cards in the papers, as if all its members were online. Its models must not be asked.
-func (t *Test) viewOf(self *team.Member, papers map[identity.ID]paper) *team.View {
+func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predictionSet) *team.View {
 	cards := map[identity.ID]team.Card{self.ID: self.Card}
-	for id, p := range papers {
+	for id, p := range predictionSets {
 		var card team.Card
 		if json.Unmarshal(p.Submission.Card, &card) == nil {
 			cards[id] = card
@@ -112,7 +112,7 @@ func (t *Test) SetFolds(rows []validation.Row) {
 // fixedAnswer returns the answer of the constant baseline, or "": the most common label, or the median, of the training rows
 // of the test's owner. Members already know that from the owner's card, while the test's own most common answer would be a
 // leak. If the card does not have it, it is taken from the predictions of the owner's model (own).
-func (t *Test) fixedAnswer(card ml.Card, own paper) (answer string) {
+func (t *Test) fixedAnswer(card ml.Card, own predictionSet) (answer string) {
 	switch {
 	case t.isNumber && card.Number.Min != card.Number.Max:
 		return ml.Number(card.Number.Typical).String()
@@ -121,14 +121,14 @@ func (t *Test) fixedAnswer(card ml.Card, own paper) (answer string) {
 	}
 	var numbers []float64
 	counts := map[string]int{}
-	for _, said := range slices.Sorted(maps.Values(own.Said)) {
-		if number, ok := ml.ReadNumber(said); ok && t.isNumber {
+	for _, predicted := range slices.Sorted(maps.Values(own.Said)) {
+		if number, ok := ml.ReadNumber(predicted); ok && t.isNumber {
 			numbers = append(numbers, number)
-		} else if said != "" {
-			counts[said]++
+		} else if predicted != "" {
+			counts[predicted]++
 		}
-		if counts[said] > counts[answer] {
-			answer = said
+		if counts[predicted] > counts[answer] {
+			answer = predicted
 		}
 	}
 	if numbers == nil {
@@ -146,5 +146,5 @@ func (t *Test) gradeFixed(v *team.View, answer string) float64 {
 	} else if b.Label < 0 {
 		return math.NaN()
 	}
-	return t.grade(t.paperOf(v, slices.Repeat([]vote.Ballot{b}, t.Len())))
+	return t.grade(t.predictionSetOf(v, slices.Repeat([]vote.Ballot{b}, t.Len())))
 }

@@ -40,7 +40,7 @@ func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) erro
 		gap[len(asked)/2%len(gap)] = ml.Value{}
 		asked = append(asked, rows[i], gap)
 	}
-	said, err := m.Predict(ctx, asked)
+	originals, err := m.Predict(ctx, asked)
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) erro
 	if err != nil {
 		return err
 	}
-	if n := countMismatches(said, copies); float64(n) > maxMismatch*float64(len(asked)) {
+	if n := countMismatches(originals, copies); float64(n) > maxMismatch*float64(len(asked)) {
 		return fmt.Errorf("its copy would say something else for %d of %d rows", n, len(asked))
 	}
 	return nil

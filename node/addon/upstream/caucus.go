@@ -53,11 +53,11 @@ func (c caucus) ask(ctx context.Context, base endpoint, b batch) ([]any, error) 
 		if label == "" {
 			continue // the node abstained on this row
 		}
-		said := map[string]any{"label": label}
+		reply := map[string]any{"label": label}
 		if len(probabilities) == len(b.rows) { // probabilities are absent if some members gave only labels
-			said["probabilities"] = probabilities[i]
+			reply["probabilities"] = probabilities[i]
 		}
-		predictions[i] = said
+		predictions[i] = reply
 	}
 	return predictions, nil
 }

@@ -194,11 +194,11 @@ func (s *Server) askOne(ctx context.Context, f *candidate, row ml.Row) (answer, 
 
 func (s *Server) sendOne(ctx context.Context, f *candidate, b batch) (answer, error) {
 	s.Add(1)
-	said, err := f.ask(ctx, s.base, b)
+	replies, err := f.ask(ctx, s.base, b)
 	if err != nil {
 		return answer{}, err
 	}
-	return parseAnswer(said[0], s.cardOf(f))
+	return parseAnswer(replies[0], s.cardOf(f))
 }
 
 // withForm returns variants of the formats that send cells in another form. asText applies only where mayBeText.

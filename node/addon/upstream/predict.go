@@ -89,7 +89,7 @@ func abstain(answers []ml.Prediction, err error) {
 // bad rows, using at most *budget extra requests. An error means that the server is unreachable or crashed.
 func (s *Server) ask(ctx context.Context, f *candidate, b batch, answers []ml.Prediction, budget *int) error {
 	s.Add(len(b.rows))
-	said, err := f.ask(ctx, s.base, b)
+	replies, err := f.ask(ctx, s.base, b)
 	no := asRefusal(err)
 	if half := len(b.rows) / 2; no != nil && no.kind > noRoute && !no.busy && half > 0 && *budget > 1 {
 		*budget -= 2
@@ -114,8 +114,8 @@ func (s *Server) ask(ctx context.Context, f *candidate, b batch, answers []ml.Pr
 	}
 	card := s.Card()
 	labelOnly := !card.TakesFile() && f.scoresContradict(card.Labels)
-	for i := range said {
-		a, err := parseAnswer(said[i], card)
+	for i := range replies {
+		a, err := parseAnswer(replies[i], card)
 		if err != nil {
 			answers[i].Abstain = err.Error()
 			continue

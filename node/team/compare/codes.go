@@ -13,7 +13,7 @@ import (
 // Codes finds voters that seem to use other names for this node's classes, such as 1/2 for 0/1: their rows resemble this
 // node's, and their label set differs but has the same size. known[j] has voter j's labels as indexes into labels; voter 0
 // is this node. With more than two label sets, the members simply know different classes, and Codes finds nothing.
-func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doubt Doubt) {
+func Codes(set weight.ValidationSet, labels []string, known [][]int) (voters []int, doubt Doubt) {
 	own, other := slices.Sorted(slices.Values(known[0])), []int(nil)
 	for j, its := range known {
 		its = slices.Sorted(slices.Values(its))
@@ -26,7 +26,7 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		voters, other = append(voters, j), its
 	}
 	near, lacking := 0.0, 0.0 // lacking counts the rows whose label these voters lack; near, those like the voters' data
-	for _, row := range exam {
+	for _, row := range set {
 		if slices.Contains(other, row.Label) {
 			continue
 		}

@@ -29,8 +29,8 @@ type Doubt struct {
 const minFactor = 1.5
 
 // familiarRows returns the evaluation rows that a voter answered and that resemble its training data.
-func familiarRows(exam weight.Exam, voter int) weight.Exam {
-	return slices.DeleteFunc(slices.Clone(exam), func(row weight.Row) bool {
+func familiarRows(set weight.ValidationSet, voter int) weight.ValidationSet {
+	return slices.DeleteFunc(slices.Clone(set), func(row weight.Row) bool {
 		return row.Votes[voter].Abstain != "" || row.Density[voter] < minDensity
 	})
 }
@@ -46,10 +46,10 @@ func fitsBetter(before, after []float64, zScore float64) bool {
 
 // Numbers checks whether a voter's numbers correlate with the true ones, but on another scale. That only causes a warning,
 // since valid tables can also differ in this way.
-func Numbers(exam weight.Exam, voter int, target string) Doubt {
-	exam = familiarRows(exam, voter)
+func Numbers(set weight.ValidationSet, voter int, target string) Doubt {
+	set = familiarRows(set, voter)
 	var predicted, truth, before, after []float64
-	for _, row := range exam {
+	for _, row := range set {
 		predicted, truth = append(predicted, row.Votes[voter].Number), append(truth, row.Number)
 	}
 	times := floats.Sum(predicted) / floats.Sum(truth)
@@ -57,7 +57,7 @@ func Numbers(exam weight.Exam, voter int, target string) Doubt {
 		before = append(before, math.Abs(x-truth[k]))
 		after = append(after, math.Abs(x/times-truth[k]))
 	}
-	zScore := stat.Correlation(predicted, truth, nil) * math.Sqrt(float64(len(exam)))
+	zScore := stat.Correlation(predicted, truth, nil) * math.Sqrt(float64(len(set)))
 	if !(times > 0) || math.Abs(math.Log(times)) < math.Log(minFactor) || !fitsBetter(before, after, zScore) {
 		return Doubt{}
 	}
@@ -70,17 +70,17 @@ func Numbers(exam weight.Exam, voter int, target string) Doubt {
 }
 
 // Labels checks whether a voter's labels are swapped: whether a permutation of them fits the true labels clearly better.
-func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
-	exam = slices.DeleteFunc(familiarRows(exam, voter), func(row weight.Row) bool { return !slices.Contains(known, row.Label) })
-	pairs := pairLabels(exam, voter)
+func Labels(set weight.ValidationSet, voter int, labels []string, known []int) Doubt {
+	set = slices.DeleteFunc(familiarRows(set, voter), func(row weight.Row) bool { return !slices.Contains(known, row.Label) })
+	pairs := pairLabels(set, voter)
 	var before, after []float64
-	for _, row := range exam {
+	for _, row := range set {
 		predicted := row.Votes[voter].Label
 		before = append(before, zeroOneLoss(predicted == row.Label))
 		after = append(after, zeroOneLoss(slices.Contains(pairs, pair{predicted, row.Label})))
 	}
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool { return p.predicted == p.truth })
-	if !isSwap(pairs) || !fitsBetter(before, after, pairsZScore(exam, voter, pairs)) {
+	if !isSwap(pairs) || !fitsBetter(before, after, pairsZScore(set, voter, pairs)) {
 		return Doubt{}
 	}
 	return swapDoubt(labels, pairs)
@@ -119,9 +119,9 @@ func zeroOneLoss(isRight bool) float64 {
 
 // pairsZScore tests whether the given (predicted, true) pairs occur more often than by chance, and returns the z-score. It
 // uses only the rows whose prediction appears in a pair, so that a constant prediction does not look like swapped labels.
-func pairsZScore(exam weight.Exam, voter int, pairs []pair) float64 {
+func pairsZScore(set weight.ValidationSet, voter int, pairs []pair) float64 {
 	predicted, truth, n, hits := map[int]float64{}, map[int]float64{}, 0.0, 0.0
-	for _, row := range exam {
+	for _, row := range set {
 		got := pair{row.Votes[voter].Label, row.Label}
 		if slices.ContainsFunc(pairs, func(p pair) bool { return p.predicted == got.predicted }) {
 			predicted[got.predicted]++
@@ -143,9 +143,9 @@ func pairsZScore(exam weight.Exam, voter int, pairs []pair) float64 {
 type pair struct{ predicted, truth int }
 
 // pairLabels greedily matches a voter's predicted labels one-to-one with true labels, the most frequent pair first.
-func pairLabels(exam weight.Exam, voter int) (pairs []pair) {
+func pairLabels(set weight.ValidationSet, voter int) (pairs []pair) {
 	counts := map[pair]int{}
-	for _, row := range exam {
+	for _, row := range set {
 		counts[pair{row.Votes[voter].Label, row.Label}]++
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(counts), func(a, b pair) int {

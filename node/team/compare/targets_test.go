@@ -11,17 +11,17 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// examOf has 60 rows, on which the second voter is right in 9 of 10 and then says what its file calls that label.
-func examOf(near float64, calls ...int) (exam weight.Exam) {
+// validationSetOf has 60 rows, on which the second voter is right in 9 of 10 and then says what its file calls that label.
+func validationSetOf(near float64, calls ...int) (set weight.ValidationSet) {
 	for k := range 60 {
 		label := k % len(calls)
 		meant := label
 		if k%10 == 9 {
 			meant = (label + 1) % len(calls)
 		}
-		exam = append(exam, weight.Row{Label: label, Votes: []vote.Ballot{{}, {Label: calls[meant]}}, Density: []float64{1, near}})
+		set = append(set, weight.Row{Label: label, Votes: []vote.Ballot{{}, {Label: calls[meant]}}, Density: []float64{1, near}})
 	}
-	return exam
+	return set
 }
 
 func check(t *testing.T, name string, got compare.Doubt, want string) {
@@ -34,18 +34,18 @@ func check(t *testing.T, name string, got compare.Doubt, want string) {
 func TestMixedUpLabels(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		exam weight.Exam
+		set  weight.ValidationSet
 		want string
 	}{
-		{"sound", examOf(1, 0, 1), ""},
-		{"swapped", examOf(1, 1, 0), "says b where your rows have a, and a where they have b."},
-		{"two of three swapped", examOf(1, 0, 2, 1), "says b where your rows have c, and c where they have b."},
-		{"it has no such rows", examOf(0.1, 1, 0), ""},
-		{"it always says the same", examOf(1, 1, 1), ""},
-		{"it mostly knows other labels", examOf(1, 2, 3), ""},
-		{"too few rows", examOf(1, 1, 0)[:8], ""},
+		{"sound", validationSetOf(1, 0, 1), ""},
+		{"swapped", validationSetOf(1, 1, 0), "says b where your rows have a, and a where they have b."},
+		{"two of three swapped", validationSetOf(1, 0, 2, 1), "says b where your rows have c, and c where they have b."},
+		{"it has no such rows", validationSetOf(0.1, 1, 0), ""},
+		{"it always says the same", validationSetOf(1, 1, 1), ""},
+		{"it mostly knows other labels", validationSetOf(1, 2, 3), ""},
+		{"too few rows", validationSetOf(1, 1, 0)[:8], ""},
 	} {
-		check(t, c.name, compare.Labels(c.exam, 1, []string{"a", "b", "c", "d"}, []int{0, 1, 2, 3}), c.want)
+		check(t, c.name, compare.Labels(c.set, 1, []string{"a", "b", "c", "d"}, []int{0, 1, 2, 3}), c.want)
 	}
 }
 
@@ -63,7 +63,7 @@ func TestOtherCodes(t *testing.T) {
 		{"two labels each", 1, [][]int{{0, 1}, {1, 2}, {0, 2}}, ""},
 		{"one label each", 1, [][]int{{0}, {1}}, ""},
 	} {
-		voters, doubt := compare.Codes(examOf(c.near, 1, 2), []string{"0", "1", "2"}, c.known)
+		voters, doubt := compare.Codes(validationSetOf(c.near, 1, 2), []string{"0", "1", "2"}, c.known)
 		check(t, c.name, doubt, c.want)
 		if doubt.Swapped || doubt.OtherCodes != (fmt.Sprint(voters) == "[1]") {
 			t.Errorf("%s: %v, %+v", c.name, voters, doubt)
@@ -83,12 +83,12 @@ func TestNumbersOnAnotherScale(t *testing.T) {
 		{"a little higher", func(x float64) float64 { return 1.2 * x }, ""},
 		{"always the same", func(float64) float64 { return 300 }, ""},
 	} {
-		var exam weight.Exam
+		var set weight.ValidationSet
 		for k := range 40 {
 			truth := 50 + float64(k)
-			exam = append(exam, weight.Row{Label: -1, Number: truth, Votes: []vote.Ballot{{}, {Number: c.says(truth)}}, Density: []float64{1, 1}})
+			set = append(set, weight.Row{Label: -1, Number: truth, Votes: []vote.Ballot{{}, {Number: c.says(truth)}}, Density: []float64{1, 1}})
 		}
-		doubt := compare.Numbers(exam, 1, "weight")
+		doubt := compare.Numbers(set, 1, "weight")
 		check(t, c.name, doubt, c.want)
 		if doubt.Swapped {
 			t.Errorf("%s: that costs its vote", c.name)

@@ -39,7 +39,7 @@ const (
 	powerPenalty   = 10
 	minProbability = 0.001
 
-	// Exam.Stack pulls its weights towards those from FitTrust, which count as much as stackPriorRows rows of evidence. The
+	// ValidationSet.Stack pulls its weights towards those from FitTrust, which count as much as stackPriorRows rows of evidence. The
 	// worst of 700 simulated teams of three on 20 public tables then has 1.05 times the error of plain stacking (1.06 with
 	// stackPriorRows = 0; 1.12 with FitTrust alone).
 	//

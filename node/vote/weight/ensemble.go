@@ -14,12 +14,12 @@ import (
 // A Formula holds the parameters for combining weighted ballots. Most are fitted on rows with known answers.
 type Formula struct {
 	Labels      int     // number of the team's labels; 0 in regression
-	Power       float64 // exponent that sharpens the mean probabilities (see Exam.FitPower); 0 turns that off
+	Power       float64 // exponent that sharpens the mean probabilities (see ValidationSet.FitPower); 0 turns that off
 	Skew        float64 // class imbalance: see [Skew]
 	Margin      float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
 	TargetRange float64 // maximum minus minimum of the training targets; 0 if unknown
 
-	SelfWeight     float64   // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
+	SelfWeight     float64   // share of the answer reserved for this node's vote: see ValidationSet.FitSelfWeight
 	Spread         ml.Spread // margin of error on this node's rows
 	FromGroupMeans bool      // SelfWeight and Spread were fitted on cluster means of the training rows, not on real rows
 	ForMe          bool      // --for me: keep SelfWeight even on a foreign row, or if the team favours a label unknown here

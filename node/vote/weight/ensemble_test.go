@@ -50,7 +50,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
+func TestAfterValidationOnMeansANumberStaysWithinReach(t *testing.T) {
 	for _, c := range []struct {
 		name               string
 		blurred            bool

@@ -14,7 +14,7 @@ func Example() {
 	bo := vote.Ballot{Label: 1, Probabilities: []float64{0.1, 0.9}}
 	cy := vote.Ballot{Label: 0, Probabilities: []float64{0.6, 0.4}, MissingShare: 0.5} // the row lacks half of what cy needs
 
-	// 1. Weigh each vote: similarity x trust x coverage. Space.Locate finds the similarity, and Exam.FitTrust the trust.
+	// 1. Weigh each vote: similarity x trust x coverage. Space.Locate finds the similarity, and ValidationSet.FitTrust the trust.
 	ballots := []vote.Ballot{
 		weight.Weigh(api.Auto, ana, weight.Factors{Similarity: 0.3, Trust: 1, OwnRowScore: 1}),
 		weight.Weigh(api.Auto, bo, weight.Factors{Similarity: 0.5, Trust: 1.2}),
@@ -26,7 +26,7 @@ func Example() {
 	team := f.Ensemble(ballots)
 	fmt.Printf("for anyone: weights %.2f, yes %.2f\n", team.Weights, team.Shares[1])
 
-	// 3. The row resembles ana's data, so the self weight (see Exam.FitSelfWeight) reserves half of the answer for ana.
+	// 3. The row resembles ana's data, so the self weight (see ValidationSet.FitSelfWeight) reserves half of the answer for ana.
 	own := f.Personalize(ballots, team)
 	fmt.Printf("for ana: weights %.2f, yes %.2f\n", own.Weights, own.Shares[1])
 

@@ -10,8 +10,8 @@ import (
 // Fading says how the self weight falls on rows unlike this node's training rows, which may be somebody else's. The zero
 // value is the rule for classification.
 type Fading struct {
-	OutlierDensity float64 `json:"outlier_density,omitempty"` // replaces minOwnDensity unless 0: see Exam.OutlierDensity
-	ShiftShare     float64 `json:"shift_share,omitempty"`     // the share of the self weight that Exam.RaiseForShift added
+	OutlierDensity float64 `json:"outlier_density,omitempty"` // replaces minOwnDensity unless 0: see ValidationSet.OutlierDensity
+	ShiftShare     float64 `json:"shift_share,omitempty"`     // the share of the self weight that ValidationSet.RaiseForShift added
 }
 
 // OwnRowScore returns how much a row resembles this node's training rows, from 0 to 1. It scales the whole self weight.
@@ -25,7 +25,7 @@ func (l Location) Foreignness() float64 { return max(0, 1-l.OwnDensity) }
 
 // OutlierDensity returns the density below which a row is unlikely to be this node's: the outlierShare quantile of its own
 // training rows (e), but at most minOwnDensity.
-func (e Exam) OutlierDensity() float64 {
+func (e ValidationSet) OutlierDensity() float64 {
 	if len(e) == 0 {
 		return minOwnDensity
 	}
@@ -36,14 +36,14 @@ func (e Exam) OutlierDensity() float64 {
 // RaiseForShift corrects a self weight that was fitted on cluster means. Means show whether teammates predict too high or
 // too low, but hide how they err within a cluster, and they err more the more their features differ from this node's. So
 // the share covariateShift of the team's part goes to this node. shiftShare is the added share of the raised weight.
-func (e Exam) RaiseForShift(fitted float64) (raised, shiftShare float64) {
+func (e ValidationSet) RaiseForShift(fitted float64) (raised, shiftShare float64) {
 	added := e.covariateShift() * (1 - fitted)
 	return fitted + added, added / max(fitted+added, tiny)
 }
 
 // covariateShift measures how much this node's rows (e) keep to themselves, from 0 to 1. It is 1 - 1/density: 0.5 if this
 // node has twice its usual share of the rows near its own. It is 0 if the rows look like everyone else's (see alikeUpTo).
-func (e Exam) covariateShift() float64 {
+func (e ValidationSet) covariateShift() float64 {
 	excess := e.ownDensities()
 	for k := range excess {
 		excess[k]--
@@ -54,7 +54,7 @@ func (e Exam) covariateShift() float64 {
 	return 1 - 1/(1+stat.Mean(excess, nil))
 }
 
-func (e Exam) ownDensities() []float64 {
+func (e ValidationSet) ownDensities() []float64 {
 	densities := make([]float64, len(e))
 	for k, row := range e {
 		densities[k] = row.Density[0]

@@ -8,26 +8,26 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// examWithDensities returns 100 rows, near which this node has the given densities in turn.
-func examWithDensities(densities ...float64) (exam weight.Exam) {
+// setWithDensities returns 100 rows, near which this node has the given densities in turn.
+func setWithDensities(densities ...float64) (set weight.ValidationSet) {
 	for k := range 100 {
-		exam = append(exam, weight.Row{Label: -1, Density: []float64{densities[k%len(densities)]}})
+		set = append(set, weight.Row{Label: -1, Density: []float64{densities[k%len(densities)]}})
 	}
-	return exam
+	return set
 }
 
 func TestCovariateShiftRaisesTheSelfWeightOnOwnRows(t *testing.T) {
 	for _, c := range []struct {
 		name       string
-		training   weight.Exam
+		training   weight.ValidationSet
 		rowDensity float64
 		forMe      bool
 		want       float64
 	}{
-		{"alike rows", examWithDensities(0.5, 1.55), 1, false, 0.2},
-		{"twice the usual share", examWithDensities(1, 3), 2, false, 0.6},
-		{"a row that may be a teammate's", examWithDensities(1, 3), 0.5, false, 0.4},
-		{"the same row with --for me", examWithDensities(1, 3), 0.5, true, 0.6},
+		{"alike rows", setWithDensities(0.5, 1.55), 1, false, 0.2},
+		{"twice the usual share", setWithDensities(1, 3), 2, false, 0.6},
+		{"a row that may be a teammate's", setWithDensities(1, 3), 0.5, false, 0.4},
+		{"the same row with --for me", setWithDensities(1, 3), 0.5, true, 0.6},
 	} {
 		f, row := weight.Formula{ForMe: c.forMe}, weight.Location{OwnDensity: c.rowDensity}
 		f.SelfWeight, f.ShiftShare = c.training.RaiseForShift(0.2)
@@ -40,7 +40,7 @@ func TestCovariateShiftRaisesTheSelfWeightOnOwnRows(t *testing.T) {
 
 func TestAnOwnerOfOutliersKeepsItsSelfWeightOnThem(t *testing.T) {
 	outlier := weight.Location{OwnDensity: 0.003}
-	for want, training := range map[float64]weight.Exam{0.1: examWithDensities(1, 2), 1: examWithDensities(1, 2, 0.002)} {
+	for want, training := range map[float64]weight.ValidationSet{0.1: setWithDensities(1, 2), 1: setWithDensities(1, 2, 0.002)} {
 		fading := weight.Fading{OutlierDensity: training.OutlierDensity()}
 		if got := fading.OwnRowScore(outlier); math.Abs(got-want) > 1e-9 {
 			t.Errorf("got %v, want %v", got, want)

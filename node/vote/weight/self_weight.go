@@ -23,7 +23,7 @@ func (r Row) residuals(shares []float64, number float64) []float64 {
 // FitSelfWeight returns how far to move the team's answers towards this node's votes, from 0 to 1. Least squares give an
 // estimate and its variance, which posteriorMean combines with a prior (see priorZero). So the fewer rows there are, the less
 // the estimate counts.
-func (e Exam) FitSelfWeight(team []vote.Result) float64 {
+func (e ValidationSet) FitSelfWeight(team []vote.Result) float64 {
 	residuals, directions := make([][]float64, len(e)), make([][]float64, len(e))
 	gain, squares := 0.0, tiny
 	for k, row := range e {
@@ -52,7 +52,7 @@ func (e Exam) FitSelfWeight(team []vote.Result) float64 {
 
 // priorZero returns the prior probability that this node's own vote deserves no extra weight. It is higher if this node's
 // rows look like the other members' rows, as after a random split.
-func (e Exam) priorZero() float64 {
+func (e ValidationSet) priorZero() float64 {
 	if e.covariateShift() == 0 {
 		return priorZeroIfAlike
 	}
@@ -61,7 +61,7 @@ func (e Exam) priorZero() float64 {
 
 // IsShiftedFrom reports whether e's rows lie significantly further from this node's training clusters than the training rows
 // (table) do: covariate shift. Without this check, bench/joint scores 0.8 less with labelled rows and imbalanced classes.
-func (e Exam) IsShiftedFrom(table Exam) bool {
+func (e ValidationSet) IsShiftedFrom(table ValidationSet) bool {
 	usual, further := 0.0, make([]float64, len(e))
 	for _, row := range table {
 		usual += row.Density[0] / float64(len(table))
@@ -88,7 +88,7 @@ func posteriorMean(measured, variance, none float64) float64 {
 
 // Compare returns 1 if the team's answers are significantly better than this node's votes, -1 if they are worse, and
 // otherwise 0. It is a paired test of squared errors. Duplicates, or rows of one person, are summed into one sample.
-func (e Exam) Compare(team []vote.Result) int {
+func (e ValidationSet) Compare(team []vote.Result) int {
 	gains, indexOfCase := make([]float64, 0, len(e)), map[int]int{}
 	for k, row := range e {
 		own := row.residuals(row.Votes[0].Probabilities, row.Votes[0].Number)
@@ -122,7 +122,7 @@ func ZScore(values []float64) float64 {
 }
 
 // OwnAnswers returns the answers of this node's model alone.
-func (e Exam) OwnAnswers() []vote.Result {
+func (e ValidationSet) OwnAnswers() []vote.Result {
 	own := make([]vote.Result, len(e))
 	for k, row := range e {
 		own[k] = vote.Result{Label: row.Votes[0].Label, Number: row.Votes[0].Predicted()}
@@ -131,7 +131,7 @@ func (e Exam) OwnAnswers() []vote.Result {
 }
 
 // PersonalAnswers returns the team's answers as with --for me: this node's own vote gets its full extra weight on each row.
-func (e Exam) PersonalAnswers(f Formula, team []vote.Result) []vote.Result {
+func (e ValidationSet) PersonalAnswers(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {
@@ -143,7 +143,7 @@ func (e Exam) PersonalAnswers(f Formula, team []vote.Result) []vote.Result {
 }
 
 // Scores says for each answer whether its label is right (1) or not (0), or how far off its number is.
-func (e Exam) Scores(answers []vote.Result) []float64 {
+func (e ValidationSet) Scores(answers []vote.Result) []float64 {
 	scores := make([]float64, len(e))
 	for k, row := range e {
 		if row.Label < 0 {

@@ -11,7 +11,7 @@ import (
 // voters vote, and changes nothing if there are too few.
 //
 // FitTrust alone stays too close to equal weights: on 150 rows, its error is up to 1.22 times that of stacking.
-func (e Exam) Stack(trust []float64, voters []int) {
+func (e ValidationSet) Stack(trust []float64, voters []int) {
 	products, rows := e.errorProducts(voters)
 	if rows < MinRows || len(voters) < 2 {
 		return
@@ -30,7 +30,7 @@ func (e Exam) Stack(trust []float64, voters []int) {
 
 // errorProducts returns the dot product of the residuals of each pair of voters (a Gram matrix). It uses only the rows on
 // which all of them voted, and returns their number too.
-func (e Exam) errorProducts(voters []int) (products [][]float64, rows int) {
+func (e ValidationSet) errorProducts(voters []int) (products [][]float64, rows int) {
 	errors := make([][]float64, len(voters))
 	for _, row := range e {
 		if slices.ContainsFunc(voters, func(j int) bool { return row.Votes[j].Abstain != "" }) {

@@ -26,15 +26,15 @@ func TestStack(t *testing.T) {
 		{"errors whose squares overflow", 100, []float64{1e200, 1e200, 1e200}, []int{0, 1, 2}, []float64{1, 1, 1}},
 		{"nobody", 100, []float64{0, 2, 2}, nil, []float64{1, 1, 1}},
 	} {
-		random, exam := rand.New(rand.NewPCG(1, 2)), make(weight.Exam, c.rows)
-		for k := range exam {
-			exam[k].Label = -1
+		random, set := rand.New(rand.NewPCG(1, 2)), make(weight.ValidationSet, c.rows)
+		for k := range set {
+			set[k].Label = -1
 			for _, noise := range c.noise {
-				exam[k].Votes = append(exam[k].Votes, vote.Ballot{Number: noise * random.NormFloat64()})
+				set[k].Votes = append(set[k].Votes, vote.Ballot{Number: noise * random.NormFloat64()})
 			}
 		}
 		trust := []float64{1, 1, 1}
-		exam.Stack(trust, c.voters)
+		set.Stack(trust, c.voters)
 		if !slices.EqualFunc(trust, c.want, func(got, want float64) bool { return got > 0 && math.Abs(got-want) < 0.1 }) {
 			t.Errorf("%s: got %.3f, want %v", c.name, trust, c.want)
 		}

@@ -10,11 +10,11 @@
 //	            latter counts if no clusters of rows are published: [Space]
 //	credit      how well copies of its model score on the teammates' nearby rows; equal for all if nobody shares a model
 //	coverage    the share of its model's feature importance that the row has values for: [Importance]
-//	trust       fitted on rows with known answers: [Exam.FitTrust], [Exam.Stack]. It is Negligible if the member shows
+//	trust       fitted on rows with known answers: [ValidationSet.FitTrust], [ValidationSet.Stack]. It is Negligible if the member shows
 //	            leakage, swaps labels, or codes them differently (1/2 for 0/1). api.ForAnyone tolerates different codes
 //
 // The self weight is the share of the answer reserved for this node's own vote. Teammates with the same table and credible
-// out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on rows with known answers: an [Exam].
+// out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on rows with known answers: an [ValidationSet].
 // constants.go has the tuned constants, and package similarity builds the Space from model cards.
 package weight
 

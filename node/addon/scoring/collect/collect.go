@@ -51,7 +51,7 @@ func Ask(ctx context.Context, v *team.View, m *team.Member, rows []ml.Row, limit
 		size = 1 + limits.BatchCells/max(1, len(m.Columns))
 	}
 	for batch := range slices.Chunk(rows, size) {
-		predictions, err := m.InExam().Predict(ctx, batch, max(limits.Timeout, v.Timeout(len(batch))))
+		predictions, err := m.OutOfFold().Predict(ctx, batch, max(limits.Timeout, v.Timeout(len(batch))))
 		if err != nil {
 			return nil, err
 		}

@@ -119,8 +119,8 @@ const (
 )
 
 // With returns a finding of this kind, given the template's values as name-value pairs: Best.With("member", "ana").
-func (k Kind) With(namesAndValues ...any) api.ExamFinding {
-	f := api.ExamFinding{Code: k.code, Values: map[string]any{}}
+func (k Kind) With(namesAndValues ...any) api.EvaluationFinding {
+	f := api.EvaluationFinding{Code: k.code, Values: map[string]any{}}
 	for i := 0; i < len(namesAndValues); i += 2 {
 		f.Values[namesAndValues[i].(string)] = namesAndValues[i+1]
 	}
@@ -131,7 +131,7 @@ func (k Kind) With(namesAndValues ...any) api.ExamFinding {
 }
 
 // Is reports whether f is of this kind.
-func (k Kind) Is(f api.ExamFinding) bool { return f.Code == k.code }
+func (k Kind) Is(f api.EvaluationFinding) bool { return f.Code == k.code }
 
 var formats = template.FuncMap{
 	"count": count, "percent": Percent, "off": FormatError,
@@ -153,7 +153,7 @@ func Percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 
 func FormatError(x float64) string { return ml.Thousands(ml.Round(x, x/10)) }
 
 // Texts returns the text of each finding.
-func Texts(findings []api.ExamFinding) (texts []string) {
+func Texts(findings []api.EvaluationFinding) (texts []string) {
 	for _, f := range findings {
 		texts = append(texts, f.Text)
 	}
@@ -161,6 +161,6 @@ func Texts(findings []api.ExamFinding) (texts []string) {
 }
 
 // Join returns the sentences of some findings as one text.
-func Join(findings ...api.ExamFinding) string {
+func Join(findings ...api.EvaluationFinding) string {
 	return strings.TrimSpace(strings.Join(Texts(findings), " "))
 }

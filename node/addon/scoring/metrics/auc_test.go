@@ -20,18 +20,18 @@ func TestContestScores(t *testing.T) {
 		labels := []string{"no", "yes"}
 		m := metrics.New([]string{"ana"}, labels, soft)
 		random := rand.New(rand.NewPCG(1, 2))
-		var said [2][]float64 // predicted probabilities, by true label
+		var predicted [2][]float64 // predicted probabilities, by true label
 		var auc, loss float64
 		for range 1000 {
 			chance := random.Float64()
 			right, p := int(chance+random.Float64()), []float64{1 - shape(chance), shape(chance)}
 			m.Add(labels[right], []vote.Ballot{{Probabilities: p, Weight: 1}})
-			said[right] = append(said[right], p[1])
+			predicted[right] = append(predicted[right], p[1])
 			loss -= math.Log(max(p[right], 1e-15)) / 1000
 		}
-		for _, yes := range said[1] {
-			for _, no := range said[0] {
-				auc += float64(1+cmp.Compare(yes, no)) / float64(2*len(said[0])*len(said[1]))
+		for _, yes := range predicted[1] {
+			for _, no := range predicted[0] {
+				auc += float64(1+cmp.Compare(yes, no)) / float64(2*len(predicted[0])*len(predicted[1]))
 			}
 		}
 		e := m.Evaluation()

@@ -257,12 +257,12 @@ func (b *Board) constantBaseline() api.Score {
 	return withAccuracy(s, 1)
 }
 
-func (b *Board) notes() []api.ExamFinding {
+func (b *Board) notes() []api.EvaluationFinding {
 	switch {
 	case b.unknown == 0:
 		return nil
 	case len(b.classes) == 0:
-		return []api.ExamFinding{finding.NoNumber.With("rows", b.unknown)}
+		return []api.EvaluationFinding{finding.NoNumber.With("rows", b.unknown)}
 	}
-	return []api.ExamFinding{finding.UnknownAnswer.With("rows", b.unknown, "example", b.example)}
+	return []api.EvaluationFinding{finding.UnknownAnswer.With("rows", b.unknown, "example", b.example)}
 }

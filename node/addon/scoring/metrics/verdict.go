@@ -39,19 +39,19 @@ func (b *Board) matters(difference float64) bool {
 }
 
 // verdict says which member is best, and whether the ensemble is significantly better or worse. A lone member gets none.
-func (b *Board) verdict(ranked []*scorer) []api.ExamFinding {
+func (b *Board) verdict(ranked []*scorer) []api.EvaluationFinding {
 	switch {
 	case 2*b.unknown > b.rows:
-		return []api.ExamFinding{finding.WrongColumn.With()}
+		return []api.EvaluationFinding{finding.WrongColumn.With()}
 	case b.joint.rows == 0:
-		return []api.ExamFinding{finding.Nothing.With()}
+		return []api.EvaluationFinding{finding.Nothing.With()}
 	case len(b.classes) > 0 && b.constantBaseline().Accuracy == 1 && len(ranked) < 2:
-		return []api.ExamFinding{finding.OneAnswer.With()}
+		return []api.EvaluationFinding{finding.OneAnswer.With()}
 	case len(ranked) < 2:
 		return b.adviseChoice()
 	}
 	best := ranked[0]
-	found := []api.ExamFinding{finding.Best.With("member", best.name)}
+	found := []api.EvaluationFinding{finding.Best.With("member", best.name)}
 	if slices.ContainsFunc(ranked[1:], func(m *scorer) bool { return best.lead(m) <= zSignificant }) {
 		found[0] = finding.NoBest.With()
 	}
@@ -64,7 +64,7 @@ func (b *Board) verdict(ranked []*scorer) []api.ExamFinding {
 }
 
 // adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
-func (b *Board) adviseChoice() []api.ExamFinding {
+func (b *Board) adviseChoice() []api.EvaluationFinding {
 	audience, ensemble := api.ForMe, b.mine
 	if b.anyone.loss < b.mine.loss {
 		audience, ensemble = api.ForAnyone, b.anyone
@@ -76,12 +76,12 @@ func (b *Board) adviseChoice() []api.ExamFinding {
 	if len(b.classes) > 0 {
 		score = 1 - score
 	}
-	return []api.ExamFinding{finding.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score)}
+	return []api.EvaluationFinding{finding.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score)}
 }
 
 // Rare reports the joint answer's true and false positives for rare labels, which accuracy hides. For privacy, the
 // sentences give no row count below minRows.
-func Rare(e api.Evaluation, minRows int) (found []api.ExamFinding) {
+func Rare(e api.Evaluation, minRows int) (found []api.EvaluationFinding) {
 	for l, label := range e.Classes {
 		rows, right, falseAlarms := countsOf(e.Confusion, l)
 		switch {
@@ -105,13 +105,13 @@ func Rare(e api.Evaluation, minRows int) (found []api.ExamFinding) {
 // countsOf returns a label's number of rows, true positives and false positives.
 func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
 	for right, counts := range confusion {
-		for said, n := range counts {
+		for predicted, n := range counts {
 			if right == label {
 				rows += n
 			}
-			if said == label && right == label {
+			if predicted == label && right == label {
 				found += n
-			} else if said == label {
+			} else if predicted == label {
 				falseAlarms += n
 			}
 		}

@@ -53,7 +53,7 @@ func (r *Result) leaksOnFile(file []Row) map[identity.ID]FileResult {
 	if !slices.ContainsFunc(r.View.Voters, hasLeak) {
 		return tests
 	}
-	trust := r.exam(vote.RaiseTrust, file, 2, r.equalTrust()).FitTrust(len(r.View.Voters))
+	trust := r.validationSet(vote.RaiseTrust, file, 2, r.equalTrust()).FitTrust(len(r.View.Voters))
 	for j, m := range r.View.Voters {
 		if hasLeak(m) && hasEnoughNewRows(file, j) {
 			tests[m.ID] = FileResult{Trust: trust[j] / r.meanWithoutLeaks(trust), Version: m.Version}

@@ -23,7 +23,7 @@ func leaky(name string, onNew float64, leak string) member {
 }
 
 func hasFinding(e *api.Evaluation, code string) bool {
-	return slices.ContainsFunc(e.Findings, func(f api.ExamFinding) bool { return f.Code == code })
+	return slices.ContainsFunc(e.Findings, func(f api.EvaluationFinding) bool { return f.Code == code })
 }
 
 func TestOnlyAFactTakesRankAndWeight(t *testing.T) {

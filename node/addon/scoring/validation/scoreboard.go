@@ -85,14 +85,14 @@ func (b *Board) comparable(rows []Row) []Row {
 
 // Scoreboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
 // joint answer is cross-validated: each of five folds uses the vote weights learnt from the other four.
-func (r *Result) Scoreboard(method, audience string, notes ...api.ExamFinding) *api.Evaluation {
+func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFinding) *api.Evaluation {
 	rows, onlyLabelled := r.rankingRows()
 	if r.Test != nil {
 		rows, onlyLabelled = r.Test, true
 	}
 	if r.TableRows == 0 && len(rows) == 0 {
 		none := finding.NoRows.With()
-		return &api.Evaluation{Verdict: none.Text, Findings: []api.ExamFinding{none}}
+		return &api.Evaluation{Verdict: none.Text, Findings: []api.EvaluationFinding{none}}
 	}
 	b := r.NewBoard(method, audience)
 	factors := r.foldFactors()
@@ -139,7 +139,7 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 
 // OfFile returns the scoreboard after the calls of AddFile. Its arguments are the test file's number of rows, and whether
 // the rows stayed on this machine (--here).
-func (b *Board) OfFile(rows int, here bool, notes ...api.ExamFinding) *api.Evaluation {
+func (b *Board) OfFile(rows int, here bool, notes ...api.EvaluationFinding) *api.Evaluation {
 	b.shares, b.anyone = normalized(b.shares), normalized(b.anyone)
 	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
 }
@@ -147,7 +147,7 @@ func (b *Board) OfFile(rows int, here bool, notes ...api.ExamFinding) *api.Evalu
 // finish builds the evaluation: scores, notes, and members sorted by name. The argument about is the message that says
 // which rows were scored, out of totalRows. onTable is true for rows of this node's table, which were not sent to members.
 // byCopy reports whether a local copy of a member's model voted in its place.
-func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.ExamFinding) *api.Evaluation {
+func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.EvaluationFinding) *api.Evaluation {
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
 	notes = slices.Concat(metrics.Rare(e, 0), notes)
@@ -181,7 +181,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0
 		}
 	}
-	var abouts []api.ExamFinding
+	var abouts []api.EvaluationFinding
 	if measured > 0 {
 		abouts = append(abouts, about.With("rows", e.Joint.Counted, "of", totalRows))
 	}
@@ -190,7 +190,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	}
 	if measured > 1 && measured < canVote {
 		part := finding.PartOfTeam.With("members", measured, "of", canVote)
-		e.Verdict, e.Findings = finding.Join(api.ExamFinding{Text: e.Verdict}, part), append(e.Findings, part)
+		e.Verdict, e.Findings = finding.Join(api.EvaluationFinding{Text: e.Verdict}, part), append(e.Findings, part)
 	}
 	e.About, e.Notes = finding.Join(abouts...), append(e.Notes, finding.Texts(notes)...)
 	e.Findings = slices.Concat(abouts, e.Findings, notes)
@@ -213,7 +213,7 @@ func (b *Board) addCounts(scores []api.Score) {
 }
 
 // tableNotes says why the figures of held-out rows may not hold for new ones.
-func (b *Board) tableNotes(scores []api.Score) (notes []api.ExamFinding) {
+func (b *Board) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
 	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
 	name, rank := "", math.MaxInt
 	for j, m := range b.View.Voters {

@@ -66,7 +66,7 @@ func (r *Result) countRanked(rows []Row) (voters int) {
 }
 
 // measure compares the team with this node's model on this node's rows, or says why that is not possible.
-func (r *Result) measure() team.OwnExam {
+func (r *Result) measure() team.OwnValidation {
 	v, all := r.View, r.ownRows()
 	switch {
 	case len(all) >= weight.MinRows:
@@ -75,12 +75,12 @@ func (r *Result) measure() team.OwnExam {
 	case r.Problem != nil:
 		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
 	case r.Table == nil: // this evaluation collected no votes on the training table
-		return r.keepLastResult(team.OwnExam{Spread: v.OwnExam.Spread})
+		return r.keepLastResult(team.OwnValidation{Spread: v.OwnValidation.Spread})
 	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
 	own := r.measureOwnRows(all)
-	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnExam.SelfWeight {
+	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnValidation.SelfWeight {
 		return r.keepLastResult(own)
 	}
 	return own
@@ -88,10 +88,10 @@ func (r *Result) measure() team.OwnExam {
 
 // keepLastResult fills in own.Worth, the comparison of this node with its team, when teammates' votes are missing. It
 // reuses the previous comparison if the cause is temporary, such as offline teammates. Otherwise it records the cause.
-func (r *Result) keepLastResult(own team.OwnExam) team.OwnExam {
+func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 	v := r.View
-	if v.OwnExam.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsFitting()) {
-		own.Worth, own.Fading = v.OwnExam.Worth, v.OwnExam.Fading
+	if v.OwnValidation.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsFitting()) {
+		own.Worth, own.Fading = v.OwnValidation.Worth, v.OwnValidation.Fading
 		return own
 	}
 	own.Worth, own.NoTeamVotes = notMeasured(r.whyNobody(own)).Worth, r.Failed
@@ -101,15 +101,15 @@ func (r *Result) keepLastResult(own team.OwnExam) team.OwnExam {
 // measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, which
 // teammates seem to mean something else by their answers, the prediction interval, and whether the team beats this node
 // alone. The result's State is api.Measured if a teammate took part.
-func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
-	v, unweighed := r.View, r.exam(vote.Answer, all, 1, r.equalTrust())
+func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
+	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalTrust())
 	own.Doubts = r.findDoubts(unweighed)
 	factors := r.equalTrust()
 	// Find out which sorts of teammates voted. stacked is true if a teammate's trust is learnt from this node's training
 	// table. apart is true if a teammate's trust cannot be learnt there; only then does this node's vote get a self weight.
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
-		byOthers := m.Doubt.Swapped && v.OwnExam.Doubts[m.ID].Text == ""
+		byOthers := m.Doubt.Swapped && v.OwnValidation.Doubts[m.ID].Text == ""
 		stopped := byOthers || own.Doubts[m.ID].Swapped || own.Doubts[m.ID].OtherCodes
 		factors[j].Trust = r.Trust.In(m.ID, compare.Doubt{Swapped: stopped})
 		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
@@ -130,7 +130,7 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 		}
 		// Drop the training rows and use only the labelled rows in two cases: the two sets are distributed differently, or the
 		// team beats this node on the labelled rows while the training rows have only votes on cluster means.
-		whole, table := r.exam(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
+		whole, table := r.validationSet(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
 		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
 			all, figures = labelled, labelled
 		}
@@ -142,51 +142,51 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 		f.Power, own.FromGroupMeans = 0, apart
 	}
 	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.MinRows || v.Self.Number != nil) {
-		f.SelfWeight, own.Fading = r.fitSelfWeight(r.exam(vote.Answer, all, 1, factors), f, onMeans)
+		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
 	}
-	exam := r.exam(vote.Answer, figures, 1, factors)
-	anyone := exam.Answers(f)
-	mine := exam.PersonalAnswers(f, anyone)
+	set := r.validationSet(vote.Answer, figures, 1, factors)
+	anyone := set.Answers(f)
+	mine := set.PersonalAnswers(f, anyone)
 	if apart || stacked {
-		own.Worth = worth(v, exam, f.SelfWeight, anyone, mine, onMeans)
+		own.Worth = worth(v, set, f.SelfWeight, anyone, mine, onMeans)
 	}
 	if !otherTable {
 		own.Choice = ""
 	}
-	if v.Self.Number != nil && len(exam) >= weight.MinRows {
-		own.Spread = spread(exam, mine)
+	if v.Self.Number != nil && len(set) >= weight.MinRows {
+		own.Spread = spread(set, mine)
 	}
 	return own
 }
 
 // fitSelfWeight returns the extra weight of this node's vote, and how it fades on rows unlike this node's. Regression needs
 // more caution than classification, because the error on a single row has no bound.
-func (r *Result) fitSelfWeight(exam weight.Exam, f weight.Formula, onMeans bool) (selfWeight float64, fading weight.Fading) {
-	selfWeight = exam.FitSelfWeight(exam.Answers(f))
+func (r *Result) fitSelfWeight(set weight.ValidationSet, f weight.Formula, onMeans bool) (selfWeight float64, fading weight.Fading) {
+	selfWeight = set.FitSelfWeight(set.Answers(f))
 	if r.View.Self.Number == nil {
 		return selfWeight, fading
 	}
 	if onMeans {
-		selfWeight, fading.ShiftShare = exam.RaiseForShift(selfWeight)
+		selfWeight, fading.ShiftShare = set.RaiseForShift(selfWeight)
 	}
-	fading.OutlierDensity = r.exam(vote.Answer, r.table, 0, r.equalTrust()).OutlierDensity()
+	fading.OutlierDensity = r.validationSet(vote.Answer, r.table, 0, r.equalTrust()).OutlierDensity()
 	return selfWeight, fading
 }
 
 // findDoubts finds teammates whose predictions seem to mean something different from this node's, as with swapped labels.
 // For a teammate that did not answer, the previous finding is kept.
-func (r *Result) findDoubts(exam weight.Exam) map[identity.ID]compare.Doubt {
+func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Doubt {
 	v := r.View
 	doubts, known := r.fileDoubts(), [][]int{v.Self.LabelIndexes}
 	scored, _ := r.rankingRows()
 	for j, m := range v.Voters[1:] {
 		known = append(known, m.LabelIndexes)
-		doubt := compare.Numbers(exam, j+1, v.Self.Target)
+		doubt := compare.Numbers(set, j+1, v.Self.Target)
 		if v.Self.Number == nil {
-			doubt = compare.Labels(exam, j+1, v.Labels, m.LabelIndexes)
+			doubt = compare.Labels(set, j+1, v.Labels, m.LabelIndexes)
 		}
-		hasVoted := slices.ContainsFunc(exam, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" })
-		if previous := v.OwnExam.Doubts[m.ID]; !hasVoted && !previous.FromFile {
+		hasVoted := slices.ContainsFunc(set, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" })
+		if previous := v.OwnValidation.Doubts[m.ID]; !hasVoted && !previous.FromFile {
 			doubt = previous
 		}
 		if !doubt.Swapped && (r.isInverted(scored, j+1) || r.isInverted(r.Means, j+1)) {
@@ -196,7 +196,7 @@ func (r *Result) findDoubts(exam weight.Exam) map[identity.ID]compare.Doubt {
 			doubts[m.ID] = doubt
 		}
 	}
-	voters, doubt := compare.Codes(exam, v.Labels, known)
+	voters, doubt := compare.Codes(set, v.Labels, known)
 	for _, j := range voters {
 		doubts[v.Voters[j].ID] = doubt
 	}
@@ -205,9 +205,9 @@ func (r *Result) findDoubts(exam weight.Exam) map[identity.ID]compare.Doubt {
 
 // spread estimates prediction intervals from the errors of the answers. If the team predicted a cluster mean instead of the
 // real row, the answer is first corrected by how much that substitution changes this node's own prediction.
-func spread(exam weight.Exam, answers []vote.Result) ml.Spread {
+func spread(set weight.ValidationSet, answers []vote.Result) ml.Spread {
 	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
-	for k, row := range exam {
+	for k, row := range set {
 		numbers[k] = answers[k].Number - row.GroupMeanShift
 		errors[k] = math.Abs(numbers[k] - row.Number)
 	}
@@ -224,7 +224,7 @@ func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	}
 	// An external model of this node gets no score: withStandIns may have replaced its votes with those of r.Baseline.
 	_, fitted := v.Self.Model.(*train.Model)
-	table := r.exam(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
+	table := r.validationSet(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]
 		if right == nil || m.Lent != nil && m.Lent.Mailed || m.Match >= team.SameGroups && (j > 0 || !fitted) {

@@ -36,9 +36,9 @@ func withTwoDigits(t team.Trust) team.Trust {
 func (r *Result) learn() team.Trust {
 	v := r.View
 	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
-	whole := r.exam(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that all voters were asked about
+	whole := r.validationSet(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that all voters were asked about
 	if r.allShareTable() {
-		whole = append(whole, r.exam(vote.LowerTrust, r.table, 2, r.factors(trust))...)
+		whole = append(whole, r.validationSet(vote.LowerTrust, r.table, 2, r.factors(trust))...)
 	}
 	trust.Power = whole.FitPower(len(v.Labels), v.Formula().Skew)
 	if v.Self.Number != nil && len(whole) >= weight.MinRows {
@@ -74,7 +74,7 @@ func (r *Result) allShareTable() bool {
 // the best proven member, but they lower its weight if they are worse. A member with no usable votes gets the default weight.
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
-	proven := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust())
+	proven := r.validationSet(vote.RaiseTrust, rows, 2, r.equalTrust())
 	weights := proven.FitTrust(len(voters))
 	proven.Stack(weights, r.stacked())
 	var unproven []int
@@ -88,7 +88,7 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 		}
 	}
 	if unproven != nil {
-		claimed, bestWeight := r.exam(vote.LowerTrust, rows, 2, r.equalTrust()).FitTrust(len(voters)), weights[best]
+		claimed, bestWeight := r.validationSet(vote.LowerTrust, rows, 2, r.equalTrust()).FitTrust(len(voters)), weights[best]
 		for _, j := range unproven {
 			weights[j] = min(max(bestWeight, weights[j]), bestWeight*claimed[j]/claimed[best])
 		}
@@ -118,7 +118,7 @@ func (r *Result) stacked() (voters []int) {
 
 // weights builds the reply of GET /weights: each voter's trust, and its score on the labelled rows.
 func (r *Result) weights() api.Weights {
-	labelled := r.exam(vote.Rank, r.labelled(), 1, r.equalTrust())
+	labelled := r.validationSet(vote.Rank, r.labelled(), 1, r.equalTrust())
 	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Trust.Reason, Power: r.Trust.Power, Off: r.Trust.Margin}
 	if r.Trust.Best != "" {
 		out.Method = api.Learnt
@@ -142,18 +142,18 @@ func (r *Result) weights() api.Weights {
 // meanShares returns each voter's share of the joint answer, averaged over rows, or nil without rows. This node's share
 // includes its self weight. A voter with no usable vote on any row gets, on each row, a copy of the first vote cast there.
 func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
-	var unexamined []int
+	var unevaluated []int
 	for j, m := range r.View.Voters {
 		if m.CanVote() && !r.anyUsable(vote.Answer, rows, j) {
-			unexamined = append(unexamined, j)
+			unevaluated = append(unevaluated, j)
 		}
 	}
 	shares, factors := make([]float64, len(r.View.Voters)), r.factors(r.Trust)
 	for _, row := range rows {
 		votes := r.votes(vote.Answer, row, c.Method, factors)
 		cast := vote.WithoutAbstentions(votes)
-		for i := 0; i < len(unexamined) && len(cast) > 0; i++ {
-			j := unexamined[i]
+		for i := 0; i < len(unevaluated) && len(cast) > 0; i++ {
+			j := unevaluated[i]
 			votes[j] = weight.Weigh(c.Method, cast[0], weight.Factors{Similarity: row.Similarity[j], Trust: factors[j].Trust})
 			votes[j].PoolID = r.View.Voters[j].PoolID
 		}
@@ -181,8 +181,8 @@ func normalized(shares []float64) (out []float64) {
 }
 
 // score returns how many rows a voter answered, how many it got right, and its mean absolute error.
-func score(exam weight.Exam, voter int) (w api.MemberWeight) {
-	for _, row := range exam {
+func score(set weight.ValidationSet, voter int) (w api.MemberWeight) {
+	for _, row := range set {
 		b := row.Votes[voter]
 		if b.Abstain != "" {
 			continue
@@ -197,8 +197,8 @@ func score(exam weight.Exam, voter int) (w api.MemberWeight) {
 }
 
 // reason explains the weights to the user. best is the most trusted voter, and leads says whether it is clearly ahead.
-func (r *Result) reason(best int, leads bool) api.ExamFinding {
-	shared, labelled := r.exam(vote.LowerTrust, r.table, 2, r.equalTrust()), r.exam(vote.LowerTrust, r.labelled(), 1, r.equalTrust())
+func (r *Result) reason(best int, leads bool) api.EvaluationFinding {
+	shared, labelled := r.validationSet(vote.LowerTrust, r.table, 2, r.equalTrust()), r.validationSet(vote.LowerTrust, r.labelled(), 1, r.equalTrust())
 	all := slices.Concat(labelled, shared)
 	scores, isRight := r.scores(all), func(m api.MemberWeight) bool { return m.Correct > 0 }
 	kind := finding.MostTrusted
@@ -215,9 +215,9 @@ func (r *Result) reason(best int, leads bool) api.ExamFinding {
 	return kind.With("member", r.View.Voters[best].Name, "rows", len(all), "shared", shared != nil)
 }
 
-func (r *Result) scores(exam weight.Exam) (scores []api.MemberWeight) {
+func (r *Result) scores(set weight.ValidationSet) (scores []api.MemberWeight) {
 	for j := range r.View.Voters {
-		scores = append(scores, score(exam, j))
+		scores = append(scores, score(set, j))
 	}
 	return scores
 }

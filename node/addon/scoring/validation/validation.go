@@ -77,7 +77,7 @@ func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Lo
 type Result struct {
 	Evidence
 	Trust   team.Trust
-	Own     team.OwnExam
+	Own     team.OwnValidation
 	Weights api.Weights
 
 	standings []Standing // the outcome of the leakage review, by voter
@@ -135,15 +135,15 @@ func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Fa
 	return votes
 }
 
-// exam returns the rows on which at least minVotes votes pass isUsable, with these votes weighted.
-func (r *Result) exam(use vote.Use, rows []Row, minVotes int, factors []weight.Factors) (exam weight.Exam) {
+// validationSet returns the rows on which at least minVotes votes pass isUsable, with these votes weighted.
+func (r *Result) validationSet(use vote.Use, rows []Row, minVotes int, factors []weight.Factors) (set weight.ValidationSet) {
 	for _, row := range rows {
 		row.Votes = r.votes(use, row, api.Auto, factors)
 		if len(row.Ballots()) >= minVotes {
-			exam = append(exam, row.Row)
+			set = append(set, row.Row)
 		}
 	}
-	return exam
+	return set
 }
 
 // equalTrust returns weight factors that give every voter a trust of 1.

@@ -14,12 +14,12 @@ import (
 	"caucus/node/vote/weight"
 )
 
-func notMeasured(why api.ExamFinding) team.OwnExam {
-	return team.OwnExam{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
+func notMeasured(why api.EvaluationFinding) team.OwnValidation {
+	return team.OwnValidation{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
 }
 
 // whyNobody explains to the user why no teammate took part in the evaluation on this node's rows.
-func (r *Result) whyNobody(own team.OwnExam) api.ExamFinding {
+func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
 	anybody := func(is func(*team.Member) bool) bool {
 		return slices.ContainsFunc(r.View.Voters[1:], func(m *team.Member) bool { return m.CanVote() && is(m) })
 	}
@@ -42,23 +42,23 @@ func (r *Result) whyNobody(own team.OwnExam) api.ExamFinding {
 
 // worth reports whether the team predicts better than this node's model alone. Both lists hold the team's answers: mine
 // gives this node's own vote its extra weight (selfWeight), and anyone does not.
-func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
+func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
 	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
-	if !slices.ContainsFunc(exam, func(r weight.Row) bool { return r.Label != exam[0].Label }) && len(v.Self.Labels) == 1 {
+	if !slices.ContainsFunc(set, func(r weight.Row) bool { return r.Label != set[0].Label }) && len(v.Self.Labels) == 1 {
 		w.Text = finding.OneLabel.With().Text
 		return w
 	}
 	if v.For == api.ForAnyone {
 		mine = anyone
 	}
-	score := func(answers []vote.Result) float64 { return stat.Mean(exam.Scores(answers), nil) }
-	var found []api.ExamFinding
+	score := func(answers []vote.Result) float64 { return stat.Mean(set.Scores(answers), nil) }
+	var found []api.EvaluationFinding
 	better := 0
-	if len(exam) >= weight.MinRows {
+	if len(set) >= weight.MinRows {
 		scored := w
-		scored.Rows, scored.Number = len(exam), v.Self.Number != nil
-		scored.Alone, scored.Together, scored.Anyone = score(exam.OwnAnswers()), score(mine), score(anyone)
-		shown, verdict := figures(scored, exam.Compare(anyone))
+		scored.Rows, scored.Number = len(set), v.Self.Number != nil
+		scored.Alone, scored.Together, scored.Anyone = score(set.OwnAnswers()), score(mine), score(anyone)
+		shown, verdict := figures(scored, set.Compare(anyone))
 		// Scores on cluster means are too low, so they are not shown. Only a "team is worse" verdict is kept: on real data, just
 		// 19 of 44 "team is better" verdicts held for new rows.
 		if onMeans {
@@ -73,7 +73,7 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 	case better > 0:
 		w.Verdict, found = api.Better, append(found, finding.Better.With())
 	case better < 0:
-		w.Verdict, found = api.Worse, append(found, finding.Worse.With("way", bias(exam, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
+		w.Verdict, found = api.Worse, append(found, finding.Worse.With("way", bias(set, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
 	default:
 		found = append(found, finding.CannotTell.With("on_means", needsCopies && !isNumber))
 	}
@@ -91,7 +91,7 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 
 // figures returns the sentence with the scores behind a verdict (positive: the team is better, negative: worse). It resets
 // the verdict to 0 if the rounded scores do not support it.
-func figures(w api.Worth, better int) (_ api.ExamFinding, verdict int) {
+func figures(w api.Worth, better int) (_ api.EvaluationFinding, verdict int) {
 	team := w.Together
 	if better < 0 {
 		team = w.Anyone
@@ -107,9 +107,9 @@ func figures(w api.Worth, better int) (_ api.ExamFinding, verdict int) {
 }
 
 // bias returns "higher" or "lower" if the team's predictions mostly err in that direction, and "" otherwise.
-func bias(exam weight.Exam, answers []vote.Result) string {
+func bias(set weight.ValidationSet, answers []vote.Result) string {
 	high, off := 0.0, 0.0
-	for k, row := range exam {
+	for k, row := range set {
 		high += answers[k].Number - row.Number
 		off += math.Abs(answers[k].Number - row.Number)
 	}

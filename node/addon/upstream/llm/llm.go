@@ -296,9 +296,9 @@ func (m *Model) encode(row ml.Row) string {
 // findLabel returns the index of the one label that text mentions, or -1 if it mentions none or several.
 func findLabel(labels []string, text string) int {
 	if start, end := strings.Index(text, "{"), strings.LastIndex(text, "}"); start >= 0 && start < end {
-		var said any
-		if json.Unmarshal([]byte(text[start:end+1]), &said) == nil {
-			text = cmp.Or(upstream.LabelIn(said), text)
+		var reply any
+		if json.Unmarshal([]byte(text[start:end+1]), &reply) == nil {
+			text = cmp.Or(upstream.LabelIn(reply), text)
 		}
 	}
 	if i := slices.Index(labels, strings.Trim(text, " \n.\"'`*")); i >= 0 {

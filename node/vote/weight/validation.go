@@ -9,8 +9,8 @@ import (
 	"caucus/node/vote"
 )
 
-// An Exam is a validation set: rows with known answers, and every voter's ballot on them. The first voter is this node.
-type Exam []Row
+// A ValidationSet holds rows with known answers, and every voter's ballot on them. The first voter is this node.
+type ValidationSet []Row
 
 // A Row is a validation row: its true answer, and the votes on it.
 type Row struct {
@@ -37,7 +37,7 @@ func (r Row) Ballots() []vote.Ballot {
 
 // likelihoods scores each voter on each row from 0 to 1, or NaN if it abstains. The score is its probability for the true
 // label. In regression it decays exponentially with the error, and is 0.5 at the median error of all votes.
-func (e Exam) likelihoods() [][]float64 {
+func (e ValidationSet) likelihoods() [][]float64 {
 	usual := e.medianError()
 	likelihoods := make([][]float64, len(e))
 	for k, row := range e {
@@ -55,7 +55,7 @@ func (e Exam) likelihoods() [][]float64 {
 	return likelihoods
 }
 
-func (e Exam) medianError() float64 {
+func (e ValidationSet) medianError() float64 {
 	errors := []float64{0}
 	for _, row := range e {
 		for _, b := range row.Ballots() {
@@ -69,7 +69,7 @@ func (e Exam) medianError() float64 {
 // FitTrust returns a multiplier for each voter's weight; their mean is 1. It fits them like the weights of a mixture model,
 // by expectation-maximisation (EM). A voter's multiplier rises if its share of the probability that the team gives to the
 // true answers is larger than its share of the weight.
-func (e Exam) FitTrust(voters int) []float64 {
+func (e ValidationSet) FitTrust(voters int) []float64 {
 	const steps = 200
 	trust, likelihoods := slices.Repeat([]float64{1}, voters), e.likelihoods()
 	for range steps {
@@ -110,7 +110,7 @@ func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
 
 // Credit rates each voter in each cluster of this node's rows, by its mean likelihood of the true answers. For smoothing,
 // the voter's overall mean counts as one more row in each cluster. A voter that never votes gets nil.
-func (e Exam) Credit(voters, groups int) [][]float64 {
+func (e ValidationSet) Credit(voters, groups int) [][]float64 {
 	credit, likelihoods := make([][]float64, voters), e.likelihoods()
 	for j := range credit {
 		sums, rows, sum, all := make([]float64, groups), make([]float64, groups), 0.0, 0.0
@@ -130,7 +130,7 @@ func (e Exam) Credit(voters, groups int) [][]float64 {
 }
 
 // Answers returns the team's answer for each row.
-func (e Exam) Answers(f Formula) []vote.Result {
+func (e ValidationSet) Answers(f Formula) []vote.Result {
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {
 		answers[k] = f.Ensemble(row.Ballots())
@@ -140,7 +140,7 @@ func (e Exam) Answers(f Formula) []vote.Result {
 
 // FitPower returns the Formula.Power with the lowest log loss on e (temperature scaling). With few rows, a penalty keeps the
 // result near DefaultPower.
-func (e Exam) FitPower(labels int, skew float64) float64 {
+func (e ValidationSet) FitPower(labels int, skew float64) float64 {
 	answers := e.Answers(Formula{Labels: labels, Power: DefaultPower, Skew: skew})
 	best, minLoss := DefaultPower, math.Inf(1)
 	for step := -15.0; step <= 15; step++ {

@@ -47,7 +47,7 @@ func (m *model) Predict(_ context.Context, rows []ml.Row) (answers []ml.Predicti
 }
 
 // take examines some models on rows x = 0, 1, 2 and so on, which have these labels.
-func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Weights, *team.View) {
+func (e *Evaluator) take(t *testing.T, right []string, models ...*model) (api.Weights, *team.View) {
 	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
 	for i, m := range models {
 		id := identity.ID(strconv.Itoa(i))
@@ -95,7 +95,7 @@ func TestLearntWeights(t *testing.T) {
 	}
 	asked := func() []int { return []int{models[0].asked, models[1].asked, models[2].asked} }
 
-	var e Examiner
+	var e Evaluator
 	for _, c := range []struct {
 		labels int
 		reason string
@@ -143,7 +143,7 @@ func TestLearntWeights(t *testing.T) {
 
 func TestTheCopyEarnsTheWeightOfAnOfflineOwner(t *testing.T) {
 	bo := &model{name: "bo", away: true, copy: always("bo", 0.1)}
-	if weights, _ := new(Examiner).take(t, allYes, always("ana", 0.9), bo); weights.Members[1].Weight > 0.1 {
+	if weights, _ := new(Evaluator).take(t, allYes, always("ana", 0.9), bo); weights.Members[1].Weight > 0.1 {
 		t.Errorf("bo's copy is always wrong, but the weights are %+v", weights)
 	}
 }
@@ -159,7 +159,7 @@ func TestReasons(t *testing.T) {
 		// Who is sure and mostly right earns most trust. But people see that another one is right more often.
 		"a member has more weight if its votes helped the team on your 30 labelled rows": {always("shy", 0.55), bold},
 	} {
-		if got, _ := new(Examiner).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
+		if got, _ := new(Evaluator).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
 			t.Errorf("got %q, want %q", got.Reason, want)
 		}
 	}

@@ -27,14 +27,14 @@ func TestTrust(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n, c := range cases {
-		exam := make(weight.Exam, len(c.Y))
-		for i := range exam {
-			exam[i].Label = c.Y[i]
+		set := make(weight.ValidationSet, len(c.Y))
+		for i := range set {
+			set[i].Label = c.Y[i]
 			for j := range c.P {
-				exam[i].Votes = append(exam[i].Votes, vote.Ballot{Probabilities: c.P[j][i], Weight: c.W[j][i]})
+				set[i].Votes = append(set[i].Votes, vote.Ballot{Probabilities: c.P[j][i], Weight: c.W[j][i]})
 			}
 		}
-		for j, trust := range exam.FitTrust(len(c.P)) {
+		for j, trust := range set.FitTrust(len(c.P)) {
 			if got := trust / float64(len(c.P)); math.Abs(got-c.Want[j]) > 1e-4 {
 				t.Errorf("case %d, member %d: got %.4f, want %.4f", n, j, got, c.Want[j])
 			}
@@ -47,9 +47,9 @@ func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
 	for range 300 {
 		labels, voters := 2*random.IntN(2), 2+random.IntN(4)
 		wrong := random.IntN(voters)
-		exam := make(weight.Exam, 1+random.IntN(40))
-		for k := range exam {
-			exam[k] = weight.Row{Label: labels - 1, Density: []float64{2}} // the right number is 0
+		set := make(weight.ValidationSet, 1+random.IntN(40))
+		for k := range set {
+			set[k] = weight.Row{Label: labels - 1, Density: []float64{2}} // the right number is 0
 			for j := range voters {
 				b := yes(0.5 + random.Float64()/2)
 				if j == wrong {
@@ -59,14 +59,14 @@ func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
 					b = vote.Ballot{Number: b.Probabilities[0]}
 				}
 				b.Weight = random.ExpFloat64()
-				exam[k].Votes = append(exam[k].Votes, b)
+				set[k].Votes = append(set[k].Votes, b)
 			}
 		}
-		team := exam.Answers(weight.Formula{Labels: labels})
-		if trust := exam.FitTrust(voters); trust[wrong] > 1 || wrong == 0 && exam.Compare(team) < 0 {
-			t.Fatalf("voter %d is always wrong, and the trust is %v: %+v", wrong, trust, exam)
+		team := set.Answers(weight.Formula{Labels: labels})
+		if trust := set.FitTrust(voters); trust[wrong] > 1 || wrong == 0 && set.Compare(team) < 0 {
+			t.Fatalf("voter %d is always wrong, and the trust is %v: %+v", wrong, trust, set)
 		}
-		credit := exam.Credit(voters, 1)
+		credit := set.Credit(voters, 1)
 		if credit[wrong][0] > credit[(wrong+1)%voters][0] {
 			t.Fatalf("voter %d is always wrong, and the credit is %v", wrong, credit)
 		}
@@ -87,14 +87,14 @@ func TestTheOwnPartAndTheVerdict(t *testing.T) {
 		{"a small difference on few rows", 20, 0.2, 0.2, 0, 0.4, 0},
 	} {
 		random := rand.New(rand.NewPCG(1, 1))
-		exam, team := make(weight.Exam, c.rows), make([]vote.Result, c.rows)
-		for k := range exam {
+		set, team := make(weight.ValidationSet, c.rows), make([]vote.Result, c.rows)
+		for k := range set {
 			own := vote.Ballot{Number: c.ownOff * random.NormFloat64()}
-			exam[k] = weight.Row{Label: -1, Number: random.NormFloat64(), Votes: ballots{own}, Density: []float64{2}}
+			set[k] = weight.Row{Label: -1, Number: random.NormFloat64(), Votes: ballots{own}, Density: []float64{2}}
 			team[k].Number = c.teamBias
 		}
-		if part := exam.FitSelfWeight(team); part < c.least || part > c.most || exam.Compare(team) != c.verdict {
-			t.Errorf("%s: the own part is %.2f, and the verdict %d", c.name, part, exam.Compare(team))
+		if part := set.FitSelfWeight(team); part < c.least || part > c.most || set.Compare(team) != c.verdict {
+			t.Errorf("%s: the own part is %.2f, and the verdict %d", c.name, part, set.Compare(team))
 		}
 	}
 }
@@ -104,16 +104,16 @@ func TestSeveralRowsOfAPersonMakeNoVerdict(t *testing.T) {
 	verdicts := func(teamOff float64) (said int) {
 		for seed := range uint64(teams) {
 			random := rand.New(rand.NewPCG(seed, 1))
-			var exam weight.Exam
+			var set weight.ValidationSet
 			var team []vote.Result
 			for person := range persons {
 				own, joint := vote.Ballot{Number: random.NormFloat64()}, vote.Result{Number: teamOff * random.NormFloat64()}
 				for range rowsOfEach {
-					exam = append(exam, weight.Row{Label: -1, Number: 0.1 * random.NormFloat64(), Votes: ballots{own}, Case: 1 + person})
+					set = append(set, weight.Row{Label: -1, Number: 0.1 * random.NormFloat64(), Votes: ballots{own}, Case: 1 + person})
 					team = append(team, joint)
 				}
 			}
-			if exam.Compare(team) != 0 {
+			if set.Compare(team) != 0 {
 				said++
 			}
 		}

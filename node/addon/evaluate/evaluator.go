@@ -54,8 +54,8 @@ type Config struct {
 	Test     *hiddentest.Contest               // provides the votes on this node's hidden test
 }
 
-// An Examiner evaluates the team on rows with known answers (an exam) whenever the team changes, and holds the last result.
-type Examiner struct {
+// An Evaluator evaluates the team on rows with known answers (an exam) whenever the team changes, and holds the last result.
+type Evaluator struct {
 	Config
 	team        *team.Team
 	initialCard ml.Card     // this node's card at startup; its columns may be renamed later
@@ -76,7 +76,7 @@ type Examiner struct {
 // results is the content of resultsFile.
 type results struct {
 	Card uint32 `json:"card"` // checksum of this node's model card and Config.For; if it changes, the results are discarded
-	team.OwnExam
+	team.OwnValidation
 	Trust team.Trust                            `json:"trust"`
 	Tests map[identity.ID]validation.FileResult `json:"tests,omitempty"`
 	Swaps map[identity.ID]validation.FileSwap   `json:"swaps,omitempty"`
@@ -86,7 +86,7 @@ type results struct {
 func Start(s *server.Server, c Config, files *uploads.Store) {
 	t := s.Team
 	self := t.Now().Self
-	e := &Examiner{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.OutOfFold{}}
+	e := &Evaluator{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.OutOfFold{}}
 	e.load()
 	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
 	e.votes.Load(t.Folder)
@@ -95,16 +95,16 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 	var again atomic.Bool
 	timer := time.AfterFunc(time.Hour, func() { again.Store(true); t.Changed() })
 	timer.Stop()
-	var examined uint64
+	var evaluated uint64
 	t.Watch(func(ctx context.Context, v *team.View) {
-		if !again.Swap(false) && v.Fingerprint == examined {
+		if !again.Swap(false) && v.Fingerprint == evaluated {
 			return
 		}
 		if v = e.debounce(ctx, v); ctx.Err() != nil {
 			return
 		}
-		e.examine(ctx, v)
-		examined = v.Fingerprint
+		e.evaluateOnce(ctx, v)
+		evaluated = v.Fingerprint
 		if wait := e.votes.RetryAfter(2 * time.Second); wait > 0 {
 			timer.Reset(wait)
 		}
@@ -119,7 +119,7 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 // In a class the delay is longer: some students join while others are still training, and the hidden test's leaderboard
 // has priority. A student's node waits until a caller needs the result, unless Credits is set: its requests to the other
 // students would go through the teacher's tunnel.
-func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
+func (e *Evaluator) debounce(ctx context.Context, v *team.View) *team.View {
 	e.isDelayed.Store(true)
 	defer e.isDelayed.Store(false)
 	isNeeded := func() bool { return e.waiting.Load() > 0 || !e.isDelayed.Load() }
@@ -143,21 +143,21 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 }
 
 // StartNow starts an evaluation that debounce is delaying. Call it when a user asks the team a question.
-func (e *Examiner) StartNow() {
+func (e *Evaluator) StartNow() {
 	if e.isDelayed.CompareAndSwap(true, false) {
 		e.team.Changed()
 	}
 }
 
 // Hurry makes exams start without delay until done is called. Call it while a user waits for the result.
-func (e *Examiner) Hurry() (done func()) {
+func (e *Evaluator) Hurry() (done func()) {
 	e.waiting.Add(1)
 	e.StartNow()
 	return func() { e.waiting.Add(-1) }
 }
 
 // examine runs one exam: it collects the votes, computes trust and weights, and publishes and saves them.
-func (e *Examiner) examine(ctx context.Context, v *team.View) {
+func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	evidence := e.gatherEvidence(ctx, v)
 	if ctx.Err() != nil { // the votes of a cancelled exam are incomplete
 		return
@@ -176,10 +176,10 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 	if v.AllTeammatesAway() || v.Self.IsFitting() && v.SharesTable() {
 		trust.Of = r.KeepTrust(v.Trust.Of)
 	}
-	e.team.Update(func(f *team.Facts) { f.Trust, f.OwnExam, f.Weights = trust, r.Own, r.Weights })
+	e.team.Update(func(f *team.Facts) { f.Trust, f.OwnValidation, f.Weights = trust, r.Own, r.Weights })
 	e.updateResults(func(kept *results) {
 		if kept.Trust = trust; !r.Own.NoTeamVotes {
-			kept.OwnExam = r.Own
+			kept.OwnValidation = r.Own
 		}
 	})
 	if err := e.votes.Save(e.team.Folder, e.team.Cluster.Knows); err != nil {
@@ -188,7 +188,7 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 }
 
 // load restores the results that the node's previous run saved.
-func (e *Examiner) load() {
+func (e *Evaluator) load() {
 	// The constant "verdict" is hashed too, so that the files of older releases, which have no verdict, don't match.
 	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"})
 	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile)) // ignore the error: the first run has no file
@@ -198,16 +198,16 @@ func (e *Examiner) load() {
 	none := validation.Run(validation.Evidence{View: e.team.Now()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
-		f.Trust, f.OwnExam, f.Weights, f.For = none.Trust, e.results.OwnExam, none.Weights, e.For
+		f.Trust, f.OwnValidation, f.Weights, f.For = none.Trust, e.results.OwnValidation, none.Weights, e.For
 		if e.results.Trust.Of != nil {
 			f.Trust = e.results.Trust
 		}
-		f.OwnExam.Fingerprint = 1 // matches no view, so the exam runs again
+		f.OwnValidation.Fingerprint = 1 // matches no view, so the exam runs again
 	})
 }
 
 // updateResults applies change to the results, and saves them if they differ afterwards.
-func (e *Examiner) updateResults(change func(*results)) {
+func (e *Evaluator) updateResults(change func(*results)) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	before, _ := json.Marshal(e.results)
@@ -224,15 +224,15 @@ func (e *Examiner) updateResults(change func(*results)) {
 }
 
 // IsReady reports whether v has been evaluated, and no member's model card or out-of-fold predictions are still to come.
-func (e *Examiner) IsReady(v *team.View) bool {
+func (e *Evaluator) IsReady(v *team.View) bool {
 	isAwaited := func(m *team.Member) bool { return m.CardPending }
 	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
 
 // Scoreboard returns the members' scores in the last exam, on this node's table and labelled rows.
-func (e *Examiner) Scoreboard(o consensus.Options) *api.Evaluation {
+func (e *Evaluator) Scoreboard(o consensus.Options) *api.Evaluation {
 	r := e.last.Load()
-	var notes []api.ExamFinding
+	var notes []api.EvaluationFinding
 	if e.Table != nil && e.Table.Units != nil && r.View.Self.HasFolds() {
 		notes = append(notes, finding.HeldTogether.With())
 	}
