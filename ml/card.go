@@ -45,69 +45,69 @@ type Prediction struct {
 
 // A Card says what a model predicts, and from what. Members of a cluster show it to each other.
 type Card struct {
-	Kind     string   `json:"kind"`             // knn, randforest, onnx, ...
-	Target   string   `json:"target,omitempty"` // the name of the column that it predicts, if known
-	Labels   []string `json:"labels"`           // empty for a regression model
-	Columns  []Column `json:"columns"`
-	Accuracy float64  `json:"accuracy,omitempty"` // held-out accuracy, 0 to 1; 0 if not measured
-	Balanced float64  `json:"balanced,omitempty"` // balanced accuracy: the mean recall over all labels
-	Rows     int      `json:"rows,omitempty"`     // how many rows it was fitted on
+	Kind     string   `json:"kind" description:"model type, such as knn, randforest or onnx"`
+	Target   string   `json:"target,omitempty" description:"name of the target column, if known"`
+	Labels   []string `json:"labels" description:"the model's classes; none in regression"`
+	Columns  []Column `json:"columns" description:"the features, in the order of an input row"`
+	Accuracy float64  `json:"accuracy,omitempty" description:"held-out accuracy from 0 to 1; absent if not measured"`
+	Balanced float64  `json:"balanced,omitempty" description:"balanced accuracy: the mean recall over all classes"`
+	Rows     int      `json:"rows,omitempty" description:"number of training rows"`
 
-	Number *NumberCard `json:"number,omitempty"` // set only for a regression model
+	Number *NumberCard `json:"number,omitempty" description:"errors and target range; only in regression"`
 
-	OwnCode bool `json:"own_code,omitempty"` // the user wrote the model, so two models of the same Kind may still differ in algorithm
+	OwnCode bool `json:"own_code,omitempty" description:"the user wrote the model, so two of the same kind may differ in algorithm"`
 
 	// Tested and Later were added in release 0.4.0.
-	Tested int    `json:"tested,omitempty"` // number of test rows; related rows, such as one patient's visits, count as one
-	Later  *Later `json:"later,omitempty"`  // score on a time-based split; set only if clearly worse than the ordinary score
+	Tested int    `json:"tested,omitempty" description:"number of validation rows; related rows, such as one patient's visits, count as one"`
+	Later  *Later `json:"later,omitempty" description:"score in a time-based split, if clearly worse than the ordinary score"`
 
-	Facts *Facts `json:"facts,omitempty"` // diagnostics measured during training (since 0.5.0)
+	Facts *Facts `json:"facts,omitempty" description:"diagnostics measured during training (since 0.5.0)"`
 
 	// LeftOut has the positions of the training file's columns that the model does not use, counted without the label
 	// column. With it, a user can paste a whole row of that file as a question; see Indexes.
-	LeftOut []int `json:"left_out,omitempty"`
+	LeftOut []int `json:"left_out,omitempty" description:"positions of the training file's unused columns, counted without the target"`
 
 	// The fields below describe a model that runs on a remote service.
-	Asks      string `json:"asks,omitempty"`       // the host to which rows are sent
-	PatienceS int    `json:"patience_s,omitempty"` // timeout in seconds; 0 means the default
-	MaxRows   int    `json:"max_rows,omitempty"`   // maximum rows per question; 0 means no extra limit
+	Asks      string `json:"asks,omitempty" description:"the external host to which the model sends input rows"`
+	PatienceS int    `json:"patience_s,omitempty" description:"timeout of an external model in seconds; absent for the default"`
+	MaxRows   int    `json:"max_rows,omitempty" description:"maximum rows per request to an external model; absent if there is no extra limit"`
 
-	Least int `json:"least,omitempty"` // set by Redacted: categories with fewer rows than this are not listed
+	Least int `json:"least,omitempty" description:"in a redacted card: categories with fewer rows than this are not listed"`
 
 	Dropped []string `json:"-"` // private columns, of which Redacted keeps only the name and the type
 }
 
 // A Column is one feature.
 type Column struct {
-	Name   string   `json:"name"`
-	Text   bool     `json:"text,omitempty"`   // true for categories and free text, false for numbers and dates
-	Values []string `json:"values,omitempty"` // the categories of a categorical column, most common first
+	Name   string   `json:"name" description:"name of the feature"`
+	Text   bool     `json:"text,omitempty" description:"true for categories and free text, false for numbers and dates"`
+	Values []string `json:"values,omitempty" description:"the categories, most common first"`
 	// Min, Max and Typical summarise a numeric column's training data. All are 0 if unknown.
-	Min     float64 `json:"min,omitempty"`
-	Max     float64 `json:"max,omitempty"`
-	Typical float64 `json:"typical,omitempty"`
-	Empty   bool    `json:"empty,omitempty"` // most cells of the training data are empty
+	Min     float64 `json:"min,omitempty" description:"lower end of a numeric feature's range in the training data"`
+	Max     float64 `json:"max,omitempty" description:"upper end of that range"`
+	Typical float64 `json:"typical,omitempty" description:"median of a numeric feature"`
+	Empty   bool    `json:"empty,omitempty" description:"the value is missing in most training rows"`
 	// Date is the time.Parse layout of a date column. Min, Max and Typical are then days since 1970.
-	Date string `json:"date,omitempty"`
+	Date string `json:"date,omitempty" description:"Go time layout of a date feature; min, max and typical are then days since 1970"`
 	// Form is the number format of the training data, such as a decimal comma or a unit. Release 0.1.0 ignores it.
-	Form table.Form `json:"form,omitzero"`
+	Form table.Form `json:"form,omitzero" description:"number format of the training data, such as a decimal comma or a unit"`
 
 	// The next three fields were added in release 0.3.0.
-	Unknown []string `json:"unknown,omitempty"` // texts that mean "missing" in a numeric column, such as Refused
-	Cycles  []Cycle  `json:"cycles,omitempty"`  // parts of a date (hour, weekday, month) used as extra features
-	Tells   int      `json:"tells,omitempty"`   // percentage of the target that this column alone explains; 0 if unknown
+	Unknown []string `json:"unknown,omitempty" description:"texts that mean a missing value in a numeric feature, such as Refused"`
+	Cycles  []Cycle  `json:"cycles,omitempty" description:"parts of a date that are used as extra features: hour, weekday, month"`
+	Tells   int      `json:"tells,omitempty" description:"percentage of the target that this feature alone explains; absent if unknown"`
 
 	// Hidden and Uses were added in release 0.4.0.
-	Hidden int `json:"hidden,omitempty"` // number of categories not listed: too rare to share, or beyond MaxCategories
+	Hidden int `json:"hidden,omitempty" description:"number of categories not listed: too rare to share, or too many"`
 	// Uses maps each text in Values and Unknown to its number of training rows. It is never sent to other nodes, and is nil
 	// if the training table is not known.
-	Uses map[string]int `json:"uses,omitempty"`
+	Uses map[string]int `json:"uses,omitempty" description:"number of training rows for each text in values and unknown; only for the node's owner"`
 
-	Picture bool `json:"picture,omitempty"` // one dimension of a picture's embedding; with Text, the picture file (since 0.5.0)
+	Picture bool `json:"picture,omitempty" description:"one dimension of an image embedding; with text, the image file (since 0.5.0)"`
 
-	Averaged bool `json:"averaged,omitempty"` // on the first embedding column: pictures were downscaled by averaging (since 0.6.0)
+	Averaged bool `json:"averaged,omitempty" description:"on the first embedding dimension: images were downscaled by averaging (since 0.6.0)"`
 
-	Filled int `json:"filled,omitempty"` // number of rows with a value; never sent to other nodes (since 0.5.0)
+	Filled int `json:"filled,omitempty" description:"number of training rows with a value; never sent to other nodes (since 0.5.0)"`
 
 	storesFractions bool // the column is known to store 12% as 0.12
 }

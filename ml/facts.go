@@ -5,20 +5,20 @@ import "slices"
 // Facts are a model's diagnostics, measured on held-out rows. Models from Python notebooks are an exception: their Rare is
 // measured on the training rows, and is reported only if the model misses most rows of the rare label even there.
 type Facts struct {
-	Always   string  `json:"always,omitempty"`    // the baseline's answer: the most common label (regression uses the median)
-	Fixed    float64 `json:"fixed"`               // accuracy, or error, of the baseline that always gives one answer
-	NoBetter bool    `json:"no_better,omitempty"` // the model is not clearly better than the baseline
+	Always   string  `json:"always,omitempty" description:"the baseline's prediction: the most common class (regression uses the median)"`
+	Fixed    float64 `json:"fixed" description:"accuracy or MAE of the baseline, a constant prediction"`
+	NoBetter bool    `json:"no_better,omitempty" description:"the model is not clearly better than the baseline"`
 
-	Relies []Reliance `json:"relies,omitempty"` // the most important columns, in descending order
+	Relies []Reliance `json:"relies,omitempty" description:"the most important features, in descending order"`
 
-	GiveAway []string `json:"give_away,omitempty"` // suspected leakage: these columns alone predict nearly every answer
-	Alone    float64  `json:"alone,omitempty"`     // accuracy, or R², using only the leaking columns
+	GiveAway []string `json:"give_away,omitempty" description:"suspected leakage: these features alone predict nearly every target value"`
+	Alone    float64  `json:"alone,omitempty" description:"accuracy or R² with only the leaking features"`
 
-	Rare *Rare `json:"rare,omitempty"`
+	Rare *Rare `json:"rare,omitempty" description:"the rare class with the lowest recall"`
 
 	// OnlyRare means that only the field Rare was measured, and no feature importance. Python notebooks set it (since
 	// 0.7.0).
-	OnlyRare bool `json:"only_rare,omitempty"`
+	OnlyRare bool `json:"only_rare,omitempty" description:"only rare was measured, and no feature importance (since 0.7.0)"`
 }
 
 // MaxNamedColumns is the maximum number of columns in each list of Facts.
@@ -26,16 +26,16 @@ const MaxNamedColumns = 3
 
 // Reliance is the feature importance of one column: how much worse the model is without it.
 type Reliance struct {
-	Column string  `json:"column"`
-	Loss   float64 `json:"loss"` // rise in squared error without the column: 0 is none, 1 is as bad as a constant prediction
+	Column string  `json:"column" description:"name of the feature"`
+	Loss   float64 `json:"loss" description:"rise in squared error without the feature: 0 is none, 1 is as bad as the baseline"`
 }
 
 // Rare describes the rare label with the lowest recall.
 type Rare struct {
-	Label string `json:"label"`
-	Rows  int    `json:"rows"`
-	Found int    `json:"found"`
-	Ranks bool   `json:"ranks,omitempty"` // rows with this label get a clearly higher probability for it than other rows
+	Label string `json:"label" description:"the rare class"`
+	Rows  int    `json:"rows" description:"number of validation rows of this class"`
+	Found int    `json:"found" description:"how many of them the model predicted correctly"`
+	Ranks bool   `json:"ranks,omitempty" description:"rows of this class get a clearly higher probability for it than other rows"`
 }
 
 // KnowsReliance reports whether it was measured which columns the model relies on. f may be nil.

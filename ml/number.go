@@ -14,16 +14,16 @@ import (
 
 // A NumberCard describes a regression model. Its errors are measured on held-out rows, in the target's unit.
 type NumberCard struct {
-	Error float64 `json:"error"` // mean absolute error; 0 if not measured
-	Most  float64 `json:"most"`  // 90th percentile of the absolute error
+	Error float64 `json:"error" description:"mean absolute error (MAE); 0 if not measured"`
+	Most  float64 `json:"most" description:"90th percentile of the absolute error"`
 	// Min, Max and Typical summarise the training targets. All are 0 if unknown.
-	Min     float64 `json:"min,omitempty"`
-	Max     float64 `json:"max,omitempty"`
-	Typical float64 `json:"typical,omitempty"`
+	Min     float64 `json:"min,omitempty" description:"lower end of the target's range in the training data"`
+	Max     float64 `json:"max,omitempty" description:"upper end of that range"`
+	Typical float64 `json:"typical,omitempty" description:"median of the target"`
 
-	Form table.Form `json:"form,omitzero"` // the target's format; set only for percentages and notations such as 2h 50m
+	Form table.Form `json:"form,omitzero" description:"the target's format; only for percentages and notations such as 2h 50m"`
 
-	Spread Spread `json:"spread,omitzero"` // how the error bound varies with the prediction; zero with few rows (since 0.5.0)
+	Spread Spread `json:"spread,omitzero" description:"how the 90% error bound varies with the prediction; absent with few rows (since 0.5.0)"`
 }
 
 // Measure sets the card's error figures from predicted numbers and their absolute errors.
@@ -79,9 +79,9 @@ func ErrorBound(errors []float64) float64 {
 
 // A Spread is the 90 % error bound of a regression model, as a linear function of the predicted number.
 type Spread struct {
-	Base  float64 `json:"base"`
-	Slope float64 `json:"slope"`
-	Least float64 `json:"least"` // floor for Base + Slope*number: about half of the average bound
+	Base  float64 `json:"base" description:"intercept of the error bound"`
+	Slope float64 `json:"slope" description:"its growth per unit of the predicted value"`
+	Least float64 `json:"least" description:"its minimum: about half of the mean bound"`
 }
 
 // At returns the error bound for a predicted number, or 0 if none was measured.

@@ -8,12 +8,12 @@ import (
 // Later is a model's quality on dates after its training data. It comes from a time-based split: the model is fitted
 // without the newest rows, and tested on them.
 type Later struct {
-	Column   string  `json:"column"`          // name of the date column, or of a pair such as "year and month"
-	Days     float64 `json:"days"`            // forecast horizon: how many days ahead the test rows reached
-	Until    float64 `json:"until,omitempty"` // newest row's date in days since 1970; exact dates are rounded up to weeks (since 0.5.0)
-	Accuracy float64 `json:"accuracy,omitempty"`
-	Error    float64 `json:"error,omitempty"` // mean absolute error
-	Most     float64 `json:"most,omitempty"`  // 90th percentile of the absolute error
+	Column   string  `json:"column" description:"name of the date column, or of a pair such as year and month"`
+	Days     float64 `json:"days" description:"forecast horizon: how many days ahead the test rows reached"`
+	Until    float64 `json:"until,omitempty" description:"newest row's date in days since 1970; exact dates are rounded up to weeks (since 0.5.0)"`
+	Accuracy float64 `json:"accuracy,omitempty" description:"accuracy on the newest rows, from 0 to 1"`
+	Error    float64 `json:"error,omitempty" description:"regression: MAE on the newest rows"`
+	Most     float64 `json:"most,omitempty" description:"regression: 90th percentile of the absolute error there"`
 }
 
 // ErrorBoundFor returns the 90 % error bound of the prediction for row, or 0 if it is unknown. Beyond the tested forecast

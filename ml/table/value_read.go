@@ -11,15 +11,15 @@ import (
 // A Form is the format of a column's cells. It is inferred from all of them, and can be saved with a model. The zero Form
 // means plain numbers such as -12.5.
 type Form struct {
-	Text  bool   `json:"text,omitempty"`  // cells are text, even if they look like numbers
-	Comma bool   `json:"comma,omitempty"` // 1,5 is one and a half, and 1.500 is fifteen hundred
-	Unit  string `json:"unit,omitempty"`  // suffix of the numbers, such as kg
-	Date  string `json:"date,omitempty"`  // time.Parse layout of a date column
-	Past  bool   `json:"past,omitempty"`  // read two-digit years as past ones, as for birthdays: 55 is 1955
+	Text  bool   `json:"text,omitempty" description:"cells are text, even if they look like numbers"`
+	Comma bool   `json:"comma,omitempty" description:"decimal comma: 1,5 is one and a half, and 1.500 is fifteen hundred"`
+	Unit  string `json:"unit,omitempty" description:"suffix of the numbers, such as kg"`
+	Date  string `json:"date,omitempty" description:"Go time layout of a date column"`
+	Past  bool   `json:"past,omitempty" description:"two-digit years are in the past, as for birthdays: 55 is 1955"`
 
-	Notation  Notation `json:"notation,omitempty"`  // set for multi-part numbers such as 2h 50m
-	Percent   bool     `json:"percent,omitempty"`   // 12 is written as 12%
-	Fractions bool     `json:"fractions,omitempty"` // the percentages come from a spreadsheet, which stores 12% as 0.12
+	Notation  Notation `json:"notation,omitempty" description:"for multi-part numbers: minutes (2h 50m), inches (5ft 10in), degrees (37.89S) or ranges (882 - 1002)"`
+	Percent   bool     `json:"percent,omitempty" description:"12 is written as 12%"`
+	Fractions bool     `json:"fractions,omitempty" description:"the percentages come from a spreadsheet, which stores 12% as 0.12"`
 }
 
 // Read parses one cell. A date becomes an ISO text such as 2006-01-02. A cell that does not match f stays a text.
