@@ -147,7 +147,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	})
 	for _, name := range namesWith(sharing) {
 		if _, stays := all[name]; !stays && earlier[name] != "" && earlier[name] != "false" {
-			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))
+			notes = append(notes, fmt.Sprintf("the setting %q was for another table, so it is off now. Set it again if you want it (--%[1]s)", name))
 		}
 	}
 	// lostAColumn is true if --drop differs from the --config file's, for instance because a dropped column became the target.
@@ -160,7 +160,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		sharesTask := name == "tunnel" || name == "lend" || name == "answers" && !fs.Changed("lend")
 		if otherTask && sharesTask && all[name] != fs.Lookup(name).DefValue {
 			next.Settings[name] = fs.Lookup(name).DefValue
-			notes = append(notes, fmt.Sprintf("--%s was for another table or model, so it is off now. Type it again if you want it", name))
+			notes = append(notes, fmt.Sprintf("the setting %q was for another table or model, so it is off now. Set it again if you want it (--%[1]s)", name))
 		} else if err := set(fs, name, all[name]); err != nil {
 			notes = append(notes, leftOut("the setting "+name, err)...)
 		} else if _, ok := l.typed[name]; ok || name == "drop" && lostAColumn {

@@ -131,7 +131,7 @@ func ownGroupsNote(own string) string {
 	if own == "0" {
 		effect = fmt.Sprintf("others see no groups, but they do see words that only %d rows have", ml.MinRows)
 	}
-	return fmt.Sprintf("your own --groups %s stays: %s. To change it, type --groups without --join", own, effect)
+	return fmt.Sprintf("your own minimum group size of %s stays: %s (--groups without --join changes it)", own, effect)
 }
 
 // isStricter reports whether the first --groups value is more private than the second: larger, or 0 (share no cluster

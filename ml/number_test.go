@@ -47,12 +47,12 @@ func TestNumberOrLabels(t *testing.T) {
 		number        bool
 		want          string // text expected in the notes or the error
 	}{
-		{"grades", grades, "", false, "Each of the 6 different numbers in y counts as a label. To predict a number: --as number"},
+		{"grades", grades, "", false, "The 6 distinct numbers in y are treated as classes. For regression: --as number"},
 		{"grades", grades, dataset.AsNumber, true, ""},
 		{"prices", prices, "", true, ""},
 		{"14 in 26 rows", tiny, "", true, ""},
 		{"14 in 26 rows", tiny, dataset.AsLabels, false, ""},
-		{"prices", prices, dataset.AsLabels, false, "y cannot be predicted: it holds many different numbers"},
+		{"prices", prices, dataset.AsLabels, false, "y has too many distinct numbers for classification"},
 		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.AsNumber, false, "y cannot be predicted as a number: it holds texts"},
 		{"the same price", column(func(int) string { return "5" }), dataset.AsNumber, false, "at least two different numbers"},
 		{"a wrong word", grades, "price", false, `choose number or labels`},

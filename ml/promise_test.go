@@ -80,7 +80,7 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 
 func TestItAdvisesToDropThePersonIfThatKeepsItsRowsTogether(t *testing.T) {
 	file := visits("Patient (ID)", code)
-	if table := read(t, file, dataset.Options{}); !hasNote(table, "Try --drop Patient_ID_") {
+	if table := read(t, file, dataset.Options{}); !hasNote(table, "To train without: --drop Patient_ID_") {
 		t.Errorf("no advice: %q", table.Notes)
 	}
 	if table := read(t, file, dataset.Options{Drop: []string{"Patient_ID_"}}); hasNote(table, "--drop") || table.Units == nil {

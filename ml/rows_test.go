@@ -93,9 +93,9 @@ func TestNotesNameTheCause(t *testing.T) {
 		{"age,pulse,ill", "ill", "join them into one): age", func(i int, r *rand.Rand) string {
 			return []string{fmt.Sprint(r.IntN(90), ",,"), fmt.Sprint(",", r.IntN(90), ",", r.IntN(2))}[i%2]
 		}},
-		{"x,ill,visit_complete", "", "It predicts ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",", min(i%7, 2)) }},
-		{"x,ill,Visit Complete", "", "It predicts ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",0") }},
-		{"x,ill,Complete?", "", "It predicts ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",Complete") }},
+		{"x,ill,visit_complete", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",", min(i%7, 2)) }},
+		{"x,ill,Visit Complete", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",0") }},
+		{"x,ill,Complete?", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",Complete") }},
 		{"x,y,booking_complete", "", "It predicts booking_complete", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3, ",", i%2) }},
 		{"x,thirsty,_status,_index", "", "It predicts thirsty", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",sent,", i+1) }},
 		{"x,kind_id", "", "It predicts kind_id", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3) }},

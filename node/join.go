@@ -15,6 +15,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/cluster/session"
 	"caucus/cluster/state"
+	"caucus/internal/advice"
 	"caucus/node/api"
 )
 
@@ -83,7 +84,7 @@ func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems 
 			continue
 		}
 		if n.hasTokenFile && errors.Is(err, session.ErrToken) {
-			problems = errors.Join(problems, advice{"the node at " + link.URL + " has another token. " + renewTokenFile, err})
+			problems = errors.Join(problems, joinError{"the node at " + link.URL + " has another token. " + renewTokenFile, err})
 			continue
 		}
 		problems = errors.Join(problems, advise(n.machine, n.folder, link, err))
@@ -209,19 +210,24 @@ func otherScheme(address string) string {
 	return ""
 }
 
-// advice wraps an error, and replaces its message with one that tells the user what to do.
-type advice struct {
+// A joinError wraps an error, and replaces its message with one that tells the user what to do.
+type joinError struct {
 	text string
 	error
 }
 
-func (a advice) Error() string { return a.text }
-func (a advice) Unwrap() error { return a.error }
+func (e joinError) Error() string { return e.text }
+func (e joinError) Unwrap() error { return e.error }
 
 // KeepsTrying is the last sentence of a join error after which the node retries.
 const KeepsTrying = " This node keeps trying."
 
-var errFull = advice{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, session.ErrFull}
+// WithoutRetry returns a join error without the sentence KeepsTrying, for a caller that gives up.
+func WithoutRetry(err error) error {
+	return joinError{strings.ReplaceAll(err.Error(), KeepsTrying, ""), err}
+}
+
+var errFull = joinError{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, session.ErrFull}
 
 const renewTokenFile = `Removing a member changes the team's token. "caucus invite" prints it there, after #join=: write it into the --token-file.`
 
@@ -230,25 +236,25 @@ const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
 func advise(m *machine.Machine, folder *state.Folder, link identity.Link, err error) error {
 	switch {
 	case errors.Is(err, session.ErrToken) && link.Token == nil:
-		return advice{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
+		return joinError{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
 	case errors.Is(err, session.ErrOtherTeam) && hasTokenOf(folder, link) && cluster.HasMembers(folder):
 		return fmt.Errorf("a node of another team has the address %s now.%s", link.URL, KeepsTrying) // don't wrap ErrToken: it would abort the start
 	case errors.Is(err, session.ErrToken):
-		return advice{"this link is not valid any more. " + askForLink, err}
+		return joinError{"this link is not valid any more. " + askForLink, err}
 	case errors.Is(err, session.ErrFull):
 		return errFull
 	}
 	if older, ok := errors.AsType[session.VersionError](err); ok {
-		return advice{older.Error(), err}
+		return joinError{older.Error(), err}
 	}
 	if m.IsLocal(link.URL) {
-		return advice{err.Error() + ". Does that node run? Its terminal shows its link. To vote with a Flask app, use --upstream in place of --join." + KeepsTrying, err}
+		return fmt.Errorf("%w. Is that node running? %w.%s", err, advice.UseUpstream, KeepsTrying)
 	}
 	firewall := ""
 	if u, _ := url.Parse(link.URL); u != nil && net.ParseIP(u.Hostname()).IsPrivate() {
 		firewall = `In the same Wi-Fi, its firewall must let Caucus in: on Windows, search for "Allow an app through Windows Firewall". `
 	}
-	return advice{err.Error() + ". Does that node run? " + firewall + "From another network, it needs a tunnel, such as --tunnel srv.us." + KeepsTrying, err}
+	return joinError{err.Error() + ". Is that node running? " + firewall + "From another network, it needs a tunnel (--tunnel srv.us)." + KeepsTrying, err}
 }
 
 func (n *Node) setJoinErr(err error) {
@@ -294,7 +300,7 @@ func (n *Node) joinProblem(here []string) error {
 	for _, m := range n.cluster.Away() { // check even if teammates are online: they may have missed a token change, too
 		if errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, session.ErrToken) && len(here) == 0 {
 			const text = `your team has a new link, perhaps because somebody was removed. Ask %s for it: "caucus invite" prints it there.`
-			return advice{fmt.Sprintf(text, m.Name), m.Problem}
+			return joinError{fmt.Sprintf(text, m.Name), m.Problem}
 		}
 		if errors.Is(m.Problem, session.ErrFull) && len(here) == 0 {
 			return errFull

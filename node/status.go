@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/session"
+	"caucus/internal/advice"
 	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/api/shell"
@@ -34,15 +35,16 @@ func (n *Node) Members(context.Context) api.Members {
 		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(), Teacher: string(n.addOns.teacher),
 	}
 	if problem := n.public.problem(); problem != nil {
-		reply.TunnelProblem = problem.Error()
+		reply.TunnelProblem, reply.Advice = problem.Error(), advice.In(problem)
 	}
 	if problem := n.JoinProblem(); problem != nil {
 		reply.JoinProblem = problem.Error()
+		reply.Advice = append(reply.Advice, advice.In(problem)...)
 		reply.LinkOutdated = errors.Is(problem, session.ErrToken)
 	}
 	if n.switches.Here {
-		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend, or send you a file. " +
-			"That gives each member a copy of their model, which can have exact ranges and rare words of their table."
+		reply.InvitationNote = "Your inputs stay on this machine, so teammates vote only if they lend their models (--lend), or send you a model file. " +
+			"Every member then has that model, which can reveal exact ranges and rare categories of their table."
 	}
 	return reply
 }

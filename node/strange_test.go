@@ -45,7 +45,7 @@ func testLabelsThatAreNoNumbers(t *simulation.T) {
 	client := clientOf(n)
 	for _, label := range []string{"NaN", "inf", "-Infinity", "1e300", "many"} {
 		row := api.Labelled{Features: &api.Features{List: ml.Row{ml.Number(100), ml.Number(1990)}}, Label: label}
-		if _, err := client.AddLabels(t.Context(), []api.Labelled{row}); err == nil || !strings.Contains(err.Error(), "is no number") {
+		if _, err := client.AddLabels(t.Context(), []api.Labelled{row}); err == nil || !strings.Contains(err.Error(), "is not a number") {
 			t.Errorf("%s: %v", label, err)
 		}
 	}

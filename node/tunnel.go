@@ -9,6 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/reach"
 	"caucus/cluster/tunnel"
+	"caucus/internal/advice"
 )
 
 // addresses are the URLs at which others call this node.
@@ -44,7 +45,7 @@ func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) 
 		// can tell them apart without trusting HTTP headers, which can be forged.
 		entrance, err := n.machine.Listen("127.0.0.1:0")
 		if err != nil {
-			return nil, fmt.Errorf("there is no port for the tunnel: %w. Start with --tunnel=", err)
+			return nil, fmt.Errorf("there is no port for the tunnel: %w. %w", err, advice.CloseTunnel)
 		}
 		n.onClose(entrance.Close)
 		go n.port.http.Serve(entrance)

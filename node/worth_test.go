@@ -137,14 +137,14 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	for want, configs := range map[string][]node.Config{
 		"100% right alone, 100% together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
 		"seem to mean something else":                             {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
-		"Ask your teammates to add --lend":                        {town(t, "ana", 1), town(t, "bo", 1)},
-		"only one label":                                          {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
-		"together. The team does better":                          {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
-		"or with labelled rows":                                   {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
-		"Give it your table":                                      {bare, town(t, "bo", 4)},
-		"without groups":                                          {silent, town(t, "bo", 4)},
-		"too few to tell":                                         {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
-		"have learnt from the same ones":                          {town(t, "ana", 1), untestable},
+		"Ask your teammates to lend their models":                 {town(t, "ana", 1), town(t, "bo", 1)},
+		"only one label":                 {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
+		"together. The team does better": {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
+		"or labelled rows would help":    {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
+		"Give it your training table":    {bare, town(t, "bo", 4)},
+		"without centroids":              {silent, town(t, "bo", 4)},
+		"too few to tell":                {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
+		"have learnt from the same ones": {town(t, "ana", 1), untestable},
 	} {
 		simulation.RunCase(t, want, func(t *simulation.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}

@@ -9,6 +9,7 @@ import (
 // layers lists the folders from the bottom up. A package belongs to the longest folder that contains it. It may import
 // packages of that folder and of earlier lines, but not of a neighbour on its own line.
 var layers = [][]string{
+	{"internal"},
 	{"ml", "cluster"},
 	{"node/api"},
 	{"node/question"},

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/rowmatch"
@@ -21,7 +23,8 @@ type Dataset struct {
 	Y       []int     // for each row, the index of its label
 	Numbers []float64 // the target of each row in a regression; Labels and Y are then nil
 	Columns []ml.Column
-	Notes   []string // messages for the user: what was left out, and why
+	Notes   []string        // messages for the user: what was left out, and why
+	Advice  []advice.Advice // the advice in Notes
 
 	Dropped  []string    // the columns of Options.Drop
 	Ignored  []string    // the columns of Options.Ignore that would have been features
@@ -92,7 +95,9 @@ type file struct {
 	dropped  []*table.Column // dropped columns that identify persons; still used to keep a person's rows in one fold
 }
 
-func (f *file) note(format string, a ...any) { f.Notes = append(f.Notes, fmt.Sprintf(format, a...)) }
+func (f *file) note(format string, a ...any) {
+	f.Notes, f.Advice = append(f.Notes, fmt.Sprintf(format, a...)), append(f.Advice, advice.In(a...)...)
+}
 
 func (f *file) names() (names []string) {
 	for _, c := range f.Columns {
@@ -146,7 +151,7 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	if len(t.Labels) == 1 && !o.InTeam {
 		f.note("All your rows are %s. You need teammates who have others.", t.Labels[0])
 	}
-	t.Notes = f.Notes
+	t.Notes, t.Advice = f.Notes, f.Advice
 	return t, nil
 }
 
@@ -219,7 +224,7 @@ func (f *file) find(name string) (*table.Column, error) {
 	}
 	isColumn := func(part string) bool { return ml.FindName(names, part) >= 0 }
 	if parts := listSeparator.Split(name, -1); len(parts) > 1 && isColumn(parts[0]) && isColumn(parts[1]) && name == f.options.Label {
-		return nil, fmt.Errorf("a node predicts one column: choose --label %q --drop %q, and start another team for %[2]s", parts[0], strings.Join(parts[1:], ","))
+		return nil, fmt.Errorf("a node predicts one target, so each needs a team of its own. %w", advice.Train(strconv.Quote(parts[0]), strconv.Quote(strings.Join(parts[1:], ","))))
 	}
 	if like := phrase.Similar(name, names); like != "" {
 		return nil, fmt.Errorf("there is no column %q: did you mean %q?", name, like)

@@ -84,8 +84,7 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 			f.note("Rows with the same %s are alike. So they are held out together, and the model is measured for a new %[1]s.",
 				c.Name)
 			if isPerson(c) && slices.Contains(t.cells, c) { // after --drop, the column still keeps a person in one fold
-				f.note("A model may learn each %s by heart, and then fail on new ones. Try --%s %s",
-					c.Name, f.leaveOutFlag(), needsQuotes.ReplaceAllString(c.Name, "_"))
+				f.note("A model may memorise each %s, and then fail on new ones. %s", c.Name, f.leaveOut(c.Name))
 			}
 			return first
 		}

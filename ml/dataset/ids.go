@@ -41,12 +41,12 @@ func (f *file) checkIDs(t *Dataset) error {
 
 // TargetIDError says that the id column is the target.
 func TargetIDError(column string) error {
-	return fmt.Errorf("%s is the target, so it cannot be the id. Name another column with --id", column)
+	return fmt.Errorf("%s is the target, so it cannot be the id. Pass another column to --id", column)
 }
 
 // DroppedIDError says that the id column is a dropped one.
 func DroppedIDError(column string) error {
-	return fmt.Errorf("%s is dropped, so it cannot be the id: teammates could confirm its values. Keep the column, or leave out --id", column)
+	return fmt.Errorf("%s is dropped, so it cannot be the id: teammates could confirm its values. Keep the column, or omit --id", column)
 }
 
 // SetIDs sets t.IDs from the cells of the id column, one per row. It fails if that column cannot identify most rows. If

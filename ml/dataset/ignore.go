@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"caucus/internal/advice"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
 )
@@ -25,13 +26,14 @@ func (f *file) findIgnored() (map[*table.Column]bool, error) {
 	return ignored, nil
 }
 
-// leaveOutFlag returns the flag to suggest for leaving out a column. For a file from a teammate that is --ignore, because
+// leaveOut returns the advice to train without a column. For a file from a teammate that is --ignore, because
 // --drop changes the rows' keys, and the table would stop matching the teammates' copies.
-func (f *file) leaveOutFlag() string {
+func (f *file) leaveOut(column string) advice.Advice {
+	column = needsQuotes.ReplaceAllString(column, "_") // column names match in any spelling
 	if f.options.IsForeign {
-		return "ignore"
+		return advice.Ignore(column)
 	}
-	return "drop"
+	return advice.Drop(column)
 }
 
 // ignore removes the ignored columns from t's features. Keys and Units stay as they are, so t still matches a teammate's
@@ -39,7 +41,7 @@ func (f *file) leaveOutFlag() string {
 func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
 	if !slices.ContainsFunc(t.cells, func(c *table.Column) bool { return !ignored[c] }) {
 		if !f.options.IsForeign {
-			return errors.New("the model would ignore all columns. Name fewer with --ignore")
+			return errors.New("no feature is left to train on. Exclude fewer columns (--ignore)")
 		}
 		f.note("None of the chosen columns is in this table, so the model uses all.") // no error: the teammate may have edited the file
 		return nil

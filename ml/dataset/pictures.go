@@ -10,6 +10,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/picture"
@@ -46,15 +47,17 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 
 var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
 
-// pictureHint returns a hint on training from pictures, if the table lists picture files beside other features.
-func pictureHint(path, label string) []string {
-	pictures, others := picture.Columns(path, label)
+// noteImageColumn says how to train on images, if the table at path lists image files beside other features.
+func (t *Dataset) noteImageColumn(path string) {
+	pictures, others := picture.Columns(path, t.Target)
 	if pictures == "" {
-		return nil
+		return
 	}
-	label = needsQuotes.ReplaceAllString(label, "_") // avoids shell quoting; column names match in any spelling
+	label := needsQuotes.ReplaceAllString(t.Target, "_") // avoids shell quoting; column names match in any spelling
 	drop := needsQuotes.ReplaceAllString(strings.Join(others, ","), "_")
-	return []string{fmt.Sprintf("%s names pictures, and it does not look at them. To learn from the pictures alone: --label %s --drop %s", pictures, label, drop)}
+	fix := advice.Train(label, drop)
+	t.Notes = append(t.Notes, fmt.Sprintf("%s names image files, which are read only if there is no other feature. %s", pictures, fix))
+	t.Advice = append(t.Advice, fix)
 }
 
 func mayListPictures(path string, info os.FileInfo) bool {
@@ -78,7 +81,7 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	t.Labels = ml.SortLabels(slices.Clone(answers))
 	switch {
 	case o.As == AsNumber:
-		return nil, errors.New("pictures have labels, and no numbers: leave out --as number")
+		return nil, fmt.Errorf("images support only classification. %w", advice.DetectTask)
 	case answers == nil:
 		return nil, withNotes(errors.New("no picture can be read"), f.Notes)
 	case len(t.Labels) > maxLabels:

@@ -47,7 +47,7 @@ func Open(path string, o Options) (*Dataset, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if mayListPictures(path, info) && !o.IsForeign {
-		t.Notes = append(t.Notes, pictureHint(path, t.Target)...)
+		t.noteImageColumn(path)
 	}
 	return t, nil
 }
@@ -98,6 +98,6 @@ func Iris() *Dataset {
 	if err != nil {
 		panic(err) // the file is part of the program
 	}
-	t.Notes = nil
+	t.Notes, t.Advice = nil, nil
 	return t
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/internal/parallel"
 	"caucus/ml/internal/phrase"
@@ -24,12 +25,12 @@ func (f *file) labelColumn() (*table.Column, error) {
 	names := f.names()
 	for _, name := range f.options.TeamLabels {
 		if i := ml.FindName(names, name); i >= 0 {
-			f.note("It predicts %s, as your team does. For another column: --label NAME", names[i])
+			f.note("The target is %s, as in your team. %s", names[i], advice.ChooseTarget)
 			return f.Columns[i], nil
 		}
 	}
 	if i := ml.LabelColumn(names); i >= 0 {
-		f.note("It predicts %s. For another column: --label NAME", names[i])
+		f.note("The target is %s. %s", names[i], advice.ChooseTarget)
 		return f.Columns[i], nil
 	}
 	full := slices.DeleteFunc(slices.Clone(f.Columns), func(c *table.Column) bool { return c.Known() < f.Rows/2 })
@@ -43,14 +44,14 @@ func (f *file) labelColumn() (*table.Column, error) {
 	first, last := full[0], full[len(full)-1]
 	_, why := labelsOf(last, "")
 	if why == "" || why == manyNumbers {
-		f.note("It predicts %s, %s. For another one: --label NAME", last.Name, which)
+		f.note("The target is %s, %s. %s", last.Name, which, advice.ChooseTarget)
 		return last, nil
 	}
 	if _, no := labelsOf(first, ""); last.Form.Text && no == "" {
-		f.note("It predicts %s, the first column. For another one: --label NAME", first.Name)
+		f.note("The target is %s, the first column. %s", first.Name, advice.ChooseTarget)
 		return first, nil
 	}
-	return nil, fmt.Errorf("%s, %s, cannot be predicted: it %s. Choose another column with --label NAME", last.Name, which, why)
+	return nil, fmt.Errorf("%s, %s, cannot be predicted: it %s. %w", last.Name, which, why, advice.ChooseTarget)
 }
 
 // isBookkeeping reports whether c looks like metadata added by the exporting program, such as _status or an id.
@@ -98,7 +99,7 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 }
 
 // manyNumbers is the reason that labelsOf gives for a column that suits regression but not classification.
-const manyNumbers = "holds many different numbers. Make groups of them, such as low and high, or leave out --as labels"
+const manyNumbers = "has too many distinct numbers for classification"
 
 // readTarget reads the target column c into t, as labels or as numbers.
 func (f *file) readTarget(t *Dataset, c *table.Column) error {
@@ -108,10 +109,12 @@ func (f *file) readTarget(t *Dataset, c *table.Column) error {
 		return fmt.Errorf("a column cannot be predicted as %q: choose %s or %s", as, AsNumber, AsLabels)
 	case as == AsNumber || as == "" && why == manyNumbers:
 		return f.readNumbers(t, c)
+	case why == manyNumbers:
+		return fmt.Errorf("%s %s. Bin them, or use regression. %w", c.Name, why, advice.DetectTask)
 	case why != "":
 		return fmt.Errorf("%s cannot be predicted: it %s", c.Name, why)
 	case as == "" && !c.Form.Text && len(uses) >= 5:
-		f.note("Each of the %d different numbers in %s counts as a label. To predict a number: --as number", len(uses), c.Name)
+		f.note("The %d distinct numbers in %s are treated as classes. %s", len(uses), c.Name, advice.UseRegression)
 	}
 	f.readLabels(t, c, uses)
 	return nil

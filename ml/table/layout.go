@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/advice"
 	"caucus/ml/internal/phrase"
 )
 
@@ -48,6 +49,7 @@ type Reader struct {
 	needsBOM  bool
 	skipped   []string // first cell of each line skipped between the header and the data
 	notes     []string
+	advice    []advice.Advice // the advice in notes
 }
 
 // A RowError says what is wrong with one row. The rows below it can still be read.
@@ -140,7 +142,7 @@ func (t *Reader) Notes() []string { return t.notes }
 
 func (t *Reader) note(format string, a ...any) {
 	if note := fmt.Sprintf(format, a...); !slices.Contains(t.notes, note) && len(t.notes) < 20 {
-		t.notes = append(t.notes, note)
+		t.notes, t.advice = append(t.notes, note), append(t.advice, advice.In(a...)...)
 	}
 }
 

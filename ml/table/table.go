@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/advice"
 	"caucus/ml/internal/phrase"
 )
 
@@ -22,8 +23,9 @@ const (
 type Table struct {
 	Columns []*Column
 	Rows    int
-	Notes   []string // messages for the user about how the file was read
-	Totals  []bool   // marks the input rows that were dropped as totals of other rows; nil if there are none
+	Notes   []string        // messages for the user about how the file was read
+	Advice  []advice.Advice // the advice in Notes
+	Totals  []bool          // marks the input rows that were dropped as totals of other rows; nil if there are none
 
 	skipped []string // first cell of each line skipped between the header and the data
 }
@@ -59,7 +61,7 @@ func Read(r *Reader) (*Table, error) {
 			c.Form.Fractions = c.Form.Percent && sheet.fractions[i]
 		}
 	}
-	t.Notes = append(r.Notes(), t.Notes...)
+	t.Notes, t.Advice = append(r.Notes(), t.Notes...), r.advice
 	return t, nil
 }
 

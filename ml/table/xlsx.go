@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/xuri/excelize/v2"
+
+	"caucus/internal/advice"
 )
 
 // sheetRows reads the rows of one sheet.
@@ -55,7 +57,7 @@ func (t *Reader) openSheet(packed []byte) (_ *sheetRows, err error) {
 	}
 	i := findSheet(f, sheets)
 	if len(sheets) > 1 {
-		t.note("The table is in the sheet %s. For another one: --sheet NAME", sheets[i])
+		t.note("Read the sheet %s. %s", sheets[i], advice.ChooseSheet)
 	}
 	return newSheetRows(f, sheets[i])
 }

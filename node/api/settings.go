@@ -1,5 +1,7 @@
 package api
 
+import "caucus/internal/advice"
+
 // Settings are the flags of "caucus serve" that the web page can change; each JSON name is the name of a flag. GET
 // /settings returns all but Join and NewContest. PATCH /settings treats an omitted field like a flag omitted from the
 // command line.
@@ -40,6 +42,8 @@ type Setup struct {
 	Progress *Progress         `json:"progress,omitempty"` // set while a change is being prepared
 
 	LendsAnswers bool `json:"lends_answers,omitempty"` // since 0.7.0: Settings.Lend shares predictions (--answers), not the model
+
+	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in about and notes, for clients that word it themselves."`
 }
 
 // A ModelKind is a kind of model that Caucus can fit.
@@ -80,6 +84,8 @@ type Preview struct {
 	Unused   []string     `json:"unused"` // columns that Caucus drops automatically
 	Notes    []string     `json:"notes"`
 	Problem  string       `json:"problem"` // why no model can be trained with these settings, if so
+
+	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in notes and problem, for clients that word it themselves."`
 }
 
 // A LabelCount says how many rows have a label.

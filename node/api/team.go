@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/train"
 )
@@ -33,6 +34,8 @@ type Members struct {
 	LinkOutdated bool   `json:"link_outdated,omitempty"` // the team has a new link: this node was removed, or missed a removal
 
 	Differences []Difference `json:"differences,omitempty"` // likely mismatches between the members' tables
+
+	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in join_problem and tunnel_problem, for clients that word it themselves."`
 }
 
 // Member is one node of the cluster.

@@ -126,7 +126,7 @@ func (r *Round) unmeasuredNote() []string {
 	if names == nil {
 		return nil
 	}
-	advice := "In a contest, all should share the same rows, or each set --id " + cmp.Or(r.Self.IDColumn(), "COLUMN")
+	advice := "In a competition, all should train on the same rows, or each set --id " + cmp.Or(r.Self.IDColumn(), "COLUMN")
 	if allHaveIDs {
 		advice = "Your ids mean other rows, or you have too few in common: a join needs about 100, and 80% of each table"
 	}

@@ -126,7 +126,7 @@ func TestWhoseRowItIs(t *testing.T) {
 		got, mine := answer(t, v, c.x, c.o), c.want == "20000"
 		if got.Label != c.want || mine != (got.Votes[0].Weight >= 0.75) || mine != (got.Anyone != nil) {
 			t.Errorf("%+v: %+v", c, got)
-		} else if mine && got.Anyone.Text != "For rows like your own. For anyone's, the team says 50,000 (--for anyone)." {
+		} else if mine && got.Anyone.Text != "This is for rows like your own. For anyone's rows (--for anyone), the ensemble predicts 50,000." {
 			t.Error(got.Anyone.Text)
 		}
 	}

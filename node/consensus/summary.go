@@ -141,7 +141,7 @@ func (r *Round) anyoneInWords(label string) string {
 	if len(r.Labels) == 0 {
 		label = ml.Thousands(label)
 	}
-	return "For rows like your own. For anyone's, the team says " + label + " (--for anyone)."
+	return "This is for rows like your own. For anyone's rows (--for anyone), the ensemble predicts " + label + "."
 }
 
 // selfWeightNotes warns if this node's own vote got no extra weight because the team has not been evaluated on its rows

@@ -90,7 +90,7 @@ func testTeammatesForgetWhatIsTakenBack(t *simulation.T) {
 		has(t, ana.asOwner(step.request)[:3], "200")
 		eventually(t, step.learns, func() any { return bo.asOwner("GET /weights") })
 	}
-	has(t, ana.asOwner("POST /labels/undo"), "409", "nothing to take back")
+	has(t, ana.asOwner("POST /labels/undo"), "409", "nothing to undo")
 }
 
 func TestTheSavedSheetKeepsTextAsText(t *testing.T) {
@@ -183,5 +183,5 @@ func testTheInvitationHasTheSwitches(t *simulation.T) {
 	config.Here, config.MembersOnly = true, true
 	closed := start(t, config).Members(t.Context())
 	has(t, closed.Invitation, " --members-only --join ")
-	has(t, closed.InvitationNote, "only if they add --lend", "a copy of their model")
+	has(t, closed.InvitationNote, "only if they lend their models (--lend)", "Every member then has that model")
 }

@@ -80,5 +80,5 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	if len(names) == len(own.Columns) { // don't suggest --ignore: no column would be left
 		return note
 	}
-	return note + ". To learn without them, add this to the command that trains the model: --ignore " + shell.Quote(shell.Columns(names))
+	return note + ". Retrain the model without them (--ignore " + shell.Quote(shell.Columns(names)) + ")"
 }

@@ -29,7 +29,7 @@ type Rows struct {
 // spareCells limits how many missing values are added to pad sparse rows, so that a small request cannot use much memory.
 const spareCells = 1_000_000
 
-var errNoLabels = errors.New("this model does not know its labels yet: it gets them when the node has joined its team. Or name them with --label-names")
+var errNoLabels = errors.New("this model's classes are not known until the node has joined its team. Or pass them with --label-names")
 
 // Read parses the rows of a request: lists in this node's column order, or values by name. own is this node's model card,
 // and names is the index of its column names.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -85,7 +86,7 @@ func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 		table.target = i // the file's target column has another name than this node's
 	}
 	if table.target < 0 {
-		return nil, fmt.Errorf("no column has the right answers. Choose one (in a terminal with --label): %s", ListNames(names))
+		return nil, fmt.Errorf("none of these columns is the target: %s. %w", ListNames(names), advice.ChooseTruth)
 	}
 	return table, nil
 }

@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-const nameFeatures = "To match them by name, serve the model from a terminal with --feature-names"
+const nameFeatures = "To match them by name, serve the model with --feature-names"
 
 // arePlaceholders reports whether the names are feature0, feature1 and so on, as those of a model without feature names are.
 func (n Names) arePlaceholders() bool {

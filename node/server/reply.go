@@ -11,6 +11,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/internal/advice"
 	"caucus/node/api"
 )
 
@@ -62,7 +63,7 @@ func asProblem(err error) *api.Problem {
 	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the question is larger than %d MB: send fewer rows at once", tooLarge.Limit>>20))
 	}
-	return problem(http.StatusBadRequest, err.Error())
+	return problem(http.StatusBadRequest, err.Error(), advice.In(err)...)
 }
 
 func diskProblem(err error) *api.Problem {

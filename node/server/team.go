@@ -11,6 +11,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/cluster"
+	"caucus/internal/advice"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/team"
@@ -20,13 +21,11 @@ func (s *Server) members(c *gin.Context) (any, error) {
 	return s.Members(c.Request.Context()), nil
 }
 
-const takeOutFile = "To take out a file, start your node with only the others in --with, or none with --with="
-
 func (s *Server) remove(c *gin.Context) (any, error) {
 	before := s.Team.Now()
 	for _, m := range before.Members {
 		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.Knows(m.ID) {
-			return nil, fmt.Errorf("%s votes from a file. %s", m.Name, takeOutFile)
+			return nil, fmt.Errorf("%s votes from a model file. %w", m.Name, advice.RemoveModelFile)
 		}
 	}
 	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"))
@@ -35,7 +34,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	} else if err != nil && s.forget(c.Param("name")) { // the member has left already, but an add-on still listed it
 		removed.Name = c.Param("name")
 	} else if errors.Is(err, cluster.ErrNoMember) && slices.ContainsFunc(before.Members, (*team.Member).IsMailed) {
-		return nil, fmt.Errorf("%w. %s", err, takeOutFile)
+		return nil, fmt.Errorf("%w. Does it vote from a model file? %w", err, advice.RemoveModelFile)
 	} else if err != nil {
 		return nil, err
 	}

@@ -82,7 +82,7 @@ func shareLabel(a, b *Profile) bool {
 // teammate.
 func UpdateNotes(a, b *Profile) (notes []string) {
 	if a.MembersOnly && b.Format < 4 {
-		return []string{"it must update Caucus: it does not know --members-only, so it gets no vote, card or copy of yours"}
+		return []string{"it must update Caucus: it does not know the members-only setting (--members-only), so it gets no vote, model card or lent model from you"}
 	}
 	if m, ok := a.model.(*train.Model); ok && a.Lends && m.Format() > b.Format {
 		notes = append(notes, "it must update Caucus to use the copy of your model. Until then, it asks your node")

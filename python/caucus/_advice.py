@@ -10,7 +10,7 @@ PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": 
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@-]*\w))?)(?![\w-])')
-TERMINAL_ONLY = re.compile(r" Its terminal shows its link\.| To vote with a Flask app, [^.]*\.")
+TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it

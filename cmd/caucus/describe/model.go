@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"caucus/cmd/caucus/terminal"
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/api/plain"
@@ -75,22 +76,36 @@ func relies(f *ml.Facts) string {
 
 func leakageWarning(c ml.Card, out LeftOut) string {
 	f := c.Facts
-	names, score, gives, that := question.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "that"
+	names, score, gives, that := question.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "it"
 	if c.Number != nil {
 		score = fmt.Sprintf("an R² of %.2f", f.Alone)
 	}
 	if len(f.GiveAway) > 1 {
-		gives, that = "give", "these"
+		gives, that = "give", "them"
 	}
 	text := fmt.Sprintf("%s%s alone %s %s", relies(f), names, gives, score)
 	if f.Relies != nil && f.Relies[0].Column == f.GiveAway[0] {
 		text = fmt.Sprintf("It relies most on %s, which alone %s %s", names, gives, score)
 	}
-	flag, columns := "drop", shell.Quote(shell.Columns(slices.Concat(out.Columns, f.GiveAway)))
+	return fmt.Sprintf("%s. That is leakage, unless you know %s at prediction time. %s", text, that, out.advice(f.GiveAway))
+}
+
+// advice returns the advice to leave out more columns.
+func (out LeftOut) advice(more []string) advice.Advice {
+	columns := shell.Quote(shell.Columns(slices.Concat(out.Columns, more)))
 	if out.Ignores {
-		flag = "ignore"
+		return advice.Ignore(columns)
 	}
-	return fmt.Sprintf("%s. If you won't know %s when you ask: --%s %s", text, that, flag, columns)
+	return advice.Drop(columns)
+}
+
+// Advice returns the advice in the sentences of About.
+func Advice(model ml.Model, out LeftOut) []advice.Advice {
+	m, ok := model.(*train.Model)
+	if !ok || m.Facts() == nil || m.Facts().GiveAway == nil {
+		return nil
+	}
+	return []advice.Advice{out.advice(m.Facts().GiveAway)}
 }
 
 func rareCases(r *ml.Rare) string {
@@ -99,7 +114,7 @@ func rareCases(r *ml.Rare) string {
 	}
 	text := fmt.Sprintf("It finds %d of %d rare cases (%q).", r.Found, r.Rows, r.Label)
 	if 2*r.Found < r.Rows && r.Ranks {
-		text += " Its probabilities still rank the rows: caucus consensus FILE --probabilities"
+		text += " Its probabilities (--probabilities of caucus consensus) still rank the rows."
 	}
 	return text
 }

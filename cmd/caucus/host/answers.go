@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/ml/table"
 	"caucus/node/addon/lend/answers"
 	"caucus/node/question"
@@ -79,7 +80,7 @@ func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]by
 	}
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, errors.New("there is no such file. Name another one with --answers, or stop lending with --lend=false")
+		return nil, fmt.Errorf("there is no such file. %w", advice.ReplaceAnswers)
 	} else if err != nil {
 		return nil, err
 	}

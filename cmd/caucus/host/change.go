@@ -15,6 +15,7 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
@@ -74,7 +75,7 @@ func (h *runner) watch(ctx context.Context) error {
 		h.files.Use(h.plan.files()...)
 		if _, hasStatus := errors.AsType[*api.Problem](err); err != nil && !hasStatus {
 			h.Terminal.Say("\nNothing has changed: %v", err)
-			err = api.NewProblem(http.StatusBadRequest, h.files.StripDir(err.Error()))
+			err = api.NewProblem(http.StatusBadRequest, h.files.StripDir(err.Error()), advice.In(err)...)
 		}
 		if c.done <- err; h.node == nil {
 			return err
@@ -99,7 +100,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		return err
 	}
 	if err := h.node.CheckLinks(ctx, next.config); err != nil {
-		return errors.New(strings.ReplaceAll(err.Error(), node.KeepsTrying, ""))
+		return node.WithoutRetry(err)
 	}
 	card := next.config.Model.Card()
 	resume.AddNames(next.next.Settings, next.config, card)

@@ -76,7 +76,7 @@ func testALessonNeedsOnlyThePage(t *simulation.T) {
 	teacher.want(200, `"name":"ship-2.csv"`, "PUT /files/ship.csv", ship(100))
 	teacher.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
 	teacher.want(200, `"hand-out":false`, "PATCH /settings", `{"data":"ship-2.csv"}`)
-	teacher.shows("--hand-out was for another table")
+	teacher.shows(`"hand-out" was for another table`)
 	teacher.want(200, "Secret is no longer left out", "GET /settings", "")
 	teacher.want(200, `[{"name":"ship-2.csv","bytes":`+strconv.Itoa(len(ship(100)))+`,"in_use":true}]`, "DELETE /files/ship.csv", "")
 
@@ -121,7 +121,7 @@ func TestAFailedChangeLeavesAll(t *testing.T) { simulation.Run(t, testAFailedCha
 
 func testAFailedChangeLeavesAll(t *simulation.T) {
 	l, dead := newPerson(t, "pat").start("--name", "ana"), "http://127.0.0.1:1"
-	l.want(400, "Does that node run?", "PATCH /settings", `{"join":"`+dead+`","name":"bo"}`)
+	l.want(400, "Is that node running?", "PATCH /settings", `{"join":"`+dead+`","name":"bo"}`)
 	l.want(200, `"name":"ana"`, "GET /members", "")
 	l.want(200, "", "PUT /files/ship.csv", ship(100))
 	l.want(200, "", "PUT /files/other.csv", "a,b\n1,2\n3,4\n")
@@ -141,11 +141,11 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 		`{"model":"magic"}`:                     "there is no model of the kind",
 		`{"params":{"max_depth":"deep"}}`:       "must be a number",
 		`{"test":"other.csv"}`:                  "the test cannot be used",
-		`{"hand-out":true,"here":true}`:         "Switch one off",
+		`{"hand-out":true,"here":true}`:         `"advice":[{"code":"hand_out_or_here"`,
 		`{"name":"../bo"}`:                      "cannot be the name",
 		`{"join":" "}`:                          "no link",
 		`{"join":"` + dead + `","name":"../x"}`: "cannot be the name",
-		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Does that node run?",
+		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Is that node running?",
 		`{"join":"` + stranger.address() + token + `"}`:             "not valid any more",
 		`{"data":` + string(path) + `}`:                             "cannot be the name",
 		`{"test":"../serve.yaml"}`:                                  "cannot be the name",
@@ -180,7 +180,7 @@ func testOtherDataEndsHandingOutInATerminal(t *simulation.T) {
 	l.want(404, "no upload", "DELETE /files/a.csv", "")
 	l.Kill()
 	l.start(l.path("b.csv")).want(200, `"test":"","lend":false,"here":false,"members-only":false,"hand-out":false`, "GET /settings", "")
-	l.shows("--test was for another table")
+	l.shows(`"test" was for another table`)
 }
 
 func TestWhatThePageEndsStaysEnded(t *testing.T) { simulation.Run(t, testWhatThePageEndsStaysEnded) }

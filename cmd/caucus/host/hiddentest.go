@@ -13,6 +13,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -164,7 +165,7 @@ func commitContest(config node.Config, saveSettings func() error) (err error) {
 // or about to join one. If the user must first confirm a change to the contest, the error is a *hiddentest.Question.
 func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Model, past history, joins bool) (_ draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
-		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
+		return d, terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)
 	}
 	d.MinRows = model.Groups
 	settings := hiddentest.Settings{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
@@ -235,11 +236,11 @@ func (h *Host) addTest(ctx context.Context, d *draft, model configs.Model, old h
 func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Dataset, error) {
 	switch {
 	case config.Here:
-		return nil, terminal.UsageError("handing out gives rows to members, so it cannot go with keeping all rows here. Switch one off (--hand-out=false or --here=false)")
+		return nil, terminal.UsageError("a node cannot both hand out its table and keep all rows on this machine. %w", advice.HandOutOrHere)
 	case model.Data.File == "" || model.Data.File == configs.Flowers:
-		return nil, terminal.UsageError("--hand-out needs a table of your own. Name its file, also if you only change --label, as in: caucus serve credit.csv --label Status --hand-out")
+		return nil, terminal.UsageError("handing out needs a table of your own. %w", advice.NameHandOut)
 	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
-		return nil, terminal.UsageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
+		return nil, terminal.UsageError("your model may have been trained on the rows that would be held out, so it needs unseen rows. %w", advice.ChooseTestFile)
 	}
 	model.Ignore = nil // --ignore concerns only this node's model, and must not change which rows are hidden
 	return h.OpenTable(model.Data)
@@ -277,7 +278,7 @@ func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings,
 			return hiddentest.Config{}, err
 		}
 		if n := outcome.News.StillHidden; n > 0 && outcome.News.Question() == nil {
-			h.Terminal.Say("Note: members still don't get the %s that you have hidden before. To hand them out, add --yes %s in a terminal", ml.CountRows(n), question.Code)
+			h.Terminal.Say("Note: the %s of your earlier hidden test are still withheld. To hand them out, add --yes %s", ml.CountRows(n), question.Code)
 		}
 	}
 	if question := outcome.News.Question(); question != nil {
@@ -321,7 +322,8 @@ func (h *Host) showContest(c hiddentest.Config, here bool) {
 	}
 	if h.Terminal.Notes(c.Test.Notes); c.Offered != nil {
 		h.Terminal.Say("Note: rows leave this machine. Everybody who has your link gets %s of your table, with their answers", ml.CountRows(c.Offered.Rows))
-		h.Terminal.Say("Note: they get these columns, also those that your model leaves out: %s. To keep some here: --drop", strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "))
+		h.Terminal.Say("Note: they get these columns, including any that your model does not use: %s. %s",
+			strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "), advice.WithholdColumn)
 	}
 	switch n := ml.CountRows(c.Test.Len()); {
 	case c.Test.IsHidden:

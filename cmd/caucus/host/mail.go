@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
@@ -29,7 +30,7 @@ func ReadMail(path string) (mail Mail, err error) {
 	mail.Name = filepath.Base(path)
 	info, err := os.Stat(path)
 	if err != nil {
-		return mail, fmt.Errorf("there is no file %s. Name the files of your teammates with --with, or none with --with=", path)
+		return mail, fmt.Errorf("there is no file %s. %w", path, advice.RemoveModelFile)
 	}
 	if kind, _ := onnx.Kind(configs.StartOf(path, 100)); kind != "caucus" {
 		return mail, fmt.Errorf(`%s is no file of Caucus. Its owner makes one with "caucus export", or with node.save in Python`, mail.Name)
@@ -77,7 +78,7 @@ func (m Mail) Note() string {
 func (m Mail) checkTarget(own ml.Card) error {
 	for _, member := range m.Members {
 		if why := team.OtherTarget(own, member.Card); why != "" && own.Predicts() {
-			return fmt.Errorf("%s does not fit: %s. Or leave this file out of --with", m.Name, why)
+			return fmt.Errorf("%s does not fit: %s. Or do without this file (--with)", m.Name, why)
 		}
 	}
 	return nil

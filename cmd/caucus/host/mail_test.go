@@ -85,11 +85,11 @@ func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
 			t.Errorf("without the password: %d %s", status, public)
 		}
 		ana.want(200, "The file of cy still votes", "POST /members/cy/remove", "{}")
-		ana.want(400, "cy votes from a file", "POST /members/cy/remove", "{}")
-		ana.want(400, "none with --with=", "POST /members/cy.caucus/remove", "{}")
+		ana.want(400, "cy votes from a model file", "POST /members/cy/remove", "{}")
+		ana.want(400, "with --with= for none", "POST /members/cy.caucus/remove", "{}")
 		ana.Stop()
 		ana.check(os.Remove(cy.path("cy.caucus")))
-		ana.has(fmt.Sprint(ana.try()), "no file .*cy.caucus.* none with --with=")
+		ana.has(fmt.Sprint(ana.try()), "no file .*cy.caucus.* with --with= for none")
 		ana.serve("--with=")
 	})
 }
@@ -145,7 +145,7 @@ func TestLentAnswersEndWithTheirTask(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.garden(1), "--model=tree", "--lend", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"}))
-		ana.serve("--data=iris").shows("--answers was for another table")
+		ana.serve("--data=iris").shows(`"answers" was for another table`)
 		ana.want(200, `"lend":true`, "PATCH /settings", `{"lend":true}`)
 	})
 }

@@ -18,6 +18,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
@@ -61,7 +62,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 		model, err = h.FitModel(ctx, t, m.Fit, o)
 		// The fit stopped early, since the model is too large to lend. It can still vote, so fit it without the size limit.
 		if errors.Is(err, train.ErrTooLarge) {
-			h.Terminal.Say("Note: this model will be too large to lend. To lend one, press Ctrl-C and add --model boost")
+			h.Terminal.Say("Note: this model will be too large to lend. %s", advice.ChooseSmaller)
 			model, err = h.FitModel(ctx, t, m.Fit, train.Options{})
 		}
 	}
@@ -124,10 +125,10 @@ func readModelFile(path string) ([]byte, error) {
 func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, error) {
 	if d.File == "" || d.File == configs.Flowers {
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
-			h.Terminal.Say("Note: the model learns from the Iris flowers, so --drop, --label and --sheet do nothing. Name your table with --data FILE")
+			h.Terminal.Say("Note: the model is trained on Iris, so the settings of a table (--drop, --label, --sheet) have no effect. %s", advice.ChooseData)
 		}
 		if len(d.Ignore) > 0 {
-			h.Terminal.Say("Note: the model uses all columns of the Iris flowers. Name your table with --data FILE")
+			h.Terminal.Say("Note: the model is trained on all features of Iris. %s", advice.ChooseData)
 		}
 		return dataset.Iris(), nil
 	}
@@ -146,10 +147,11 @@ func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, e
 		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the icon of the program", d.File)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("there is no file %s. Say where it is with --data, or take the flowers: --data iris", d.File)
+		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.File, advice.ChooseData)
 	}
 	if err == nil && !d.IsQuiet {
 		h.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(printed, note) }))
+		h.Terminal.Advised(t.Advice)
 	}
 	return t, err
 }
@@ -164,7 +166,7 @@ func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f configs.Fit, 
 		}
 		x, err := strconv.ParseFloat(text, 64)
 		if err != nil {
-			return nil, terminal.UsageError("--params %s=%s: the value must be a number", name, text)
+			return nil, terminal.UsageError("the hyperparameter %s (--params) must be a number, not %q", name, text)
 		}
 		params[name] = x
 	}

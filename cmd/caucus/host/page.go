@@ -165,6 +165,7 @@ func (h *runner) setPlan(p *plan) {
 		Flowers: p.hasFlowers(), Command: resume.Restart(h.selected.Name, command),
 		About: describe.About(card, c.Model, p.leftOut()), Notes: p.notes, Kinds: describe.Kinds(), Switches: p.switchTexts(), LendsAnswers: m.Answers != "",
 	}
+	shown.Advice = append(describe.Advice(c.Model, p.leftOut()), p.advice...)
 	for name, field := range pageFields(&shown.Settings) { // the remaining fields show the values of their flags
 		value := p.flags.Lookup(name).Value.String()
 		if text, ok := field.(**string); ok && *text == nil && name != "join" {

@@ -9,6 +9,7 @@ import (
 
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/node/addon/lend"
@@ -50,14 +51,14 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs
 	return nil
 }
 
-var errNeedsConsent = errors.New("your answers stay here, because of your privacy settings: whoever guesses a row " +
-	"could confirm it, and read its answer. To lend them anyway, add --allow-guessing")
+var errNeedsConsent = errors.New("your privacy settings prevent lending predictions: anyone who guesses a row " +
+	"could confirm it, and read its prediction. To lend them anyway, add --allow-guessing")
 
 // makeCopy sets d.LentCopy to the model or its predictions, if d.Policy allows that.
 func (h *Host) makeCopy(ctx context.Context, d *draft, settings configs.Model) (err error) {
 	switch {
 	case !settings.Lend && settings.Answers != "":
-		d.notLent = fmt.Errorf("your answers to %s are not lent. To lend them, add --lend", filepath.Base(settings.Answers))
+		d.notLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(settings.Answers), advice.Lend)
 	case !settings.Lend:
 	case settings.Answers == "" && d.parent.lentRows == 0:
 		d.LentCopy, d.notLent = d.copyModel(ctx, settings.File)

@@ -22,7 +22,7 @@ func (h *Host) addRowIDs(d *draft, settings configs.Model) error {
 	case column == "":
 		return nil
 	case card.IsPictures():
-		return terminal.UsageError("pictures have no id column: leave out --id")
+		return terminal.UsageError("images have no id column: omit --id")
 	case privacy.DroppedFeatures([]ml.Column{{Name: column}}, settings.Drop, nil) != nil:
 		return dataset.DroppedIDError(column)
 	case ml.ColumnKey(column) == ml.ColumnKey(card.Target):
@@ -44,7 +44,7 @@ func (h *Host) addRowIDs(d *draft, settings configs.Model) error {
 	switch {
 	case d.Table == nil:
 	case d.Table.IDs == nil:
-		return fmt.Errorf("the table has no id column %q: leave out --id", column)
+		return fmt.Errorf("the table has no id column %q: omit --id", column)
 	default:
 		d.RowIDs.Table = d.Table.Sketch(d.MinRows)
 	}

@@ -18,6 +18,7 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/uploads"
@@ -53,6 +54,7 @@ type plan struct {
 	typed  configs.Settings // the settings that the user changed on the web page
 	label  string           // the column to predict, as its file spells it; may be empty
 	notes  []string         // the messages printed while the plan was made
+	advice []advice.Advice  // the advice in notes
 }
 
 func (p *plan) hasFlowers() bool {
@@ -70,9 +72,11 @@ func (p *plan) files() []string {
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
 	recording := *h.Host // a copy of the Host that also records its messages for the web page
-	recording.Terminal = h.Terminal.With(terminal.Listener{Progress: h.setProgress, Printed: func(message string) {
-		p.notes = append(p.notes, h.files.StripDir(strings.TrimPrefix(message, "Note: ")))
-	}})
+	recording.Terminal = h.Terminal.With(terminal.Listener{
+		Progress: h.setProgress,
+		Printed:  func(text string) { p.notes = append(p.notes, h.files.StripDir(strings.TrimPrefix(text, "Note: "))) },
+		Advised:  func(contained []advice.Advice) { p.advice = append(p.advice, contained...) },
+	})
 	recording.Terminal.Notes(notes)
 	config, err := h.configure(&s.node)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/advice"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/lend/answers"
@@ -163,12 +164,12 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	case config.LentCopy != nil:
 		what := "model"
 		if answers.Is(config.LentCopy) {
-			what = "answers"
+			what = "predictions"
 		}
-		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. To stop lending: --lend=false", what)
+		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
 		h.Terminal.Say("%s", config.InCopy())
 	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
-		h.Terminal.Say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
+		h.Terminal.Say("Note: while your node is offline, it votes only if you lend its model. %s", advice.Lend)
 	}
 	var names []string
 	for _, member := range config.Mailed {

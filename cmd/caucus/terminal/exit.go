@@ -16,6 +16,8 @@ type ExitError struct {
 	Code int
 }
 
+func (e *ExitError) Unwrap() error { return e.error }
+
 // WithCode gives an error an exit code.
 func WithCode(code int, err error) error { return &ExitError{err, code} }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
+	"caucus/internal/advice"
 	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 )
@@ -28,6 +29,7 @@ type Terminal struct {
 // A Listener receives a copy of the terminal's messages and progress, for the web page. Each function may be nil.
 type Listener struct {
 	Printed  func(message string)
+	Advised  func(contained []advice.Advice) // the advice in those messages
 	Progress func(what string, part float64) // may be called by several goroutines
 }
 
@@ -86,6 +88,14 @@ func (t *Terminal) Say(format string, args ...any) {
 	fmt.Fprintln(t.Err, message)
 	if t.listener.Printed != nil {
 		t.listener.Printed(message)
+	}
+	t.Advised(advice.In(args...))
+}
+
+// Advised tells the listener of advice in messages that were formatted elsewhere.
+func (t *Terminal) Advised(contained []advice.Advice) {
+	if t.listener.Advised != nil {
+		t.listener.Advised(contained)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
@@ -196,7 +197,7 @@ func (c *change) withholdTest() error {
 	}
 	c.News.KnownInTest = max(c.News.KnownInTest, known)
 	if c.table.indexes(row.isHandedOut) == nil {
-		return fmt.Errorf("all rows of %s are in the test, so none is left to hand out. Leave out --test: then Caucus hides some", c.Source.path)
+		return fmt.Errorf("all rows of %s are in the test set, so none is left to hand out. %w", c.Source.path, advice.RemoveTest)
 	}
 	return nil
 }
@@ -234,7 +235,8 @@ func (c *change) begin() error {
 	}
 	rows := draw(c.Source.shared().without(c.answer).keys(), units, c.exposures, dates)
 	if len(rows) < MinRows {
-		return fmt.Errorf("only %d of the %d rows can be hidden, and a test needs %d. Take a larger table, or name a test of your own: --test FILE", len(rows), len(units), MinRows)
+		return fmt.Errorf("only %d of the %d rows can be held out, and a test set needs %d. Use a larger table, or a separate test set. %w",
+			len(rows), len(units), MinRows, advice.ChooseTestFile)
 	}
 	if c.table.Drawn != nil && !c.NewContest && !c.isOf060 {
 		c.News.EndsContest, c.News.IsLost = true, true

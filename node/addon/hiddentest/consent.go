@@ -1,10 +1,10 @@
 package hiddentest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
@@ -22,9 +22,9 @@ func (c *change) checkAgreed() error {
 		s.Agreed = append(s.Agreed, source.terms())
 		return nil
 	case slices.Contains(s.Agreed, source.content):
-		return errors.New("with a test of your own, members get your hidden rows, too. If you want that, add --hand-out")
+		return fmt.Errorf("with a separate test set, members also get the rows that were hidden so far. %w", advice.ConfirmHandOut)
 	}
-	return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. To keep it to yourself, add --hand-out=false", source.path)
+	return fmt.Errorf("%s has changed since you handed it out, and members would get the new version. %w", source.path, advice.ConfirmHandOut)
 }
 
 // listRows counts the rows that were withheld so far but would now go to members, so that c.News can warn the user.

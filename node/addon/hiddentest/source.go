@@ -1,10 +1,11 @@
 package hiddentest
 
 import (
-	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
@@ -29,7 +30,7 @@ type Source struct {
 // ReadSource rereads the file at path, to get the columns that the parsed dataset, whole, left out. testPath may be empty.
 func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string) (*Source, error) {
 	if whole.InFile == nil {
-		return nil, errors.New("--hand-out is for a table, and not for pictures. Let each bring their own, and measure all with --test FOLDER")
+		return nil, fmt.Errorf("only tables can be handed out. Members can train on their own images, and be scored on yours. %w", advice.ChooseTestFolder)
 	}
 	file, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {

@@ -55,7 +55,7 @@ func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Of
 func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut, error) {
 	t, err := get(ctx, m, link, "")
 	if err == nil && len(t.CSV) == 0 {
-		return nil, errors.New("nobody hands out a table in that team now. Who has one starts their node with --hand-out")
+		return nil, errors.New("no member of that team is handing out a table now. Ask its owner to hand it out (--hand-out)")
 	}
 	return t, err
 }

@@ -106,7 +106,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 		answer = ml.LabelColumn(t.file.names)
 	}
 	if answer < 0 {
-		return fmt.Errorf("%s has no column %s with the right answers. Name a file that has them, or let --hand-out hide some of your rows", t.path, own.Target)
+		return fmt.Errorf("%s lacks the target column %s. Use a file that has it, or hand out your table (--hand-out), which holds out a test set", t.path, own.Target)
 	}
 	t.answer = t.file.names[answer]
 	known := question.NamesOf(own.Columns)

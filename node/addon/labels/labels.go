@@ -8,7 +8,6 @@ package labels
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -19,6 +18,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/advice"
 	"caucus/node/server"
 	"caucus/node/team"
 )
@@ -119,10 +119,8 @@ func (s *Store) Rows() []Row {
 
 // Errors of Add and Undo. The store is unchanged after either.
 var (
-	ErrFull = fmt.Errorf("this node has %d labelled rows, and keeps no more. "+
-		"To make room: caucus label --undo, or caucus label --clear", maxStored)
-	ErrNoUndo = errors.New("there is nothing to take back: that works once, for the last rows. " +
-		"To delete all labelled rows: caucus label --clear")
+	ErrFull   = fmt.Errorf("this node has reached its limit of %d labelled rows. %w", maxStored, advice.DeleteLabels)
+	ErrNoUndo = fmt.Errorf("there is nothing to undo: only the last addition can be undone. %w", advice.DeleteLabels)
 )
 
 // Add saves labelled rows. If they don't all fit, it saves a sample of the new ones and returns how many it left out.

@@ -72,7 +72,7 @@ func TestYouDecideWhoseLabelsCount(t *testing.T) {
 		from []string
 		want api.Labels
 	}{
-		{nil, api.Labels{Node: "bo", From: "me", Note: "to learn from the 60 labelled rows of ana, add --labels-from ana"}},
+		{nil, api.Labels{Node: "bo", From: "me", Note: "to fit weights on the 60 labelled rows of ana, add --labels-from ana"}},
 		{[]string{"members"}, api.Labels{Node: "bo", From: "me, members", Used: 79}},
 		{[]string{"ana"}, api.Labels{Node: "bo", From: "me, ana", Used: 60}},
 		{[]string{"idofcy"}, api.Labels{Node: "bo", From: "me, idofcy", Used: 19}},

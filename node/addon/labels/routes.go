@@ -13,6 +13,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/question"
@@ -63,7 +64,7 @@ func (s routes) whatLeaves() string {
 func (s routes) changeLabels(change func() error) server.Handler {
 	return func(*gin.Context) (any, error) {
 		if err := change(); errors.Is(err, ErrNoUndo) {
-			return nil, api.NewProblem(http.StatusConflict, err.Error())
+			return nil, api.NewProblem(http.StatusConflict, err.Error(), advice.In(err)...)
 		} else if err != nil {
 			return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
 		}
@@ -79,7 +80,7 @@ func (s routes) checkHere(c *gin.Context, here bool) error {
 	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
 		return err
 	}
-	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
+	return fmt.Errorf("labelled rows and images are sent to members, so these were not saved. %w", advice.PredictHere)
 }
 
 // addLabels stores labelled rows. Each gives its features, or the ID of a recent prediction ("round") made by this node.
@@ -158,14 +159,14 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	case len(rows) == 0:
 		return nil, api.NewProblem(http.StatusBadRequest, "there is no row with a right answer")
 	case len(kept) == 0 && len(known) == 0:
-		return nil, api.NewProblem(http.StatusBadRequest, fmt.Sprintf("the right answer %.40q is no number. In a file, name the column with the right answers: --label COLUMN", unknown))
+		return nil, fmt.Errorf("the target value %.40q is not a number. In a file, check which column is the target (--label COLUMN)", unknown)
 	case len(kept) == 0:
-		return nil, api.NewProblem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
-			unknown, question.ListNames(known)))
+		return nil, fmt.Errorf("no model has the class %.40q, only %s. In a file, check which column is the target (--label COLUMN)",
+			unknown, question.ListNames(known))
 	}
 	noRoom, err := s.store.Add(kept)
 	if err != nil {
-		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
+		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error(), advice.In(err)...)
 	}
 	s.Team.Refresh() // rebuild the view at once, so that the next batch waits until members are scored on the new rows
 	reply := s.labelsNow()

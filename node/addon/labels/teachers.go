@@ -164,7 +164,7 @@ func (s *Store) Labels() api.Labels {
 		out.Given[name] = o.news.Labels
 		if out.Used == 0 && o.news.Labels > maxLabels {
 			maxLabels = o.news.Labels
-			out.Note = fmt.Sprintf("to learn from the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, maxLabels, shell.Quote(flag))
+			out.Note = fmt.Sprintf("to fit weights on the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, maxLabels, shell.Quote(flag))
 		}
 	}
 	return out

@@ -198,7 +198,7 @@ func TestALargeModelIsNotLent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if file, err := lend.Pack(m, ""); err == nil || !strings.Contains(err.Error(), "more than 32 MB") {
+	if file, err := lend.Pack(m, ""); err == nil || !strings.Contains(err.Error(), "larger than 32 MB") {
 		t.Errorf("a file of %d bytes is lent: %v", len(file), err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
@@ -20,30 +21,29 @@ import (
 
 // Pack serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
 func Pack(m ml.Model, path string) (file []byte, err error) {
-	const choose = "Choose another kind, such as --model randforest, or lend its answers to some rows with --answers FILE"
 	switch m := m.(type) {
 	case *train.Model:
 		if m.KeepsRows() {
-			return nil, fmt.Errorf("%s keeps your rows inside, so it is not lent. %s", m.Card().Kind, choose)
+			return nil, fmt.Errorf("%s stores training rows, so it is not lent. %w", m.Card().Kind, advice.ChooseLendable)
 		}
 		var packed bytes.Buffer
 		err = m.WithoutFingerprints().Save(&packed)
 		file = packed.Bytes()
 	case *onnx.Model:
 		if m.KeepsRows() {
-			return nil, errors.New("this SVM keeps some of your rows inside, so it is not lent. " + choose)
+			return nil, fmt.Errorf("this SVM stores training rows as support vectors, so it is not lent. %w", advice.ChooseLendable)
 		}
 		file, err = os.ReadFile(path)
 	case team.Packed:
 		return nil, errors.New("a packed team is not lent on: its models belong to others")
 	default:
-		return nil, errors.New("this model runs in another program, so it cannot be lent. " + choose)
+		return nil, fmt.Errorf("this model runs in another program, so it cannot be lent. %w", advice.ChooseLendable)
 	}
 	if err != nil && !errors.Is(err, train.ErrTooLarge) {
 		return nil, err
 	}
 	if err != nil || isTooLarge(file) {
-		return nil, fmt.Errorf("the model has more than %d MB, so it is not lent. Fit a smaller one, such as --model boost", maxSize>>20)
+		return nil, fmt.Errorf("the model is larger than %d MB, so it is not lent. %w", maxSize>>20, advice.ChooseSmaller)
 	}
 	return file, nil
 }

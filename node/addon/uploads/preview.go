@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
@@ -21,11 +22,11 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	if err != nil && rowsErr != nil {
 		return p, errors.New(s.StripDir(err.Error()))
 	} else if err != nil {
-		p.Problem = s.StripDir(err.Error())
+		p.Problem, p.Advice = s.StripDir(err.Error()), advice.In(err)
 		return p, nil
 	}
 	p.Count, p.Label, p.Pictures = t.Len(), t.AnswerName, t.InFile == nil
-	p.Notes = append(p.Notes, s.StripDirs(t.Notes)...)
+	p.Notes, p.Advice = append(p.Notes, s.StripDirs(t.Notes)...), t.Advice
 	counts := make([]int, len(t.Labels))
 	for _, label := range t.Y {
 		counts[label]++

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/internal/advice"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -84,7 +85,7 @@ func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path strin
 	if _, hasStatus := errors.AsType[*api.Problem](err); err == nil || hasStatus {
 		return err
 	}
-	return api.NewProblem(http.StatusBadRequest, s.StripDir(err.Error()))
+	return api.NewProblem(http.StatusBadRequest, s.StripDir(err.Error()), advice.In(err)...)
 }
 
 // DiscardBody reads and drops the rest of the request body. If the node replies with an error before it has read the whole

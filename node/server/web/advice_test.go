@@ -9,18 +9,22 @@ import (
 	"go/token"
 	"io/fs"
 	"os"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"caucus/internal/advice"
 	"caucus/ml/dataset"
+	"caucus/node/api"
 )
 
 var (
-	flagName    = regexp.MustCompile(`(^|[ (])--[a-z%]`)
-	sentenceEnd = regexp.MustCompile(`[.?] `)
+	flagName      = regexp.MustCompile(`(?:^|[ (])--([a-z%][a-z-]*)`)
+	inParentheses = regexp.MustCompile(`\(--[^()]*(\)|$)`) // the web UI omits these
+	sentenceEnd   = regexp.MustCompile(`[.?] `)
 
 	// terminalOnly matches "FILE: TEXT" if the page never shows that text. It belongs to a command, or to a setting that
 	// only a command line has.
@@ -29,16 +33,26 @@ var (
 		`^configs/(args|configs|flags|service|token)\.go`,
 		`^node/(addon/(batch|pack|upstream)/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,
-		`with --child|--node starts|a notebook cannot|To agree, add|To keep that here|To send no groups|whether it was closed`,
-		`other labels than --label-names|Nobody else was found|caucus invite --password|caucus export|as a file for --with`,
-		`into the --token-file|without --log-format`,
+		`^node/addon/lend/answers/`,
+		`description:"|--child|--node starts|a notebook cannot|add --drop %q|add --lend=false|--groups 5 --here=false|caucus serve --join`,
+		`--label-names|caucus export|as a file for --with|start with --tunnel [a-z]`,
 	}, "|"))
 )
 
-// advisesFlag reports whether a sentence has a flag, and does not send its reader to a terminal.
+// advisesFlag reports whether a sentence names a flag for which the web UI has a control, and does not send its reader to
+// a terminal.
 func advisesFlag(text string) bool {
+	hasControl := func(match []string) bool {
+		flag := match[1]
+		for field := range reflect.TypeFor[api.Settings]().Fields() {
+			if strings.HasPrefix(field.Tag.Get("json"), flag+",") {
+				return true
+			}
+		}
+		return flag == "for" || flag[0] == '%'
+	}
 	return slices.ContainsFunc(sentenceEnd.Split(text, -1), func(sentence string) bool {
-		return flagName.MatchString(sentence) && !strings.Contains(sentence, "a terminal")
+		return slices.ContainsFunc(flagName.FindAllStringSubmatch(sentence, -1), hasControl) && !strings.Contains(sentence, "a terminal")
 	})
 }
 
@@ -56,7 +70,7 @@ func (p *page) seeNoFlag() {
 // readSources returns the project's files with one of the endings, by path, without tests.
 func readSources(t *testing.T, endings string) map[string]string {
 	root, sources := os.DirFS("../../.."), map[string]string{}
-	wanted := regexp.MustCompile(`^(cluster|cmd|configs|ml|node)/.*\.(` + endings + `)$`)
+	wanted := regexp.MustCompile(`^(cluster|cmd|configs|internal|ml|node)/.*\.(` + endings + `)$`)
 	err := fs.WalkDir(root, ".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !wanted.MatchString(path) || strings.HasSuffix(path, "_test.go") {
 			return err
@@ -71,43 +85,54 @@ func readSources(t *testing.T, endings string) map[string]string {
 	return sources
 }
 
-// textsWithFlags returns the program's string literals that have a flag and can reach the page.
-func textsWithFlags(t *testing.T) (texts []string) {
-	isProse := regexp.MustCompile(`(?i)(^| )[a-z]+,? [a-z]+|\(--`) // and no piece of a command
+func TestOnlyAdviceNamesTheFlagOfAControl(t *testing.T) {
+	isProse := regexp.MustCompile(`(?i)(^| )[a-z]+,? [a-z]+`) // and no piece of a command
 	for path, source := range readSources(t, "go") {
 		var s scanner.Scanner
 		s.Init(token.NewFileSet().AddFile(path, -1, len(source)), []byte(source), nil, 0)
-		for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
+		for _, kind, literal := s.Scan(); kind != token.EOF && path != catalogue; _, kind, literal = s.Scan() {
 			text, _ := strconv.Unquote(literal) // empty for other tokens
-			if flagName.MatchString(text) && isProse.MatchString(text) && !terminalOnly.MatchString(path+": "+text) {
-				texts = append(texts, strings.ReplaceAll(text, "{{.for}}", "me"))
+			if advisesFlag(inParentheses.ReplaceAllString(text, "")) && isProse.MatchString(text) && !terminalOnly.MatchString(path+": "+text) {
+				t.Errorf("%s: use package advice, put the flag in parentheses, or add the text to terminalOnly: %s", path, text)
 			}
 		}
 	}
-	return texts
 }
 
-func TestAdviceNamesButtonsAndNoFlag(t *testing.T) {
+const catalogue = "internal/advice/catalogue.go"
+
+func TestEachAdviceNamesControlsThatExist(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].PageLink())
-	texts, _ := json.Marshal(textsWithFlags(t))
-	p.eval(fmt.Sprintf(`window.texts = %s, import("/advice.js").then((module) => { window.advice = module; })`, texts))
+	p.eval(`import("/advice.js").then((module) => { window.advice = module; })`)
 	p.wait("window.advice")
-	if unused := p.eval(`advice.catalogue.filter(([pattern]) => !texts.some((text) => pattern.test(text))).join("\n")`); unused != "" {
-		t.Errorf("no text of the program needs these lines of advice.js:\n%s", unused)
+	var codes []string
+	for _, code := range regexp.MustCompile(`Advice\{(?:Code: )?"(\w+)"`).FindAllStringSubmatch(readSources(t, "go")[catalogue], -1) {
+		codes = append(codes, code[1])
+	}
+	slices.Sort(codes)
+	if got, want := p.eval(`Object.keys(advice.sentences).sort().join(" ")`), strings.Join(codes, " "); got != want {
+		t.Errorf("advice.js has the codes\n%s\nand %s has\n%s", got, catalogue, want)
 	}
 	var page strings.Builder
 	for _, source := range readSources(t, "js|html") {
 		page.WriteString(source)
 	}
-	quoted := regexp.MustCompile(`“(.+?)”`)
-	for text := range strings.Lines(p.eval(`texts.map(advice.forPage).join("\n")`)) {
-		if advisesFlag(text) {
-			t.Errorf("add this text to advice.js, or to terminalOnly: %s", text)
-		}
-		for _, name := range quoted.FindAllStringSubmatch(text, -1) {
+	for text := range strings.Lines(p.eval(`Object.values(advice.sentences).map((sentence) => sentence({})).join("\n")`)) {
+		for _, name := range regexp.MustCompile(`“(.+?)”`).FindAllStringSubmatch(text, -1) {
 			if !strings.Contains(page.String(), `"`+name[1]+`"`) && !strings.Contains(page.String(), ">"+name[1]) {
 				t.Errorf("the page has no %s: %s", name[0], text)
 			}
+		}
+	}
+
+	reply, _ := json.Marshal(api.Preview{Advice: []advice.Advice{advice.Drop("a"), advice.Drop("a,b"), {Code: "of_a_later_release", Text: "Add --x"}}})
+	p.eval(fmt.Sprintf("advice.learnAdvice(%s)", reply))
+	for message, want := range map[string]string{
+		"Leakage. " + advice.Drop("a,b").Text: "Leakage. To train without a,b, open ",
+		"Lend your model (--lend). Add --x":   "Lend your model. Add --x",
+	} {
+		if got := p.eval(fmt.Sprintf("advice.forPage(%q)", message)); !strings.HasPrefix(got, want) {
+			t.Errorf("%q becomes %q, want %q", message, got, want)
 		}
 	}
 }

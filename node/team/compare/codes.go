@@ -42,6 +42,6 @@ func Codes(set weight.ValidationSet, labels []string, known [][]int) (voters []i
 	}
 	names := func(indexes []int) string { return question.ListNames(table.Pick(labels, indexes)) }
 	const text = "has the labels %s, and you have %s, for the same kind of rows. " +
-		"If they mean the same, use the same labels. Until then, it only counts with --for anyone."
+		"If they mean the same, use the same labels. Until then, it votes only on anyone's rows (--for anyone)."
 	return voters, Doubt{Text: fmt.Sprintf(text, names(other), names(own)), OtherCodes: true}
 }

@@ -36,7 +36,7 @@ func Check(card ml.Card, rows int) error {
 	case card.IsPictures():
 		return errors.New("answers can be lent for the rows of a table, but not for pictures")
 	case !card.Predicts() || len(card.Columns) == 0:
-		return errors.New("the model does not know its columns and labels yet. Name its table with --data")
+		return errors.New("the model's features and classes are not known yet. Pass its training table with --data")
 	case rows == 0:
 		return errors.New("there are no rows to answer")
 	case rows > MaxRows(card):
@@ -62,7 +62,7 @@ func NewWriter(model ml.Model, card ml.Card, dropped []string) *Writer {
 func (w *Writer) Add(ctx context.Context, asked question.Rows) error {
 	if w.ids != nil {
 		if asked.Find(w.ids.column) < 0 {
-			return fmt.Errorf("the rows lack the id column %s. Add it, or leave out --id", w.ids.column)
+			return fmt.Errorf("the rows lack the id column %s. Add it, or omit --id", w.ids.column)
 		}
 		cells := make([]string, asked.Len())
 		copy(cells, asked.Texts(w.ids.column))

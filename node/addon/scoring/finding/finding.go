@@ -30,8 +30,9 @@ var (
 	NoBest      = Kind{"no_best_member", "These rows cannot tell which member is best."}
 	TeamIsBest  = Kind{"team_is_best", "Together you are better than each alone."}
 	AloneIsBest = Kind{"alone_is_best", "{{.member}} alone is better than all together."}
-	ChooseFor   = Kind{"choose_for", "For rows like these, add --for {{.for}}: then the team is {{if .number}}off by {{off .score}}{{else}}right in {{percent .score}} of the rows{{end}}."}
-	PartOfTeam  = Kind{"part_of_team", `"Together" has only {{.members}} of the {{.of}} members.`}
+	ChooseFor   = Kind{"choose_for", `With votes weighted for {{if eq .for "me"}}your own{{else}}anyone's{{end}} rows (--for {{.for}}), the ensemble has ` +
+		"{{if .number}}an MAE of {{off .score}}{{else}}an accuracy of {{percent .score}}{{end}} here."}
+	PartOfTeam = Kind{"part_of_team", `"Together" has only {{.members}} of the {{.of}} members.`}
 )
 
 // Notes that qualify the table of the members' scores as a whole.
@@ -80,14 +81,14 @@ const newRows = "To settle this, measure with a file of 50 or more new rows"
 
 // Findings that compare the team with this node's model, on this node's rows.
 var (
-	NoTable     = Kind{"no_table", notMeasured + "this node has none. Give it your table with --data, or 20 rows with: caucus label"}
+	NoTable     = Kind{"no_table", notMeasured + "this node has none. Give it your training table (--data), or 20 labelled rows."}
 	FewRows     = Kind{"few_rows", notMeasured + "there are too few to tell. It takes 20 rows with their answers."}
 	Problem     = Kind{"problem", notMeasured + "{{.problem}}."}
 	Unanswered  = Kind{"unanswered", notMeasured + "no teammate has answered. This node tries again."}
 	OtherLabels = Kind{"other_labels", notMeasured + "your teammates seem to mean something else by their labels."}
 	SameRows    = Kind{"same_rows", notMeasured + "your teammates have learnt from the same ones, and not all can be tested on those."}
 	FewVotes    = Kind{"few_votes", notMeasured + "your teammates answer only few rows, as language models do."}
-	NoGroups    = Kind{"no_groups", notMeasured + "without groups (--groups 0), that takes teammates who lend their models."}
+	NoGroups    = Kind{"no_groups", notMeasured + "without centroids (--groups 0), that needs lent models of your teammates."}
 	AllAbstain  = Kind{"all_abstain", notMeasured + "your teammates abstain on all of them."}
 	NoTeammate  = Kind{"no_teammate", notMeasured + "no teammate votes just now."}
 	OneLabel    = Kind{"one_label", "Your rows have only one label, so they cannot show what the team is worth."}
@@ -96,10 +97,10 @@ var (
 	Better     = Kind{"better", "The team does better on your rows than your model alone."}
 	Worse      = Kind{"worse", "The team does worse on your rows than your model alone{{with .way}}: its numbers for {{$.target}} are {{.}} than yours{{end}}."}
 	CannotTell = Kind{"cannot_tell", "Caucus cannot tell yet whether the team does better on your rows than your model alone." +
-		"{{if .on_means}} It is easier to tell if all add --lend, or with labelled rows.{{end}}"}
-	AskToLend = Kind{"ask_to_lend", "Ask your teammates to add --lend. Without a copy of their models, your node cannot check their numbers " +
-		"on your rows, and they can make your answers worse."}
-	Choice = Kind{"choice", "It matters whose rows you ask about. For your own, add --for me. For anybody's, add --for anyone."}
+		"{{if .on_means}} Lent models (--lend) or labelled rows would help.{{end}}"}
+	AskToLend = Kind{"ask_to_lend", "Ask your teammates to lend their models (--lend). Otherwise your node cannot validate them " +
+		"on your rows, and their votes may increase your error."}
+	Choice = Kind{"choice", "Predictions depend on where the inputs come from: your own population (--for me), or any (--for anyone)."}
 )
 
 const notMeasured = "The team is not measured on your own rows: "

@@ -182,7 +182,7 @@ func TestNumbers(t *testing.T) {
 func TestTheBetterChoiceIsAdvised(t *testing.T) {
 	own := func(votes []vote.Ballot) vote.Result { return majority.Joint(votes[:1]) }
 	for letters, want := range map[string]string{
-		"wrr": "These rows cannot tell which member is best. ben alone is better than all together. For rows like these, add --for anyone: then the team is right in 100% of the rows.",
+		"wrr": "These rows cannot tell which member is best. ben alone is better than all together. With votes weighted for anyone's rows (--for anyone), the ensemble has an accuracy of 100% here.",
 		"rww": "ana is the best member.",
 	} {
 		m := metrics.New(members, []string{"yes", "no"}, metrics.Ensembles{Joint: own, Mine: own, Anyone: majority.Joint})

@@ -1,4 +1,5 @@
 // Asking the node.
+import { learnAdvice } from "./advice.js";
 
 // The link that the node prints has the password behind #, which browsers send to nobody.
 const given = location.hash.match(/^#password=(.+)/);
@@ -15,7 +16,7 @@ export const forgetPassword = () => sessionStorage.removeItem("password");
 export const staysHere = () => localStorage.getItem("here") === "true";
 export const keepHere = (on) => localStorage.setItem("here", on);
 
-const noAnswer = "This node does not answer. Is it still running?";
+const noAnswer = "This node is not responding. Is it still running?";
 
 /** @returns {Record<string, string>} */
 const authorization = () => (hasPassword() ? { Authorization: `Bearer ${sessionStorage.getItem("password")}` } : {});
@@ -25,7 +26,7 @@ const authorization = () => (hasPassword() ? { Authorization: `Bearer ${sessionS
  * @param {number} status
  * @param {{error?: string} | null} problem
  */
-const refusal = (status, problem) => Object.assign(new Error(problem?.error ?? `The node answered with status ${status}.`), { status });
+const refusal = (status, problem) => Object.assign(new Error(learnAdvice(problem)?.error ?? `The node answered with status ${status}.`), { status });
 
 /**
  * @param {string} method
@@ -61,14 +62,14 @@ const ask = (path, body, accept) => request(body ? "POST" : "GET", body && stays
  * @param {string} path
  * @param {object} [body]
  */
-export const call = async (path, body) => (await ask(path, body, "application/json")).json();
+export const call = async (path, body) => learnAdvice(await (await ask(path, body, "application/json")).json());
 
 /**
  * patch changes something, and returns the JSON of the reply.
  * @param {string} path
  * @param {object} body
  */
-export const patch = async (path, body) => (await request("PATCH", path, body, "application/json")).json();
+export const patch = async (path, body) => learnAdvice(await (await request("PATCH", path, body, "application/json")).json());
 
 /**
  * remove deletes something.
@@ -139,7 +140,7 @@ async function* eventsOf(reply) {
     text = events.pop();
     for (const event of events) {
       const [, name, data] = event.match(/^event: ?(.*)\ndata: ?(.*)/) ?? [];
-      if (name) yield [name, JSON.parse(data)];
+      if (name) yield [name, learnAdvice(JSON.parse(data))];
     }
   }
 }

@@ -1,0 +1,60 @@
+package advice
+
+// Advice about the training data.
+var (
+	ChooseData     = Advice{Code: "choose_data", Text: "Pass your table with --data FILE"}
+	ChooseTarget   = Advice{Code: "choose_target", Text: "For another target: --label NAME"}
+	ChooseSheet    = Advice{Code: "choose_sheet", Text: "For another sheet: --sheet NAME"}
+	UseRegression  = Advice{Code: "use_regression", Text: "For regression: --as number"}
+	DetectTask     = Advice{Code: "detect_task", Text: "Omit --as to detect the task"}
+	WithholdColumn = Advice{Code: "withhold_column", Text: "To withhold some, use --drop"}
+)
+
+// Drop advises to leave columns out of the table. The argument is a flag's value, quoted for a shell.
+func Drop(columns string) Advice {
+	return Advice{"drop_columns", map[string]string{"columns": columns}, "To train without: --drop " + columns}
+}
+
+// Ignore is like Drop for a table that teammates have too, and that must therefore keep its columns.
+func Ignore(columns string) Advice {
+	return Advice{"ignore_columns", map[string]string{"columns": columns}, "To train without: --ignore " + columns}
+}
+
+// Train advises to predict target without the other columns. Both are flags' values, quoted for a shell.
+func Train(target, drop string) Advice {
+	return Advice{"train_without", map[string]string{"target": target, "columns": drop}, "Use --label " + target + " --drop " + drop}
+}
+
+// Advice about lending, and about the model files of teammates.
+var (
+	Lend            = Advice{Code: "lend", Text: "To lend, add --lend"}
+	StopLending     = Advice{Code: "stop_lending", Text: "To stop lending: --lend=false"}
+	ChooseLendable  = Advice{Code: "choose_lendable", Text: "Use --model randforest, or lend predictions instead with --answers FILE"}
+	ChooseSmaller   = Advice{Code: "choose_smaller", Text: "For a smaller model, restart with --model boost"}
+	ReplaceAnswers  = Advice{Code: "replace_answers", Text: "Pass another file with --answers, or stop lending with --lend=false"}
+	RemoveModelFile = Advice{Code: "remove_model_file", Text: "Restart with only the other files in --with, or with --with= for none"}
+)
+
+// Advice about hidden tests.
+var (
+	AddTest          = Advice{Code: "add_test", Text: "Add --hand-out, or --test FILE"}
+	ChooseTestFile   = Advice{Code: "choose_test_file", Text: "Pass a test set with --test FILE"}
+	ChooseTestFolder = Advice{Code: "choose_test_folder", Text: "Pass test images with --test FOLDER"}
+	RemoveTest       = Advice{Code: "remove_test", Text: "Omit --test, and Caucus holds out a test set itself"}
+	HandOutOrHere    = Advice{Code: "hand_out_or_here", Text: "Add --hand-out=false or --here=false"}
+	NameHandOut      = Advice{Code: "name_hand_out", Text: "Name its file, even if only the target changes: caucus serve credit.csv --label Status --hand-out"}
+	ConfirmHandOut   = Advice{Code: "confirm_hand_out", Text: "To agree, add --hand-out. To stop handing out, add --hand-out=false"}
+)
+
+// Advice about labelled rows.
+var (
+	ChooseTruth  = Advice{Code: "choose_truth", Text: "Name the column with the true labels: --label COLUMN"}
+	DeleteLabels = Advice{Code: "delete_labels", Text: "To delete all labelled rows: caucus label --clear"}
+	PredictHere  = Advice{Code: "predict_here", Text: "To keep them on this machine, restart the node with --here"}
+)
+
+// Advice about the network.
+var (
+	UseUpstream = Advice{Code: "use_upstream", Text: "For a Flask app, use --upstream instead of --join"}
+	CloseTunnel = Advice{Code: "close_tunnel", Text: "Start with --tunnel="}
+)
