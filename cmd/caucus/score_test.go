@@ -275,7 +275,7 @@ func TestBothAnswersAreShown(t *testing.T) {
 		{"consensus 1", "1 For anyone's, 0. bo 1 weight 90%", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, SelfWeight: 0.8, Anyone: anyone, Votes: votes}},
 		{"consensus 1", "1 The votes are close together.", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, Close: true}},
 		{"weights", "Much. No labels.", api.Weights{Reason: "No labels.", Worth: api.Worth{Text: "Much."}}},
-		{"evaluate new.csv", "NAME RIGHT LIKELY together 100% 34 to 100% together, for anyone 50% 9 to 91%", api.Evaluation{
+		{"evaluate new.csv", "NAME ACCURACY 95% CI ensemble 100% 34 to 100% ensemble (for anyone) 50% 9 to 91%", api.Evaluation{
 			Joint: api.Score{Name: "together", Counted: 2, Accuracy: 1, Low: 0.34, High: 1}, Anyone: &api.Score{Counted: 2, Accuracy: 0.5, Low: 0.09, High: 0.91},
 		}},
 	} {

@@ -49,14 +49,16 @@ type Cells struct {
 
 // A CellColumn is a column of the scoreboard. The first one has the main score: the accuracy or the mean error.
 type CellColumn struct {
-	Title    string `json:"title"`
+	Title    string `json:"title" description:"stable identifier of the column, and its key in the text of each line"`
+	Label    string `json:"label" description:"heading to display, such as accuracy, 95% CI or MAE; may change (since 0.8.0)"`
 	Optional bool   `json:"optional,omitempty"` // hidden by default
 }
 
 // A CellLine is a line of the scoreboard.
 type CellLine struct {
 	Kind     string            `json:"kind"`
-	Name     string            `json:"name"`
+	Name     string            `json:"name" description:"the member's name, or a stable identifier such as together"`
+	Label    string            `json:"label" description:"name to display, such as ensemble or baseline (always setosa); may change (since 0.8.0)"`
 	Model    string            `json:"model,omitempty"`
 	Text     map[string]string `json:"text"`               // the cells by column title; empty cells are left out
 	Bar      [3]float64        `json:"bar"`                // the bar's length and both ends of its error bar, from 0 to 1

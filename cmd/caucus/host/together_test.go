@@ -44,7 +44,7 @@ func testTogetherOutlastsTheClass(t *simulation.T, label string) {
 	if hers.Together.Figure != ml.Digits(exact.Together.Figure, 2) || hers.Always.Figure != ml.Digits(exact.Always.Figure, 2) {
 		t.Errorf("ana reads %+v and %+v, want two digits of %+v and %+v", hers.Together, hers.Always, exact.Together, exact.Always)
 	}
-	teacher.has(teacher.send("GET /report", ""), "<td>together</td><td>3 models</td><td>"+exact.Together.Text, "<td>"+exact.Always.Name)
+	teacher.has(teacher.send("GET /report", ""), "<td>ensemble</td><td>3 models</td><td>"+exact.Together.Text, `<td>baseline \(`+exact.Always.Name)
 	if marks := teacher.send("GET /report.csv", ""); len(exact.Entries) != 3 || strings.Count(marks, "\n") != 4 {
 		t.Errorf("the marks are not those of three members:\n%s", marks)
 	}

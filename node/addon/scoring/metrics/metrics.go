@@ -15,6 +15,9 @@ import (
 	"caucus/node/vote"
 )
 
+// MeanName is the api.Score.Name of the unweighted mean of the votes. Scripts rely on it.
+const MeanName = "plain mean"
+
 // A CombineFunc combines the votes of all members, including abstentions, into one answer.
 type CombineFunc func(votes []vote.Ballot) vote.Result
 
@@ -46,7 +49,7 @@ func New(members, classes []string, ensembles Ensembles) *Board {
 	for _, name := range members {
 		b.members = append(b.members, newScorer(name, len(classes), allBins/len(members)))
 	}
-	b.joint, b.mean = newScorer("together", len(classes), allBins), newScorer("plain mean", len(classes), allBins)
+	b.joint, b.mean = newScorer("together", len(classes), allBins), newScorer(MeanName, len(classes), allBins)
 	b.anyone, b.mine = newScorer("together", len(classes), allBins), newScorer("together", 0, 0)
 	for range classes {
 		b.confusion = append(b.confusion, make([]int, len(classes)))

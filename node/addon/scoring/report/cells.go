@@ -1,15 +1,17 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/addon/scoring/metrics"
 	"caucus/node/api"
 )
 
-// Column titles. The page and the Python package choose columns by title, so titles must not change.
+// Column titles. They are identifiers: the web UI and the Python package choose columns by title, so titles must not change.
 const (
 	right        = "right"
 	rightDecimal = "right, with decimal"
@@ -24,7 +26,12 @@ const (
 	weightAnyone = "for anyone"
 )
 
-// AddCells builds the scoreboard's table from the figures in e, and stores it in e.Cells.
+// columnLabels has the heading of each column whose title is not shown as it is.
+var columnLabels = map[string]string{
+	right: "accuracy", rightDecimal: "accuracy", offBy: "MAE", likely: "95% CI", weightAnyone: "weight (for anyone)",
+}
+
+// AddCells builds the leaderboard's table from the figures in e, and stores it in e.Cells.
 // The evaluation may come from an earlier release and lack some figures.
 func AddCells(e *api.Evaluation) {
 	cells := &api.Cells{Remarks: remarks(*e)}
@@ -63,7 +70,34 @@ func AddCells(e *api.Evaluation) {
 		cells.Lines[i].Bar = bar(s, scores)
 	}
 	cells.Columns = columns(*e, scores)
-	e.Cells = cells
+	e.Cells = withLabels(cells)
+}
+
+// withLabels returns a copy of cells in which every column and line has a label. Nodes before 0.8.0 send none.
+func withLabels(cells *api.Cells) *api.Cells {
+	labelled := &api.Cells{Columns: slices.Clone(cells.Columns), Lines: slices.Clone(cells.Lines), Remarks: cells.Remarks}
+	for i, c := range labelled.Columns {
+		labelled.Columns[i].Label = cmp.Or(c.Label, columnLabels[c.Title], c.Title)
+	}
+	for i, line := range labelled.Lines {
+		labelled.Lines[i].Label = cmp.Or(line.Label, lineLabel(line.Kind, line.Name))
+	}
+	return labelled
+}
+
+// lineLabel returns the name to display for a line of the given kind, such as api.LineJoint.
+func lineLabel(kind, name string) string {
+	switch {
+	case kind == api.LineJoint:
+		return "ensemble"
+	case kind == api.LineAnyone:
+		return "ensemble (for anyone)"
+	case kind == api.LineBaseline && name == metrics.MeanName:
+		return "unweighted mean"
+	case kind == api.LineBaseline:
+		return "baseline (" + name + ")"
+	}
+	return name
 }
 
 // columns returns the columns for a table that shows the given scores.

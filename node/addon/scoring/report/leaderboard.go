@@ -25,8 +25,8 @@ var boardPage = template.Must(template.New("board").Parse(boardText))
 
 // Errors that File returns if there is nothing to write.
 var (
-	ErrNothing = errors.New("nothing was measured")
-	ErrNoBoard = errors.New("only the board of a test can be saved as CSV, and your team has none. Name a file such as report.html")
+	ErrNothing = errors.New("nothing was evaluated")
+	ErrNoBoard = errors.New("only the leaderboard of a hidden test can be saved as CSV, and your team has none. Name a file such as report.html")
 )
 
 // File returns an evaluation's report or, if it has one, its hidden test's leaderboard. The file extension (ending) is
@@ -68,29 +68,29 @@ func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, err
 // Title returns the heading of a hidden test's leaderboard.
 func Title(b *api.Board) string {
 	if b.Rows == 0 {
-		return "A test that " + plain.Line(b.Keeper) + " has kept with Caucus 0.6.0"
+		return "Leaderboard of " + plain.Line(b.Keeper) + "'s hidden test from Caucus 0.6.0"
 	}
-	return plain.Line(fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper))
+	return plain.Line(fmt.Sprintf("Leaderboard for %s on %s's hidden test (%s rows)", b.Target, b.Keeper, ml.Thousands(strconv.Itoa(b.Rows))))
 }
 
 // Entries returns a leaderboard as a table: the column titles, a line for each member, and the references.
 func Entries(b *api.Board) [][]string {
-	rows := [][]string{{"RANK", "NAME", "MODEL", map[bool]string{false: "RIGHT", true: "USUALLY OFF BY"}[b.IsNumber], "TRIES", ""}}
+	rows := [][]string{{"RANK", "NAME", "MODEL", map[bool]string{false: "ACCURACY", true: "MAE"}[b.IsNumber], "SUBMISSIONS", ""}}
 	for _, e := range b.Entries {
 		rank, figure, note := "-", "-", cmp.Or(e.Reason, e.Note)
 		if e.Rank > 0 {
 			rank, figure = strconv.Itoa(e.Rank), e.Text
 		}
 		if note == "" && e.Away {
-			note = "away"
+			note = "offline"
 		}
 		rows = append(rows, []string{rank, plain.Line(e.Name), plain.Line(e.Model), plain.Line(figure), strconv.Itoa(e.Tries), plain.Line(note)})
 	}
 	if r := b.Together; r != nil {
-		rows = append(rows, []string{"", plain.Line(r.Name), fmt.Sprint(r.Models, " models"), plain.Line(r.Text), "", ""})
+		rows = append(rows, []string{"", lineLabel(api.LineJoint, r.Name), fmt.Sprint(r.Models, " models"), plain.Line(r.Text), "", ""})
 	}
 	if r := b.Always; r != nil {
-		rows = append(rows, []string{"", plain.Line(r.Name), "no model", plain.Line(r.Text), "", ""})
+		rows = append(rows, []string{"", plain.Line(lineLabel(api.LineBaseline, r.Name)), "", plain.Line(r.Text), "", ""})
 	}
 	return rows
 }

@@ -40,6 +40,7 @@ func New(e api.Evaluation, wanted Columns) Scoreboard {
 	if e.Cells == nil { // nodes before 0.7.0 send no cells
 		AddCells(&e)
 	}
+	e.Cells = withLabels(e.Cells)
 	b := Scoreboard{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted)}
 	for _, line := range e.Cells.Lines {
 		if !line.Optional {
@@ -51,7 +52,7 @@ func New(e api.Evaluation, wanted Columns) Scoreboard {
 		if column.Optional && !isWanted[column.Title] {
 			continue
 		}
-		b.Titles = append(b.Titles, strings.ToUpper(column.Title))
+		b.Titles = append(b.Titles, strings.ToUpper(column.Label))
 		for i, line := range b.Lines {
 			cell := line.Text[column.Title]
 			if line.Kind == api.LineBaseline && column.Title == likely { // a baseline needs no confidence interval
@@ -67,11 +68,11 @@ func missing(joint api.Score, wanted Columns) []string {
 	switch {
 	case !wanted.AUC && !wanted.LogLoss || joint.Counted == 0:
 	case joint.Number != nil:
-		return []string{"AUC and log loss are for labels, and the team predicts a number"}
+		return []string{"AUC and log loss apply to classification, and this is a regression task"}
 	case joint.LogLoss == nil:
-		return []string{"this node is too old for AUC and log loss: update caucus there"}
+		return []string{"this node is too old to report AUC and log loss: update Caucus there"}
 	case wanted.AUC && joint.AUC == nil:
-		return []string{"the AUC needs rows with different right answers"}
+		return []string{"AUC is undefined: all rows have the same true class"}
 	}
 	return nil
 }
@@ -80,7 +81,7 @@ func missing(joint api.Score, wanted Columns) []string {
 func (b Scoreboard) Cells() [][]string {
 	rows := [][]string{append([]string{"NAME"}, b.Titles...)}
 	for _, line := range b.Lines {
-		rows = append(rows, append([]string{line.Name}, line.Cells...))
+		rows = append(rows, append([]string{line.Label}, line.Cells...))
 	}
 	return rows
 }
@@ -127,12 +128,12 @@ func rareClasses(e api.Evaluation, confusion confusionTable) []string {
 func redactSmallCounts(e api.Evaluation) api.Evaluation {
 	e.MinRows = max(e.MinRows, ml.MinRows) // nodes before 0.6.0 send no minimum
 	if e.Joint.Counted < e.MinRows {
-		e.About = "Measured on " + e.Count(e.Joint.Counted) + " rows."
+		e.About = "Evaluated on " + e.Count(e.Joint.Counted) + " rows."
 	}
 	e.Members = slices.Clone(e.Members)
 	for i, s := range e.Members {
 		if s.Counted > 0 && s.Counted < min(e.MinRows, e.Joint.Counted) {
-			e.Members[i] = api.Score{Name: s.Name, Model: s.Model, Note: "answered " + e.Count(s.Counted) + " rows"}
+			e.Members[i] = api.Score{Name: s.Name, Model: s.Model, Note: "predicted " + e.Count(s.Counted) + " rows"}
 		}
 	}
 	m := newMatrix(e.Confusion, e.MinRows)

@@ -32,6 +32,34 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 	}
 }
 
+func TestLabelsAreAddedToTheCellsOfAnOlderNode(t *testing.T) {
+	member := api.Score{Name: "together", Counted: 10, Accuracy: 0.7, Counts: 0.5, CountsAnyone: new(0.4)}
+	e := api.Evaluation{
+		Joint: api.Score{Name: "together", Counted: 10, Accuracy: 0.9}, Anyone: &member, Members: []api.Score{member, member},
+		Mean: &api.Score{Name: "plain mean", Counted: 10, Accuracy: 0.8}, Always: api.Score{Name: "always no", Counted: 10},
+	}
+	report.AddCells(&e)
+	if c, line := e.Cells.Columns[0], e.Cells.Lines[0]; c.Title+c.Label+line.Name+line.Label != "right"+"accuracy"+"together"+"ensemble" {
+		t.Errorf("got %+v and %+v", c, line)
+	}
+	for i := range e.Cells.Columns {
+		e.Cells.Columns[i].Label = ""
+	}
+	for i := range e.Cells.Lines {
+		e.Cells.Lines[i].Label = ""
+	}
+	rows := report.New(e, report.Columns{}).Cells()
+	got := strings.Join(rows[0], "|")
+	for _, row := range rows[1:] {
+		got += "|" + row[0]
+	}
+	const want = "NAME|ACCURACY|95% CI|WEIGHT|WEIGHT (FOR ANYONE)|" +
+		"ensemble|ensemble (for anyone)|together|together|unweighted mean|baseline (always no)"
+	if got != want {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 	for _, c := range []struct {
 		least, rows, answered int
@@ -43,8 +71,8 @@ func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "Ranges keep counts below 20 private"},
 		{20, 400, 400, [][]int{{369, 0}, {3, 28}}, "Ranges keep counts below 20 private"},
 		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "found 0 of the 31 measured rows that have it, with 0 false alarms"},
-		{20, 400, 3, nil, "bo: answered fewer than 20 rows"},
-		{20, 12, 3, nil, "Measured on fewer than 20 rows"},
+		{20, 400, 3, nil, "bo: predicted fewer than 20 rows"},
+		{20, 12, 3, nil, "Evaluated on fewer than 20 rows"},
 	} {
 		all := api.Score{Name: "ana", Counted: c.rows}
 		e := api.Evaluation{
