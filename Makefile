@@ -96,7 +96,7 @@ owners: ## measure whether owners of rows are better off together than alone: ma
 contest: build ## compare a team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
 	PYTHONPATH=python CAUCUS_BIN="$(CURDIR)/bin/caucus" python3 bench/contest.py $(TABLES) $(if $(WITHOUT_ID),--without-id)
 
-peers: ## compare with AutoGluon, Flower, stacking and MLServer, and rewrite docs/comparison.md; needs uv: make peers TABLES="FOLDER..." [ONLY=caucus] [SPLITS=1]
+peers: ## compare with AutoGluon, Flower, stacking and MLServer, and rewrite docs/concepts/comparison.md; needs uv: make peers TABLES="FOLDER..." [ONLY=caucus] [SPLITS=1]
 	ONLY="$(ONLY)" SPLITS="$(SPLITS)" bench/peers/run $(TABLES)
 
 peers-lock: ## pin the newest versions for make peers

@@ -24,7 +24,7 @@ import (
 	"caucus/tests/program"
 )
 
-// The handbook shows commands in blocks that begin with ```sh, and behind a $ in those with ```console.
+// The manual shows commands in blocks that begin with ```sh, and behind a $ in those with ```console.
 // Each document is a script: all its commands run one after the other, as they stand there, in a folder
 // with the files that they name. A node goes on in the background.
 const aroundCommands = `
@@ -77,7 +77,7 @@ go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built alrea
 `
 
 // beforeCommands has what other people have done before the reader of a document begins.
-var beforeCommands = map[string]string{"lab.md": `
+var beforeCommands = map[string]string{"multi-site.md": `
 head -n 100 new-patients.csv >south.csv
 sed 2,100d new-patients.csv >west.csv
 for clinic in south west; do
@@ -97,7 +97,7 @@ app = flask.Flask(__name__)
 app.add_url_rule("/predict", view_func=lambda: {"prediction": int(float(flask.request.args.get("feature2", 0)) > 2.5)})
 `
 
-func TestCommandsInTheHandbook(t *testing.T) {
+func TestCommandsInTheManual(t *testing.T) {
 	for _, tool := range []string{"bash", "curl"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Fatalf("this test needs %s: install it", tool)
@@ -114,14 +114,9 @@ func TestCommandsInTheHandbook(t *testing.T) {
 		needFreePorts(t, "5001", "5002", "5003")
 	}
 	t.Setenv("PATH", programs+string(os.PathListSeparator)+os.Getenv("PATH"))
-	documents, _ := filepath.Glob("docs/*.md")
-	for _, document := range append(documents, "README.md") {
-		text, err := os.ReadFile(document)
-		if err != nil {
-			t.Fatal(err)
-		}
+	for document, text := range manual() {
 		var commands strings.Builder
-		for _, block := range regexp.MustCompile("(?s)```(sh|console)\n(.*?)```").FindAllStringSubmatch(string(text), -1) {
+		for _, block := range regexp.MustCompile("(?s)```(sh|console)\n(.*?)```").FindAllStringSubmatch(text, -1) {
 			for line := range strings.Lines(block[2]) {
 				if line, isTyped := strings.CutPrefix(line, "$ "); isTyped || block[1] == "sh" {
 					fmt.Fprintf(&commands, "echo %s\n%s", quoted("> "+strings.TrimSpace(line)), line)

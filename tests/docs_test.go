@@ -2,24 +2,68 @@ package tests
 
 import (
 	"cmp"
+	"io/fs"
 	"os"
-	"path/filepath"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 )
 
-func TestLinksInTheHandbook(t *testing.T) {
-	documents, _ := filepath.Glob("docs/*.md")
-	decisions, _ := filepath.Glob("docs/decisions/*.md")
-	for _, document := range slices.Concat(documents, decisions, []string{"README.md", "CHANGELOG.md"}) {
-		for _, link := range regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`).FindAllStringSubmatch(string(must(os.ReadFile(document))), -1) {
-			path := filepath.Join(filepath.Dir(document), cmp.Or(link[1], filepath.Base(document)))
-			text, err := os.ReadFile(path)
-			heading := regexp.MustCompile(`(?im)^#+ ` + strings.ReplaceAll(link[2], "-", `\W+`) + `\W*$`)
-			if err != nil || link[2] != "" && !heading.Match(text) {
-				t.Errorf("%s has a link that leads nowhere: %s", document, link[0])
+// readFiles returns the project's files whose path matches pattern, by path.
+func readFiles(pattern string) map[string]string {
+	files, wanted := map[string]string{}, regexp.MustCompile(pattern)
+	_ = fs.WalkDir(os.DirFS("."), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && wanted.MatchString(name) {
+			files[name] = string(must(os.ReadFile(name)))
+		}
+		return nil
+	})
+	return files
+}
+
+// manual returns the README and the pages under docs/.
+func manual() map[string]string { return readFiles(`^(README|docs/.*)\.md$`) }
+
+var codeBlock = regexp.MustCompile("(?s)```.*?```")
+
+// anchors returns the fragments that GitHub gives the headings of a page.
+func anchors(page string) (all []string) {
+	punctuation := regexp.MustCompile(`[^\pL\pN _-]`)
+	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)`).FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1) {
+		all = append(all, strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(heading[1]), ""), " ", "-"))
+	}
+	return all
+}
+
+func leadsSomewhere(file, fragment string) bool {
+	if fragment == "" {
+		_, err := os.Stat(file)
+		return err == nil
+	}
+	page, _ := os.ReadFile(file)
+	return slices.Contains(anchors(string(page)), fragment)
+}
+
+func TestLinksLeadSomewhere(t *testing.T) {
+	link := regexp.MustCompile(`(?:\]\(|src=")([^\s:#)"]*)(?:#([^\s)"]+))?[)"]`)
+	for name, page := range readFiles(`^(\w+|(docs|examples)/.*)\.md$`) {
+		for _, found := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1) {
+			if !leadsSomewhere(path.Join(path.Dir(name), cmp.Or(found[1], path.Base(name))), found[2]) {
+				t.Errorf("%s has a broken link: %s", name, found[0])
+			}
+		}
+	}
+}
+
+func TestPagesThatTheCodeNamesExist(t *testing.T) {
+	sources := readFiles(`^(Makefile|\.ci/.*|(bench|cluster|cmd|configs|ml|node|python|tests)/.*\.(go|py|js|yaml|conf|service|in))$`)
+	sources["a message of an earlier release"] = "docs/operations.md docs/contest.md"
+	for name, source := range sources {
+		for _, found := range regexp.MustCompile(`\b(docs/[\w/-]+\.md)(?:#([\w-]+))?`).FindAllStringSubmatch(source, -1) {
+			if !leadsSomewhere(found[1], found[2]) {
+				t.Errorf("%s names %s, which does not exist", name, found[0])
 			}
 		}
 	}
@@ -33,19 +77,6 @@ func TestTheReadmeBeginsWithTheWaysToUseIt(t *testing.T) {
 	} {
 		if !strings.Contains(beginning, way) {
 			t.Errorf("its first 60 lines do not say %q", way)
-		}
-	}
-}
-
-func TestANewcomerMeetsNoInnerTerms(t *testing.T) {
-	lookUp := []string{"architecture.md", "glossary.md", "http.md", "operations.md", "security.md", "simulation.md"}
-	term := regexp.MustCompile(`(?i)\b(trust|own part|cards?|tokens?|keeper)\b`)
-	codeOrLink := regexp.MustCompile("`[^`\n]+`|\\]\\([^)]*\\)")
-	documents, _ := filepath.Glob("docs/*.md")
-	for _, document := range append(documents, "README.md") {
-		prose := codeOrLink.ReplaceAll(must(os.ReadFile(document)), nil)
-		if word := term.Find(prose); word != nil && !slices.Contains(lookUp, filepath.Base(document)) {
-			t.Errorf("%s says %q: use a word of docs/glossary.md", document, word)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-"""Rewrites the table of docs/comparison.md and its plot from the cached results."""
+"""Rewrites the table of docs/concepts/comparison.md and its plot from the cached results."""
 import re
 import statistics
 from typing import Any
@@ -179,7 +179,7 @@ def main() -> None:
     rows.insert(1, ["---"] * len(rows[0]))
     text = "".join(f"| {' | '.join(row)} |\n" for row in rows)
     text += f"\n{len(contest)} tables; splits per table: {len(SEEDS)}. Versions: {versions()}.\n"
-    page = DOCS / "comparison.md"
+    page = DOCS / "concepts/comparison.md"
     page.write_text(GENERATED.sub(lambda _: text, page.read_text(encoding="utf-8")), encoding="utf-8")
     plot(sites, contest).savefig(DOCS / "images" / "comparison.png", dpi=110)
     print("Error ÷ Caucus's, by table:", np.exp(log_ratios(sites, "caucus")).round(2).to_string(), text, sep="\n\n")

@@ -30,7 +30,7 @@ const (
 
 // Thresholds that an answer must reach to count as confident (Consensus.Clear).
 const (
-	MinClearShare     = 0.8  // minimum share of the winning label; docs/decisions has how often such answers are right
+	MinClearShare     = 0.8  // minimum share of the winning label; docs/development/decisions has how often such answers are right
 	MinClearAgreement = 0.75 // for regression: minimum of Consensus.Agreement, which is 1 if all votes are equal
 )
 

@@ -95,7 +95,7 @@ class Contest(unittest.TestCase):
     def test_the_page_for_a_contest_team(self) -> None:
         TRAIN.assign(Ticket=TRAIN.PassengerId // 5).to_csv("train.csv", index=False)
         TEST.drop(columns="Survived").assign(Ticket=1).to_csv("test.csv", index=False)
-        page = (pathlib.Path(__file__).parents[2] / "docs" / "contest.md").read_text("utf-8")
+        page = (pathlib.Path(__file__).parents[2] / "docs/guides/competition.md").read_text("utf-8")
         start, bo, cy, ana, link, mended, _ = re.findall("```python\n(.*?)```", page, re.S)
         for cell in bo, cy, ana + link:
             notebook: dict[str, Any] = {}

@@ -16,22 +16,22 @@ ON_LEADERBOARD = 'assert node.evaluate()["board"]["keeper"] == "teacher"'
 
 # For each page: the code before its snippets, and the check after them.
 PAGES = {
-    "docs/contest.md": ("", """
+    "docs/guides/competition.md": ("", """
 assert (pd.read_csv("submission.csv").Survived == inputs.y_new).mean() > 0.8
 assert len(prices) == len(test) and 5 < prices.mean() < 90"""),
-    "docs/hidden-test.md": ("LINK = inputs.hand_out()", ON_LEADERBOARD),
-    "docs/lesson.md": ("LINK = inputs.hand_out()", ON_LEADERBOARD),
-    "docs/http.md": ("""
+    "docs/guides/hidden-test.md": ("LINK = inputs.hand_out()", ON_LEADERBOARD),
+    "docs/guides/classroom.md": ("LINK = inputs.hand_out()", ON_LEADERBOARD),
+    "docs/reference/http-api.md": ("""
 inputs.run("train", "train.csv", "--label=Survived", "--save=titanic.caucus")
 URL = inputs.serve("titanic.caucus").partition("/#")[0]
 X_test = test""", """
 assert [result["label"] for result in reply["results"]] == ["1", "0"]
 assert team.score(X_test, y_new) > 0.7"""),
-    "docs/lending.md": ("", 'caucus._node.shared[-1].save("lent.caucus")'),
-    "docs/models.md": ("", SAME_AS_MODEL + """
+    "docs/guides/lending.md": ("", 'caucus._node.shared[-1].save("lent.caucus")'),
+    "docs/guides/notebook.md": ("", SAME_AS_MODEL + """
 assert abs(caucus.load("forest.onnx").predict_proba(X_test) - model.predict_proba(X_test)).max() < 1e-4"""),
-    "docs/no-rank.md": ("node = caucus.share(model, X, y)", SAME_AS_MODEL),
-    "docs/pictures.md": ('inputs.draw_shapes("photos", 0)', """
+    "docs/concepts/leakage.md": ("node = caucus.share(model, X, y)", SAME_AS_MODEL),
+    "docs/guides/images.md": ('inputs.draw_shapes("photos", 0)', """
 new = inputs.draw_shapes("new", 1)
 own = head.predict_proba([embed(Image.open(path)) for path in new])
 assert abs(caucus.Classifier(node).predict_proba(new) - own).max() < 1e-4
@@ -70,7 +70,7 @@ def test_no_page_is_left_out() -> None:
 
 @pytest.mark.usefixtures("share")  # for its directory and environment
 @pytest.mark.parametrize("page", [
-    pytest.param(page, marks=pytest.mark.pretrained if page == "docs/pictures.md" else ()) for page in PAGES
+    pytest.param(page, marks=pytest.mark.pretrained if page == "docs/guides/images.md" else ()) for page in PAGES
 ])
 def test_snippets_run(page: str, tmp_path: pathlib.Path) -> None:
     subprocess.run([sys.executable, write_script(page, tmp_path)], check=True, timeout=900)

@@ -1,7 +1,7 @@
 package compare
 
 // These thresholds detect a member whose data is coded unlike this node's. Such a member may be excluded from voting.
-// docs/decisions describes the benchmarks quoted below.
+// docs/development/decisions describes the benchmarks quoted below.
 const (
 	// Thresholds for comparing two model cards. On the ten tables of "make owners", they wrongly exclude a vote in none of
 	// 384 pairs of members. With rows split at random, they detect all 62 log-transformed targets and all 62 targets times

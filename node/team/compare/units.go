@@ -9,7 +9,7 @@ import (
 	"caucus/node/api"
 )
 
-// Thresholds for detecting that two members measure a column in different units. In the benchmark (docs/decisions), they
+// Thresholds for detecting that two members measure a column in different units. In the benchmark (docs/development/decisions), they
 // detect 43% of the columns multiplied by 2.2, and 87% of those multiplied by 12. Of 386 teams with correct tables, 8 get a
 // false warning of any kind.
 const (

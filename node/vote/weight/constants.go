@@ -1,6 +1,6 @@
 package weight
 
-// The tuned constants of the weighing. Their comments quote these benchmarks, which docs/figures.md describes:
+// The tuned constants of the weighing. Their comments quote these benchmarks, which docs/reference/benchmarks.md describes:
 //
 //	joint    five members split a table, and predict rows from any of them; accuracy in %
 //	numbers  like joint, for regression; R²

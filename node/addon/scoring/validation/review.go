@@ -14,7 +14,7 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Thresholds of the leakage review. docs/decisions has their error rates.
+// Thresholds of the leakage review. docs/development/decisions has their error rates.
 const (
 	suspiciousLossRatio = 0.75 // a loss below this share of the expected loss is suspicious
 	zSignificant        = 2    // standard errors for a significant difference

@@ -230,7 +230,7 @@ func TestSeededTeams(t *testing.T) {
 	}
 }
 
-// docs/decisions has these counts.
+// docs/development/decisions has these counts.
 func TestHowOftenNewRowsSettleItWrongly(t *testing.T) {
 	const teams = 200
 	for _, c := range []struct {
