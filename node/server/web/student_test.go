@@ -15,7 +15,7 @@ import (
 func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	teacher, ana := newPerson(t), newPerson(t)
 	teacher.learnPassengers("Survived")
-	teacher.see("#model-about", "leave that out under “Choose columns”") // the column Boat
+	teacher.see("#model-about", "To train without Boat, open") // the column Boat
 	teacher.press("#team-hand-out input", " ")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.press("#team-name-field", "teacher"+kb.Enter)
