@@ -265,10 +265,10 @@ func testQuestionsInAllForms(t *simulation.T) {
 		{"/predict", `{"features":[1]}`, `"error":"row 1 has 1 values, and this node has 2 columns: Age, Fare`},
 		{"/predict", `{"instances":[[1,2],{"Age":3}]}`, `{"predictions":[1,1],"labels":["yes","yes"],"classes":["no","yes"],"probabilities":[[0,1],[0,1]],`},
 		{"/predict", `{"instances":[{"age":1},{"AGE":2},{"age":1,"A.g.e":NaN}]}`, `{"predictions":[1,1,1],`},
-		{"/predict", `{"features"`, `"error":"the body is not the JSON that was expected`},
-		{"/predict", `{}`, `"error":"the question has no values: try ?Age=0\u0026Fare=0"`},
-		{"/consensus?Age=1&quorum=2", "", `"error":"only 1 voted, and you asked for 2: there are no other members.`},
-		{"/consensus?Age=1&method=luck", "", `"error":"there is no method \"luck\"`},
+		{"/predict", `{"features"`, `"error":"the body is not valid JSON`},
+		{"/predict", `{}`, `"error":"the request has no feature values: try ?Age=0&Fare=0"`},
+		{"/consensus?Age=1&quorum=2", "", `"error":"only 1 voted, but the quorum is 2: there are no other members.`},
+		{"/consensus?Age=1&method=luck", "", `"error":"unknown method \"luck\"`},
 		{"/consensus?Agee=1", "", `"notes":["unknown column \"Agee\": did you mean Age?"]`},
 		{"/consensus", `{"instances":[[1,2],[3,4]],"method":"soft"}`, `{"results":[{"prediction":1,"label":"yes","shares":[0,1],"counted":1,"unanimous":true,"agreement":1,"clear":true},`},
 		{"/consensus/table", `{"csv":"Age;Fare\n1;2\n"}`, `{"header":"Age;Fare;prediction;agreement;ana\n","rows":"1;2;yes;1;yes\n","members":["ana"],`},
@@ -277,7 +277,7 @@ func testQuestionsInAllForms(t *simulation.T) {
 			`{"model_name":"ana","id":"7","outputs":[{"name":"predict","shape":[1,1],"datatype":"BYTES","data":["yes"]},{"name":"predict_proba","shape":[1,2],"datatype":"FP64","data":[0,1]}]}`,
 		},
 		{"/v2/models/consensus/infer", `{"inputs":[{"name":"Age","shape":[1],"datatype":"INT64","data":[1]}]}`, `"data":["yes"]`},
-		{"/v2/models/none/infer", `{}`, `{"error":"there is no model \"none\" here: use ana or consensus"}`},
+		{"/v2/models/none/infer", `{}`, `{"error":"unknown model \"none\": use ana or consensus"}`},
 	} {
 		var got string
 		if c.body == "" {

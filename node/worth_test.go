@@ -210,7 +210,7 @@ func testMeasuringSendsNoRow(t *simulation.T) {
 			t.Errorf("it was sent %s, and the card says %s", got, want)
 		}
 	}
-	if len(heard) > 0 || len(spy.Cluster.Records().Records()) > 0 || told.Credit != nil || told.News.Labels > 0 || get(n, "/rounds", password(n)) != "[]" {
+	if len(heard) > 0 || len(spy.Cluster.Records().Records()) > 0 || told.Credit != nil || told.News.Labels > 0 || get(n, "/rounds", password(n)) != "[]\n" {
 		t.Errorf("it was sent %d more things, and the card %+v", len(heard), told.Card)
 	}
 }

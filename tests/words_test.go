@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"io/fs"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strconv"
 	"strings"
@@ -31,6 +32,9 @@ func TestSentencesAreShort(t *testing.T) {
 				return true
 			}
 			text, _ := strconv.Unquote(literal.Value)
+			if description, isTag := reflect.StructTag(text).Lookup("description"); isTag {
+				text = description
+			}
 			for _, sentence := range end.Split(text, -1) {
 				if words := len(strings.Fields(sentence)); words > most {
 					t.Errorf("%s: %d words, and %d are enough: %s", files.Position(n.Pos()), words, most, sentence)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -11,6 +10,7 @@ import (
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
+	"caucus/node/api"
 	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 )
@@ -50,4 +50,10 @@ func printTable(w io.Writer, rows [][]string) {
 	}
 }
 
-func printJSON(v any) error { return json.NewEncoder(terminal.Data(os.Stdout)).Encode(v) }
+func printJSON(v any) error {
+	text, err := api.EncodeJSON(v)
+	if err == nil {
+		_, err = terminal.Data(os.Stdout).Write(text)
+	}
+	return err
+}

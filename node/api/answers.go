@@ -1,4 +1,6 @@
 // Package api defines the requests and replies of a node's HTTP API, and the client that the commands use.
+//
+// The tags description and enum document each field, here and in /openapi.json. A test fails for a field without a description.
 package api
 
 import (
@@ -15,10 +17,10 @@ const (
 	Offline = "offline"
 	Error   = "error"
 
-	NotAsked = "not asked" // the row had to stay on this machine, which has no copy of the member's model
+	NotAsked = "not asked" // the row had to stay on this machine, and the member has not lent its model
 )
 
-// Statuses of a joint answer, which is the prediction that combines all members' votes.
+// Statuses of an ensemble prediction.
 const (
 	StatusOK       = "ok"
 	StatusPartial  = "partial"  // more than half of the members voted, but not all
@@ -28,15 +30,15 @@ const (
 	StatusUnsure   = "unsure" // everybody abstained
 )
 
-// Thresholds that an answer must reach to count as confident (Consensus.Clear).
+// Thresholds that a prediction must reach to count as confident (Consensus.Clear).
 const (
-	MinClearShare     = 0.8  // minimum share of the winning label; docs/development/decisions has how often such answers are right
+	MinClearShare     = 0.8  // minimum probability of the predicted class
 	MinClearAgreement = 0.75 // for regression: minimum of Consensus.Agreement, which is 1 if all votes are equal
 )
 
 // Names of the confidence column in a file of predictions.
 const (
-	SureColumn = "sure"       // for labels: the probability of the predicted label
+	SureColumn = "sure"       // for classification: the probability of the predicted class
 	OffColumn  = "plus_minus" // for regression: half the width of the prediction interval
 )
 
@@ -45,34 +47,32 @@ const (
 	Auto     = "auto"     // weighted by the row's similarity to each member's training rows, and by measured accuracy
 	Majority = "majority" // all votes count the same
 	Soft     = "soft"     // the mean of the probabilities
-	Learnt   = "learnt"   // the mean of the probabilities, with weights learnt from labelled rows
+	Learnt   = "learnt"   // the mean of the probabilities, with weights learned from labelled rows
 )
 
 // Question is the body of POST /predict and POST /consensus.
 type Question struct {
-	Features  *Features  `json:"features,omitempty"`  // one row
-	Instances []Features `json:"instances,omitempty"` // many rows, instead of Features
-	Originals *Features  `json:"originals,omitempty"` // the text that values of Features were parsed from (since 0.8.0)
+	Features  *Features  `json:"features,omitempty" description:"one input row: an object by feature name, or a list in the order of the node's features"`
+	Instances []Features `json:"instances,omitempty" description:"many input rows, instead of features"`
+	Originals *Features  `json:"originals,omitempty" description:"the text that each value of features was parsed from, for external models (since 0.8.0)"`
 	Options
 }
 
 // Options control how /consensus collects and combines the votes. In a GET they are query parameters.
 type Options struct {
-	Method  string `json:"method,omitempty" query:"method" description:"how to count: auto, majority, soft or learnt"`
-	Quorum  int    `json:"quorum,omitempty" query:"quorum" description:"fail if fewer members vote"`
-	Timeout string `json:"timeout,omitempty" query:"timeout" description:"how long to wait, such as 2s"`
-	Wait    string `json:"wait,omitempty" query:"wait" description:"all: wait for every vote, even if the label is certain"`
-	For     string `json:"for,omitempty" query:"for" description:"whose row it is: me or anyone"`
-	Why     bool   `json:"why,omitempty"`                                                                      // also explain which values decide the answer
-	Here    bool   `json:"here,omitempty" query:"here" description:"the row stays on the machine of the node"` // only local models vote
-	// Show is for display: it adds each row's vote weights, and waits briefly for late votes even if the label is decided.
-	Show bool `json:"show,omitempty"`
+	Method  string `json:"method,omitempty" query:"method" enum:"auto,majority,soft,learnt" description:"auto (default): weight by similarity and learned weight; learnt: by learned weight; soft, majority: equal weights"`
+	Quorum  int    `json:"quorum,omitempty" query:"quorum" description:"fail with status 503 if fewer members vote"`
+	Timeout string `json:"timeout,omitempty" query:"timeout" description:"how long to wait for votes, such as 2s; at most 1m, or 1h with the password"`
+	Wait    string `json:"wait,omitempty" query:"wait" enum:"all" description:"all: wait for every vote, even if the class is already decided"`
+	For     string `json:"for,omitempty" query:"for" enum:"me,anyone" description:"me: the row is like this node's data, so its vote gets the full self weight; anyone: no self weight"`
+	Why     bool   `json:"why,omitempty" description:"explain the prediction for one row: vary each feature, and report the effect"`
+	Here    bool   `json:"here,omitempty" query:"here" description:"predict locally and never send the input to peers; only models on the node's machine vote"`
+	Show    bool   `json:"show,omitempty" description:"for display: wait briefly for late votes, and add each row's vote weights to a batch"`
 
-	Unlisted bool `json:"unlisted,omitempty"` // since 0.6.0: keep the question out of all lists of recent questions
+	Unlisted bool `json:"unlisted,omitempty" description:"keep the request out of GET /rounds on all nodes (since 0.6.0)"`
 
-	// Since 0.8.0.
-	Patient    bool `json:"patient,omitempty"`     // without Timeout, wait for slow models: up to MaxWait, or a minute without the password
-	NoExternal bool `json:"no_external,omitempty"` // POST /consensus fails with status 409 rather than ask an external model
+	Patient    bool `json:"patient,omitempty" description:"without timeout, wait for slow models as long as allowed (since 0.8.0)"`
+	NoExternal bool `json:"no_external,omitempty" description:"fail with status 409 rather than query a model server or language model (since 0.8.0)"`
 }
 
 // MaxWait is the longest time that a request waits for votes.
@@ -83,149 +83,146 @@ func Responded(outcome string, isDown bool) bool {
 	return outcome == OK || outcome == Abstain && !isDown
 }
 
-// Prediction is the answer of one model for one row.
+// Prediction is the output of one model for one row.
 type Prediction struct {
-	Prediction    *float64           `json:"prediction"` // index of the label, or the number; null if the model abstains
-	Label         string             `json:"label,omitempty"`
-	Interval      []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
-	Probabilities map[string]float64 `json:"probabilities,omitempty"`
-	Model         string             `json:"model"`
-	Name          string             `json:"name"`
-	Abstain       string             `json:"abstain,omitempty"` // why there is no answer
-	Down          bool               `json:"down,omitempty"`    // since 0.8.0: there is no prediction because the model server is down
-	Notes         []string           `json:"notes,omitempty"`   // warnings about the row, such as an unknown category or column
+	Prediction    *float64           `json:"prediction" description:"index of the class, or the predicted value in regression; null if the model abstains"`
+	Label         string             `json:"label,omitempty" description:"the predicted class, or the rounded value as text"`
+	Interval      []float64          `json:"interval,omitempty" description:"regression: lower and upper end of the 90% prediction interval"`
+	Probabilities map[string]float64 `json:"probabilities,omitempty" description:"probability by class, if the model has probabilities"`
+	Model         string             `json:"model" description:"model type, such as randforest"`
+	Name          string             `json:"name" description:"name of the member"`
+	Abstain       string             `json:"abstain,omitempty" description:"why the model made no prediction"`
+	Down          bool               `json:"down,omitempty" description:"the model abstains because its model server is down (since 0.8.0)"`
+	Notes         []string           `json:"notes,omitempty" description:"warnings about the input, such as an unknown category or feature"`
 }
 
-// Predictions is the answer of one model for many rows.
+// Predictions is the output of one model for many rows.
 type Predictions struct {
-	Predictions   []*float64  `json:"predictions"`
-	Labels        []string    `json:"labels"`
-	Classes       []string    `json:"classes"`
-	Probabilities [][]float64 `json:"probabilities,omitempty"`
-	Model         string      `json:"model"`
-	Name          string      `json:"name"`
-	Notes         []string    `json:"notes,omitempty"`
+	Predictions   []*float64  `json:"predictions" description:"per row: index into classes, or the predicted value; null if the model abstains"`
+	Labels        []string    `json:"labels" description:"per row: the predicted class, or the rounded value as text; empty if the model abstains"`
+	Classes       []string    `json:"classes" description:"the classes; none in regression"`
+	Probabilities [][]float64 `json:"probabilities,omitempty" description:"per row: probabilities in the order of classes; null if the model abstains"`
+	Model         string      `json:"model" description:"model type, such as randforest"`
+	Name          string      `json:"name" description:"name of the member"`
+	Notes         []string    `json:"notes,omitempty" description:"warnings about the input, such as an unknown category or feature"`
 }
 
-// Consensus is the joint answer for one row.
+// Consensus is the ensemble prediction for one row.
 type Consensus struct {
-	Prediction *float64           `json:"prediction"` // index into the team's labels, or the number; null if nobody voted
-	Label      string             `json:"label,omitempty"`
-	Interval   []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
-	Target     string             `json:"target,omitempty"`   // the column that is predicted
-	Close      bool               `json:"close,omitempty"`    // regression: the spread of the votes is small relative to the usual error
-	SelfWeight float64            `json:"own_part,omitempty"` // share of the total weight reserved for this node's vote; counted in Votes
-	Anyone     *Anyone            `json:"anyone,omitempty"`   // the answer without extra weight for this node's vote, if it differs
-	Status     string             `json:"status"`
-	Clear      bool               `json:"clear"`           // the answer is confident, and no member with much weight disagrees
-	Doubt      string             `json:"doubt,omitempty"` // why the answer is not clear
-	Summary    string             `json:"summary"`         // the result in one sentence
-	Method     string             `json:"method"`
-	Reason     string             `json:"reason"` // explains the weights
-	Invited    int                `json:"invited"`
-	Counted    int                `json:"counted"`
-	Unanimous  bool               `json:"unanimous"`
-	Shares     map[string]float64 `json:"shares"`
-	Agreement  float64            `json:"agreement"` // weighted share of the votes that chose the label
-	Votes      []Vote             `json:"votes"`
-	Missing    []string           `json:"missing,omitempty"` // teammates that are offline, and whose votes the answer lacks
-	Expert     string             `json:"expert,omitempty"`  // the member with the most training rows like this one, if it is offline
-	Because    string             `json:"because,omitempty"` // a one-sentence summary of the Why field
-	Why        []Reason           `json:"why,omitempty"`     // set with Options.Why; the most important value first
-	Notes      []string           `json:"notes,omitempty"`
-	Round      string             `json:"round"`
-	ElapsedMS  float64            `json:"elapsed_ms"`
+	Prediction *float64           `json:"prediction" description:"index into the classes of GET /card, or the predicted value; null if nobody voted"`
+	Label      string             `json:"label,omitempty" description:"the predicted class, or the rounded value as text"`
+	Interval   []float64          `json:"interval,omitempty" description:"regression: lower and upper end of the 90% prediction interval"`
+	Target     string             `json:"target,omitempty" description:"name of the target column"`
+	Close      bool               `json:"close,omitempty" description:"regression: no two votes differ by more than the typical prediction error"`
+	SelfWeight float64            `json:"own_part,omitempty" description:"self weight: the share reserved for this node's vote, from 0 to 1; included in the votes' weights"`
+	Anyone     *Anyone            `json:"anyone,omitempty" description:"the prediction without self weight, if it differs"`
+	Status     string             `json:"status" enum:"ok,partial,minority,single,tie,unsure" description:"ok: all members responded; partial: most did; minority: at most half; single: no teammates; tie: classes tie; unsure: no votes"`
+	Clear      bool               `json:"clear" description:"the prediction is confident: probability at least 0.8 (regression: agreement 0.75), and no other cause for doubt"`
+	Doubt      string             `json:"doubt,omitempty" description:"why the confidence is low, if clear is false"`
+	Summary    string             `json:"summary" description:"the result as a sentence"`
+	Method     string             `json:"method" enum:"auto,majority,soft,learnt" description:"the voting method, as requested"`
+	Reason     string             `json:"reason" description:"how the votes were weighted, as a sentence"`
+	Invited    int                `json:"invited" description:"number of members that were eligible to vote, this node included: the length of votes"`
+	Counted    int                `json:"counted" description:"number of members that voted, and did not abstain or fail"`
+	Unanimous  bool               `json:"unanimous" description:"all counted votes are for the same class; in regression, within the error margin of the prediction"`
+	Shares     map[string]float64 `json:"shares" description:"the ensemble's probability by class (with method majority: its share of the votes); empty in regression"`
+	Agreement  float64            `json:"agreement" description:"weighted share of the votes for the predicted class; in regression 1 for equal votes, down to 0"`
+	Votes      []Vote             `json:"votes" description:"each invited member's vote, or why it gave none"`
+	Missing    []string           `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
+	Expert     string             `json:"expert,omitempty" description:"name of an offline member that has most of the training rows similar to this one"`
+	Because    string             `json:"because,omitempty" description:"with the option why: the explanation as a sentence"`
+	Why        []Reason           `json:"why,omitempty" description:"with the option why: each feature's effect, the largest first"`
+	Notes      []string           `json:"notes,omitempty" description:"warnings about the input or the team"`
+	Round      string             `json:"round" description:"id of this request, as in GET /rounds and POST /labels"`
+	ElapsedMS  float64            `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 }
 
-// Reason shows one feature's influence: what the team would answer if its value were replaced by other common values.
+// Reason shows one feature's influence: what the ensemble would predict if its value were replaced by other common values.
 type Reason struct {
-	Column string   `json:"column"`
-	Value  ml.Value `json:"value"`
-	Label  string   `json:"label"` // the team's answer when Value is replaced
-	Share  float64  `json:"share"` // the original label's share of the vote when Value is replaced
-	// Prediction is the team's answer when Value is replaced, for regression.
-	Prediction *float64 `json:"prediction,omitempty"`
+	Column     string   `json:"column" description:"name of the feature"`
+	Value      ml.Value `json:"value" description:"its value in the input row"`
+	Label      string   `json:"label" description:"the ensemble prediction when common values replace it"`
+	Share      float64  `json:"share" description:"probability of the originally predicted class when they do; 0 in regression"`
+	Prediction *float64 `json:"prediction,omitempty" description:"regression: the predicted value when they do"`
 }
 
 // Vote is one member's prediction for one row, or the reason why it gave none.
 type Vote struct {
-	Node          string             `json:"node"`
-	Name          string             `json:"name"`
-	Model         string             `json:"model"`
-	Outcome       string             `json:"outcome"`
-	Reason        string             `json:"reason,omitempty"`
-	Down          bool               `json:"down,omitempty"`       // since 0.8.0: there is no prediction because the model server is down
-	Prediction    *float64           `json:"prediction,omitempty"` // set only for regression
-	Label         string             `json:"label,omitempty"`
-	Probabilities map[string]float64 `json:"probabilities,omitempty"`
-	Weight        float64            `json:"weight,omitempty"` // the vote's share of the answer; all weights add up to 1
-	Knows         float64            `json:"knows,omitempty"`  // this member's share of all voters' training rows that resemble the row
-	Read          *float64           `json:"read,omitempty"`   // fraction of the model's input that the row supplied; nil if complete
-	Lacks         []string           `json:"lacks,omitempty"`  // up to three important columns without a known value, most important first
-	Needed        *bool              `json:"needed,omitempty"` // false: the round ended without it, as it could not change the label
-	Copy          time.Time          `json:"copy,omitzero"`    // if a local copy of the member's model voted: when it was made
-	MS            float64            `json:"ms,omitempty"`
+	Node          string             `json:"node" description:"id of the member"`
+	Name          string             `json:"name" description:"name of the member"`
+	Model         string             `json:"model" description:"model type, such as randforest"`
+	Outcome       string             `json:"outcome" enum:"ok,abstain,timeout,offline,error,not asked" description:"ok if the member voted, else why not; not asked: the row had to stay on this machine"`
+	Reason        string             `json:"reason,omitempty" description:"why the member did not vote, as a sentence"`
+	Down          bool               `json:"down,omitempty" description:"it did not vote because its model server is down (since 0.8.0)"`
+	Prediction    *float64           `json:"prediction,omitempty" description:"regression: the predicted value"`
+	Label         string             `json:"label,omitempty" description:"the predicted class, or the rounded value as text"`
+	Probabilities map[string]float64 `json:"probabilities,omitempty" description:"probability by class, if the model has probabilities"`
+	Weight        float64            `json:"weight,omitempty" description:"the vote's weight in the ensemble prediction; the weights add up to 1"`
+	Knows         float64            `json:"knows,omitempty" description:"similarity of the row to the member's training data, relative to the other voters; adds up to 1; only with method auto"`
+	Read          *float64           `json:"read,omitempty" description:"fraction of the model's input that the row supplied; absent if complete"`
+	Lacks         []string           `json:"lacks,omitempty" description:"up to three important features that are missing in the row, the most important first"`
+	Needed        *bool              `json:"needed,omitempty" description:"false if the node stopped waiting, because this vote could not change the class"`
+	Copy          time.Time          `json:"copy,omitzero" description:"if a lent model voted for the member: when it was lent"`
+	MS            float64            `json:"ms,omitempty" description:"latency of the vote in milliseconds"`
 }
 
-// Batch is the joint answer for many rows.
+// Batch is the ensemble prediction for many rows.
 type Batch struct {
-	Results   []Result    `json:"results"`
-	Classes   []string    `json:"classes"`
-	Status    string      `json:"status"` // like Consensus.Status, for all rows together; never a tie
-	Summary   string      `json:"summary"`
-	Method    string      `json:"method"`
-	Reason    string      `json:"reason"`
-	Invited   int         `json:"invited"`
-	Trained   int         `json:"trained,omitempty"`    // number of rows that some member trained on; needs the password
-	NotJoined bool        `json:"not_joined,omitempty"` // since 0.7.0: the node has failed to join its team, and the first note says so
-	Votes     []BatchVote `json:"votes"`
-	Missing   []string    `json:"missing,omitempty"` // offline teammates whose votes are missing
-	Notes     []string    `json:"notes,omitempty"`
-	Round     string      `json:"round"`
-	ElapsedMS float64     `json:"elapsed_ms"`
+	Results   []Result    `json:"results" description:"the ensemble prediction for each row, in the order of the input"`
+	Classes   []string    `json:"classes" description:"the classes of all members; none in regression"`
+	Status    string      `json:"status" enum:"ok,partial,minority,single,unsure" description:"as for one row, but never tie; unsure if any row got no vote"`
+	Summary   string      `json:"summary" description:"the result as a sentence"`
+	Method    string      `json:"method" enum:"auto,majority,soft,learnt" description:"the voting method, as requested"`
+	Reason    string      `json:"reason" description:"how the votes were weighted, as a sentence"`
+	Invited   int         `json:"invited" description:"number of members that were eligible to vote, this node included: the length of votes"`
+	Trained   int         `json:"trained,omitempty" description:"number of rows that are, or may be, in a voter's training data; needs the password"`
+	NotJoined bool        `json:"not_joined,omitempty" description:"the node has failed to join its team; the first note says so (since 0.7.0)"`
+	Votes     []BatchVote `json:"votes" description:"each invited member's predictions, or why it gave none"`
+	Missing   []string    `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
+	Notes     []string    `json:"notes,omitempty" description:"warnings about the input or the team"`
+	Round     string      `json:"round" description:"id of this request"`
+	ElapsedMS float64     `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 }
 
-// Result is the joint answer for one row of a batch.
+// Result is the ensemble prediction for one row of a batch.
 type Result struct {
-	Prediction *float64  `json:"prediction"`
-	Label      string    `json:"label,omitempty"`
-	Interval   []float64 `json:"interval,omitempty"`
-	Shares     []float64 `json:"shares"` // each label's share, in the order of Batch.Classes
-	Counted    int       `json:"counted"`
-	Unanimous  bool      `json:"unanimous"`
-	Agreement  float64   `json:"agreement"`        // weighted share of the votes that chose the label
-	Anyone     *Anyone   `json:"anyone,omitempty"` // the answer without extra weight for this node's vote, if it differs
-	Clear      bool      `json:"clear"`            // the answer is confident, and no member with much weight disagrees
+	Prediction *float64  `json:"prediction" description:"index into classes, or the predicted value; null if nobody voted"`
+	Label      string    `json:"label,omitempty" description:"the predicted class, or the rounded value as text"`
+	Interval   []float64 `json:"interval,omitempty" description:"regression: lower and upper end of the 90% prediction interval"`
+	Shares     []float64 `json:"shares" description:"the ensemble's probabilities (with method majority: shares of the votes), in the order of classes"`
+	Counted    int       `json:"counted" description:"number of members that voted on this row"`
+	Unanimous  bool      `json:"unanimous" description:"all counted votes are for the same class; in regression, within the error margin of the prediction"`
+	Agreement  float64   `json:"agreement" description:"weighted share of the votes for the predicted class; in regression 1 for equal votes, down to 0"`
+	Anyone     *Anyone   `json:"anyone,omitempty" description:"the prediction without self weight, if it differs"`
+	Clear      bool      `json:"clear" description:"the prediction is confident, as for one row"`
 }
 
 // BatchVote has one member's predictions for a batch, or the reason why it gave none.
 type BatchVote struct {
-	Node    string  `json:"node"`
-	Name    string  `json:"name"`
-	Model   string  `json:"model"`
-	Outcome string  `json:"outcome"`
-	Reason  string  `json:"reason,omitempty"`
-	Down    bool    `json:"down,omitempty"`   // since 0.8.0: there is no prediction because the model server is down
-	Labels  []int   `json:"labels,omitempty"` // for each row, an index into Batch.Classes; -1 if the member abstained
-	Weight  float64 `json:"weight,omitempty"`
-	MS      float64 `json:"ms,omitempty"`
-	// Predictions replaces Labels for regression; null means that the member abstained.
-	Predictions []*float64 `json:"predictions,omitempty"`
-	// Weights has the vote's share of each row's answer, from 0 to 1. It is set with Options.Show.
-	Weights []float64 `json:"weights,omitempty"`
-	Copy    time.Time `json:"copy,omitzero"` // if a local copy of the member's model voted: when it was made
+	Node        string     `json:"node" description:"id of the member"`
+	Name        string     `json:"name" description:"name of the member"`
+	Model       string     `json:"model" description:"model type, such as randforest"`
+	Outcome     string     `json:"outcome" enum:"ok,abstain,timeout,offline,error,not asked" description:"ok if the member voted on any row, else why not"`
+	Reason      string     `json:"reason,omitempty" description:"why the member did not vote, as a sentence"`
+	Down        bool       `json:"down,omitempty" description:"it did not vote because its model server is down (since 0.8.0)"`
+	Labels      []int      `json:"labels,omitempty" description:"classification, per row: index into classes; -1 if the member abstained"`
+	Weight      float64    `json:"weight,omitempty" description:"the member's mean weight over the rows; the weights add up to 1"`
+	MS          float64    `json:"ms,omitempty" description:"latency of the vote in milliseconds"`
+	Predictions []*float64 `json:"predictions,omitempty" description:"regression, per row: the predicted value; null if the member abstained"`
+	Weights     []float64  `json:"weights,omitempty" description:"with the option show, per row: the vote's weight, from 0 to 1"`
+	Copy        time.Time  `json:"copy,omitzero" description:"if a lent model voted for the member: when it was lent"`
 }
 
 // Round is one entry in the list of the team's recent predictions. Only the node that was asked has its features.
 type Round struct {
-	ID      string            `json:"id"`
-	Time    time.Time         `json:"time"`
-	Asked   string            `json:"asked"` // the name of the node that was asked
-	Label   string            `json:"label"`
-	Status  string            `json:"status"`
-	Summary string            `json:"summary"`
-	Votes   map[string]string `json:"votes"` // label by name of the member
-	Mine    bool              `json:"mine"`  // this node was asked and has kept the row, so POST /labels accepts this ID
+	ID      string            `json:"id" description:"id of the request"`
+	Time    time.Time         `json:"time" description:"when the prediction was made"`
+	Asked   string            `json:"asked" description:"name of the node that received the request"`
+	Label   string            `json:"label" description:"the predicted class, or the rounded value as text"`
+	Status  string            `json:"status" description:"as in the reply of /consensus: ok, partial, minority, single, tie or unsure"`
+	Summary string            `json:"summary" description:"the result as a sentence"`
+	Votes   map[string]string `json:"votes" description:"each vote, by member name"`
+	Mine    bool              `json:"mine" description:"this node received the request and still has the row, so POST /labels accepts the id"`
 
-	Row map[string]ml.Value `json:"row,omitempty"` // the features, if this node was asked and there are not too many
+	Row map[string]ml.Value `json:"row,omitempty" description:"the input row, if mine is true and it has at most 20 features"`
 }

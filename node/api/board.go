@@ -2,53 +2,52 @@ package api
 
 import "time"
 
-// A Board is the leaderboard of a hidden test, whose answers only one member has.
+// A Board is the leaderboard of a hidden test: labelled rows whose target values only one member has.
 type Board struct {
-	Keeper   string  `json:"keeper"` // the test's owner: the member that has the answers
-	Target   string  `json:"target"`
-	Rows     int     `json:"rows"`      // number of rows in the test
-	IsNumber bool    `json:"is_number"` // regression: a lower figure is better
-	IsMain   bool    `json:"is_main"`   // show this board instead of the scoreboard: the reader owns the test, or the owner is a teacher
-	Entries  []Entry `json:"entries"`   // the best first, and last those without a rank
+	Keeper   string  `json:"keeper" description:"name of the member that owns the hidden test set"`
+	Target   string  `json:"target" description:"name of the target column"`
+	Rows     int     `json:"rows" description:"number of rows in the test set"`
+	IsNumber bool    `json:"is_number" description:"regression: scores are MAE, so lower is better"`
+	IsMain   bool    `json:"is_main" description:"show this instead of the cross-validation leaderboard: this node owns the test set, or is a student of its owner"`
+	Entries  []Entry `json:"entries" description:"the members, the best first and the unranked last"`
 
-	Note string `json:"note,omitempty"` // since 0.7.0: a remark about the whole test
+	Note string `json:"note,omitempty" description:"a remark about the whole test (since 0.7.0)"`
 
-	// Two scores to compare the entries with, since 0.7.0. Either may be nil.
-	Together *Reference `json:"together,omitempty"` // the cross-validated score of all ranked models voting together
-	Always   *Reference `json:"always,omitempty"`   // the score of predicting the same answer for every row
+	Together *Reference `json:"together,omitempty" description:"cross-validated score of the ensemble of all ranked models (since 0.7.0)"`
+	Always   *Reference `json:"always,omitempty" description:"score of the baseline, a constant prediction (since 0.7.0)"`
 
-	WhyNoTogether string `json:"why_no_together,omitempty"` // why Together is withheld; on a board with rounded scores, Note says it
+	WhyNoTogether string `json:"why_no_together,omitempty" description:"why the ensemble's score is withheld; if scores are rounded, note says it instead"`
 }
 
 // A Reference is a baseline to compare the entries of a Board with. It belongs to no member, and has no rank.
 type Reference struct {
-	Name   string  `json:"name"`   // such as "together" or "always no"
-	Figure float64 `json:"figure"` // this field and the next are as in Entry
-	Text   string  `json:"text"`
-	Models int     `json:"models,omitempty"` // for Together: how many models vote
-	Answer string  `json:"answer,omitempty"` // for Always: the label or the number
+	Name   string  `json:"name" description:"together for the ensemble; for the baseline, a name such as always no"`
+	Figure float64 `json:"figure" description:"accuracy from 0 to 1, or MAE"`
+	Text   string  `json:"text" description:"the score formatted for display"`
+	Models int     `json:"models,omitempty" description:"for the ensemble: number of models in it"`
+	Answer string  `json:"answer,omitempty" description:"for the baseline: the class or value that it predicts"`
 }
 
 // Marks are the leaderboard of one of a node's own hidden tests, current or past. GET /marks lists them, since 0.7.0.
 type Marks struct {
-	Number    int       `json:"number"` // the test's number; the oldest is 1
-	Began     time.Time `json:"began"`
-	Source    string    `json:"source"` // the file that the rows came from; empty for a past test of release 0.6.0
-	IsCurrent bool      `json:"is_current"`
-	Board     *Board    `json:"board"` // unrounded scores; a past test of release 0.6.0 has no target and 0 rows
+	Number    int       `json:"number" description:"number of the hidden test; the oldest is 1"`
+	Began     time.Time `json:"began" description:"when the test began"`
+	Source    string    `json:"source" description:"the file that its rows came from; empty for a past test of release 0.6.0"`
+	IsCurrent bool      `json:"is_current" description:"the test is still running"`
+	Board     *Board    `json:"board" description:"its leaderboard, unrounded; a past test of release 0.6.0 has no target and 0 rows"`
 }
 
 // An Entry is one member's line on a Board. It has the score of the member's latest model.
 type Entry struct {
-	Node   string  `json:"node"` // the member's id
-	Name   string  `json:"name"` // unique within the board
-	Model  string  `json:"model"`
-	Rank   int     `json:"rank,omitempty"`
-	Tries  int     `json:"tries"`            // how many of its models were measured
-	Figure float64 `json:"figure"`           // accuracy or mean absolute error; all but the test's owner get it rounded to two digits
-	Text   string  `json:"text"`             // Figure formatted for display, such as 81%
-	Reason string  `json:"reason,omitempty"` // why it has no rank
-	Note   string  `json:"note,omitempty"`   // a remark about the figure
-	Away   bool    `json:"away,omitempty"`
-	Own    bool    `json:"own,omitempty"` // the entry belongs to the node that sends this reply
+	Node   string  `json:"node" description:"id of the member"`
+	Name   string  `json:"name" description:"name of the member, unique on this leaderboard"`
+	Model  string  `json:"model" description:"model type, such as randforest"`
+	Rank   int     `json:"rank,omitempty" description:"1 is the best; absent if unranked"`
+	Tries  int     `json:"tries" description:"number of submissions: how many of the member's models were scored"`
+	Figure float64 `json:"figure" description:"accuracy from 0 to 1, or MAE; rounded to two digits for all but the test's owner"`
+	Text   string  `json:"text" description:"the score formatted for display, such as 81%"`
+	Reason string  `json:"reason,omitempty" description:"why the member is unranked"`
+	Note   string  `json:"note,omitempty" description:"a remark about the score"`
+	Away   bool    `json:"away,omitempty" description:"the member is offline"`
+	Own    bool    `json:"own,omitempty" description:"the entry belongs to the node that sends this reply"`
 }

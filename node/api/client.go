@@ -47,27 +47,27 @@ func (c *Client) On(m *machine.Machine) *Client {
 	return c
 }
 
-// Predict asks the node's own model about one row.
+// Predict queries the node's own model for one row.
 func (c *Client) Predict(ctx context.Context, row Features) (Prediction, error) {
 	return call[Prediction](ctx, c, http.MethodPost, "/predict", Question{Features: &row, Originals: row.originals()})
 }
 
-// Consensus asks all members about one row.
+// Consensus gets the ensemble prediction for one row.
 func (c *Client) Consensus(ctx context.Context, row Features, o Options) (Consensus, error) {
 	return call[Consensus](ctx, c.waiting(o), http.MethodPost, "/consensus", Question{Features: &row, Originals: row.originals(), Options: o})
 }
 
-// PredictAll asks the node's own model about many rows.
+// PredictAll queries the node's own model for many rows.
 func (c *Client) PredictAll(ctx context.Context, rows []Features) (Predictions, error) {
 	return call[Predictions](ctx, c, http.MethodPost, "/predict", Question{Instances: rows})
 }
 
-// Batch asks all members about many rows.
+// Batch gets the ensemble prediction for many rows.
 func (c *Client) Batch(ctx context.Context, rows []Features, o Options) (Batch, error) {
 	return call[Batch](ctx, c.waiting(o), http.MethodPost, "/consensus", Question{Instances: rows, Options: o})
 }
 
-// PredictTable asks all members about each row of a table.
+// PredictTable gets the ensemble prediction for each row of a table.
 func (c *Client) PredictTable(ctx context.Context, t Table) (ScoredTable, error) {
 	return call[ScoredTable](ctx, c.waiting(t.Options), http.MethodPost, "/consensus/table", t)
 }
@@ -83,7 +83,7 @@ func (c *Client) waiting(o Options) *Client {
 	return &longer
 }
 
-// Ready returns nil if the node is ready to answer.
+// Ready returns nil if the node is ready to predict.
 func (c *Client) Ready(ctx context.Context) error {
 	_, err := c.do(ctx, http.MethodGet, "/readyz", nil)
 	return err
@@ -124,7 +124,7 @@ func (c *Client) Remove(ctx context.Context, nameOrID string) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/remove", nil)
 }
 
-// AddLabels gives the node rows with their right answers.
+// AddLabels gives the node labelled rows.
 func (c *Client) AddLabels(ctx context.Context, rows []Labelled) (Labels, error) {
 	rows = slices.Clone(rows)
 	for i, row := range rows {
@@ -135,7 +135,7 @@ func (c *Client) AddLabels(ctx context.Context, rows []Labelled) (Labels, error)
 	return call[Labels](ctx, c, http.MethodPost, "/labels", rows)
 }
 
-// AddTable gives the node a table of rows with their right answers.
+// AddTable gives the node a table of labelled rows.
 func (c *Client) AddTable(ctx context.Context, t TestTable) (Labels, error) {
 	return call[Labels](ctx, c, http.MethodPost, "/labels/table", t)
 }
@@ -197,7 +197,7 @@ func (c *Client) Privacy(ctx context.Context) (Sheet, error) {
 	return call[Sheet](ctx, c, http.MethodGet, "/privacy", nil)
 }
 
-// Scoreboard scores the team on the node's table and labelled rows. Only o.Method and o.For are used.
+// Scoreboard returns the leaderboard: it scores the team on the node's table and labelled rows. Only o.Method and o.For are used.
 func (c *Client) Scoreboard(ctx context.Context, o Options) (Evaluation, error) {
 	query := url.Values{"method": {o.Method}, "for": {o.For}}
 	return call[Evaluation](ctx, c, http.MethodGet, "/evaluate?"+query.Encode(), nil)
@@ -210,7 +210,7 @@ func call[T any](ctx context.Context, c *Client, method, path string, body any) 
 		return reply, err
 	}
 	if json.Unmarshal(text, &reply) != nil {
-		return reply, fmt.Errorf("%s is not a Caucus node: its answer is not the JSON that was expected", c.URL)
+		return reply, fmt.Errorf("%s is not a Caucus node: its reply is not the expected JSON", c.URL)
 	}
 	return reply, nil
 }
@@ -225,7 +225,7 @@ func (c *Client) do(ctx context.Context, method, path string, body any) ([]byte,
 	}
 	req, err := http.NewRequestWithContext(ctx, method, c.URL+path, bytes.NewReader(text))
 	if err != nil {
-		return nil, fmt.Errorf("%q is not the address of a node; it looks like http://localhost:5001", c.URL)
+		return nil, fmt.Errorf("%q is not a node's URL: use one such as http://localhost:5001", c.URL)
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Ngrok-Skip-Browser-Warning", "1")
@@ -242,7 +242,7 @@ func (c *Client) do(ctx context.Context, method, path string, body any) ([]byte,
 	case err != nil:
 		return nil, c.unreachable(ctx, err)
 	case len(reply) > maxReply:
-		return nil, fmt.Errorf("the answer of %s is larger than %d MB; ask about fewer rows at once", c.URL, maxReply>>20)
+		return nil, fmt.Errorf("the reply of %s is larger than %d MB: send fewer rows at once", c.URL, maxReply>>20)
 	case resp.StatusCode < 300:
 		return reply, nil
 	}
@@ -257,10 +257,10 @@ func (c *Client) do(ctx context.Context, method, path string, body any) ([]byte,
 // foreignError explains an error reply that is not from a node, such as a proxy's. sent is the request's size in bytes.
 func (c *Client) foreignError(resp *http.Response, sent int) string {
 	if resp.StatusCode == http.StatusRequestEntityTooLarge {
-		return fmt.Sprintf("a proxy in front of %s refuses a question of %d KB as too large (HTTP 413). "+
+		return fmt.Sprintf("a proxy in front of %s rejects a request of %d KB as too large (HTTP 413). "+
 			"Send fewer rows, or raise its limit. In nginx: client_max_body_size 64m;", c.URL, (sent+1023)>>10)
 	}
-	return fmt.Sprintf("%s does not answer like a Caucus node (HTTP %s)", c.URL, resp.Status)
+	return fmt.Sprintf("%s does not reply like a Caucus node (HTTP %s)", c.URL, resp.Status)
 }
 
 func (c *Client) unreachable(ctx context.Context, err error) error {

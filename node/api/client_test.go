@@ -55,7 +55,7 @@ func TestClient(t *testing.T) {
 		problem.Err != "The password is missing." || problem.Status != http.StatusUnauthorized {
 		t.Errorf("without a password: %v", err)
 	}
-	if _, err := c.Weights(t.Context()); err == nil || !strings.Contains(err.Error(), "not answer like a Caucus node") {
+	if _, err := c.Weights(t.Context()); err == nil || !strings.Contains(err.Error(), "not reply like a Caucus node") {
 		t.Errorf("another program: %v", err)
 	}
 	if _, err := c.Evaluate(t.Context(), api.TestTable{}); err == nil || !strings.Contains(err.Error(), "client_max_body_size") {

@@ -1,45 +1,45 @@
 package api
 
-// Labelled is a row with its right answer: the body of POST /labels.
+// Labelled is a row with its true label: the body of POST /labels.
 type Labelled struct {
-	Features *Features `json:"features,omitempty"`
-	Round    string    `json:"round,omitempty"` // instead of Features: the ID of a recent /consensus reply, whose row is meant
-	Label    string    `json:"label"`
+	Features *Features `json:"features,omitempty" description:"the input row"`
+	Round    string    `json:"round,omitempty" description:"instead of features: the round of a recent /consensus reply, whose row is meant"`
+	Label    string    `json:"label" description:"the true class or target value"`
 
-	Originals *Features `json:"originals,omitempty"` // as in Question
+	Originals *Features `json:"originals,omitempty" description:"the text that each value of features was parsed from, for external models"`
 }
 
 // Labels is the reply of GET /labels and POST /labels.
 type Labels struct {
-	Node  string         `json:"node"`  // the node's name
-	From  string         `json:"from"`  // whose labelled rows this node learns from: "me", "members" (all), or members' names
-	Used  int            `json:"used"`  // number of labelled rows that the node learns from
-	Given map[string]int `json:"given"` // number of labelled rows, by member name
-	Note  string         `json:"note,omitempty"`
-	Here  bool           `json:"here,omitempty"` // this node's labelled rows and pictures stay on its machine
+	Node  string         `json:"node" description:"name of this node"`
+	From  string         `json:"from" description:"whose labelled rows this node uses to learn weights: me, members (all), or a list of names"`
+	Used  int            `json:"used" description:"number of labelled rows that it uses"`
+	Given map[string]int `json:"given" description:"number of labelled rows, by member name"`
+	Note  string         `json:"note,omitempty" description:"a hint, such as how to use a teammate's labelled rows"`
+	Here  bool           `json:"here,omitempty" description:"this node's labelled rows and images stay on its machine"`
 
-	Leaves string `json:"leaves,omitempty"` // since 0.6.0: tells the user what teammates get of these rows if Here is false
+	Leaves string `json:"leaves,omitempty" description:"what teammates get of these rows, if here is false (since 0.6.0)"`
 }
 
-// Weights is the reply of GET /weights: the members' vote weights, as learnt from rows with known answers.
+// Weights is the reply of GET /weights: the members' vote weights, as learned from labelled rows.
 type Weights struct {
-	Labels  int            `json:"labels"`
-	Method  string         `json:"method"` // the method that "auto" currently stands for
-	Reason  string         `json:"reason"`
-	Power   float64        `json:"power"`         // calibration exponent: above 1 sharpens the joint probabilities, below 1 flattens them
-	Off     float64        `json:"off,omitempty"` // 90th percentile of the joint answer's absolute error, for regression
-	Members []MemberWeight `json:"members"`
-	Worth   Worth          `json:"worth,omitzero"`
+	Labels  int            `json:"labels" description:"number of labelled rows that the members were scored on"`
+	Method  string         `json:"method" enum:"auto,learnt" description:"learnt if validation has singled out a best member, else auto"`
+	Reason  string         `json:"reason" description:"how the weights came about, as a sentence"`
+	Power   float64        `json:"power" description:"calibration exponent: above 1 sharpens the ensemble's probabilities, below 1 flattens them"`
+	Off     float64        `json:"off,omitempty" description:"regression: 90th percentile of the ensemble's absolute error"`
+	Members []MemberWeight `json:"members" description:"the weight and score of each voting member"`
+	Worth   Worth          `json:"worth,omitzero" description:"whether the ensemble beats this node's own model on this node's rows"`
 }
 
 // MemberWeight says how one member did on the labelled rows.
 type MemberWeight struct {
-	Node    string  `json:"node"`
-	Name    string  `json:"name"`
-	Model   string  `json:"model"`
-	Weight  float64 `json:"weight"` // weight learnt from the member's results; all members' add up to 1
-	Counts  float64 `json:"counts"` // its mean share of an answer, which also depends on each row's similarity to its data
-	Correct int     `json:"correct"`
-	Counted int     `json:"counted"`         // rows that it answered and was not trained on
-	Error   float64 `json:"error,omitempty"` // mean absolute error, for regression
+	Node    string  `json:"node" description:"id of the member"`
+	Name    string  `json:"name" description:"name of the member"`
+	Model   string  `json:"model" description:"model type, such as randforest"`
+	Weight  float64 `json:"weight" description:"learned weight, from validation; the members' weights add up to 1"`
+	Counts  float64 `json:"counts" description:"mean weight of its vote in a prediction, including similarity and self weight"`
+	Correct int     `json:"correct" description:"number of labelled rows that it predicted correctly"`
+	Counted int     `json:"counted" description:"number of labelled rows that it predicted, and was not trained on"`
+	Error   float64 `json:"error,omitempty" description:"regression: MAE on these rows"`
 }

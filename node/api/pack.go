@@ -2,17 +2,17 @@ package api
 
 // Pack is the reply of GET /pack: the team's models bundled into one file, and a list of its contents.
 type Pack struct {
-	File    []byte         `json:"file,omitempty"` // the packed team; base64 in JSON
-	Members []PackedMember `json:"members"`
-	Missing []string       `json:"missing,omitempty"` // members that were left out, with the reason
-	Learnt  bool           `json:"learnt"`            // the pack has weights that were learnt from labelled rows
+	File    []byte         `json:"file,omitempty" description:"the packed team as one model file, in base64"`
+	Members []PackedMember `json:"members" description:"the models in the pack"`
+	Missing []string       `json:"missing,omitempty" description:"members that were left out, each with the reason"`
+	Learnt  bool           `json:"learnt" description:"the pack has weights that were learned from labelled rows"`
 }
 
 // PackedMember describes one member's model in a packed team.
 type PackedMember struct {
-	Name   string `json:"name"`
-	Model  string `json:"model"`
-	Bytes  int    `json:"bytes"`      // size of the model
-	Groups int    `json:"groups"`     // number of cluster centroids of its training rows in the file
-	Rare   int    `json:"rare_words"` // number of rare categories that the model reveals, although its model card omits them
+	Name   string `json:"name" description:"name of the member"`
+	Model  string `json:"model" description:"model type, such as randforest"`
+	Bytes  int    `json:"bytes" description:"size of the model in bytes"`
+	Groups int    `json:"groups" description:"number of centroids of its training rows in the file"`
+	Rare   int    `json:"rare_words" description:"number of rare categories that the model reveals, although its model card omits them"`
 }

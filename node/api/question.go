@@ -11,7 +11,7 @@ import (
 	"caucus/ml"
 )
 
-// ParseQuestion parses the body of a question. bare reports that it was just a row or a list of rows, without a wrapper.
+// ParseQuestion parses the body of a prediction request. bare reports that it was just a row or a list of rows, without a wrapper.
 func ParseQuestion(body []byte) (q Question, bare bool, err error) {
 	var text string // requests.post(url, json=json.dumps(row)) encodes the row twice
 	if bytes.HasPrefix(body, []byte(`"`)) && json.Unmarshal(body, &text) == nil && strings.IndexAny(text, "[{") == 0 {
@@ -63,17 +63,17 @@ func ParseJSON(body []byte, into any) error {
 	switch {
 	case errors.As(err, &syntax):
 		offset := max(0, int(syntax.Offset)-1)
-		return fmt.Errorf(`the body is not the JSON that was expected, from here on: %.20q. Names and texts need double quotes: {"Age": 29}. `+
-			`In a Windows terminal, write \" for each of them`, body[min(offset, len(body)):])
+		return fmt.Errorf(`the body is not valid JSON at %.20q. Keys and strings need double quotes; `+
+			`in a Windows terminal, write each as \"`, body[min(offset, len(body)):])
 	case errors.As(err, &value):
 		field := value.Field[strings.LastIndexByte(value.Field, '.')+1:]
-		return fmt.Errorf("%s cannot have a value of this type: %s", cmp.Or(field, "the body"), value.Value)
+		return fmt.Errorf("%s cannot be a JSON %s", cmp.Or(field, "the body"), value.Value)
 	}
 	return err
 }
 
-// Features is one row as people give it: a list in the order of the asked node's columns, or
-// values by the name of the column.
+// Features is one row as people give it: a list in the order of the receiving node's features, or
+// values by feature name.
 type Features struct {
 	List   ml.Row
 	ByName map[string]ml.Value
@@ -101,11 +101,11 @@ func (f *Features) UnmarshalJSON(b []byte) error {
 		f.ByName = make(map[string]ml.Value, len(lists))
 		for name, list := range lists {
 			if len(list) != 1 {
-				return fmt.Errorf("%.40q has %d values, and a row has one. Send many rows as a list of them", name, len(list))
+				return fmt.Errorf("feature %.40q has %d values, but a row has one: send many rows as a list of rows", name, len(list))
 			}
 			f.ByName[name] = list[0]
 		}
 		return nil
 	}
-	return errors.New(`features are a list such as [5.1, 3.5, 1.4, 0.2], or an object such as {"Age": 29}`)
+	return errors.New("a row must be a list of values, or an object with values by feature name")
 }

@@ -67,7 +67,7 @@ func SavedRunning(m *machine.Machine) ([]Running, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, _ := os.ReadDir(dir) // ignore the error: the folder is missing until a node has run
+	files, _ := os.ReadDir(dir) // ignore the error: the directory is missing until a node has run
 	var found []Running
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name())

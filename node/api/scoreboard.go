@@ -6,124 +6,121 @@ import (
 	"slices"
 )
 
-// Evaluation is the scoreboard: how good each member is, and all together. It is the reply of GET and POST /evaluate.
+// Evaluation is the leaderboard: the scores of each member and of the ensemble. It is the reply of GET and POST /evaluate.
 type Evaluation struct {
-	About     string   `json:"about"`   // says which rows were scored
-	Verdict   string   `json:"verdict"` // says who is best; empty without teammates
-	Target    string   `json:"target,omitempty"`
-	Rows      int      `json:"rows"` // number of rows with a known answer
-	Method    string   `json:"method"`
-	Joint     Score    `json:"joint"`
-	Anyone    *Score   `json:"anyone,omitempty"` // like Joint, but with no extra weight for this node's own vote; nil if no different
-	Mean      *Score   `json:"mean,omitempty"`   // the plain mean of the votes, if there are several
-	Members   []Score  `json:"members"`          // sorted by name
-	Always    Score    `json:"always"`           // the best constant answer: the most common label, or the median
-	Nobody    int      `json:"nobody"`           // number of rows that no member got right
-	Classes   []string `json:"classes"`
-	Confusion [][]int  `json:"confusion"` // confusion matrix, indexed by true label and then by joint answer
-	Sure      []Sure   `json:"sure"`      // calibration curve of the joint answer
-	Notes     []string `json:"notes,omitempty"`
+	About     string   `json:"about" description:"which rows were scored, as a sentence"`
+	Verdict   string   `json:"verdict" description:"who is best, as a sentence; empty without teammates"`
+	Target    string   `json:"target,omitempty" description:"name of the target column"`
+	Rows      int      `json:"rows" description:"number of labelled rows"`
+	Method    string   `json:"method" description:"the voting method of the ensemble: auto, majority, soft or learnt"`
+	Joint     Score    `json:"joint" description:"scores of the ensemble"`
+	Anyone    *Score   `json:"anyone,omitempty" description:"scores of the ensemble without self weight, if they differ"`
+	Mean      *Score   `json:"mean,omitempty" description:"scores of the plain mean of the votes, if there are several"`
+	Members   []Score  `json:"members" description:"scores of each member, sorted by name"`
+	Always    Score    `json:"always" description:"scores of the baseline: always the most common class, or the median"`
+	Nobody    int      `json:"nobody" description:"number of rows that no member predicted correctly"`
+	Classes   []string `json:"classes" description:"the classes, in the order of the confusion matrix"`
+	Confusion [][]int  `json:"confusion" description:"the ensemble's confusion matrix, indexed by true class and then by predicted class"`
+	Sure      []Sure   `json:"sure" description:"the ensemble's calibration curve"`
+	Notes     []string `json:"notes,omitempty" description:"caveats about the scores"`
 
-	Findings []EvaluationFinding `json:"findings,omitempty"` // since 0.6.0: the verdict and notes in machine-readable form
+	Findings []EvaluationFinding `json:"findings,omitempty" description:"the verdict and notes in machine-readable form (since 0.6.0)"`
 
-	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: Confusion with no extra weight for this node, if different
+	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty" description:"the confusion matrix without self weight, if it differs (since 0.7.0)"`
 
-	// Unasked names the online members without a score because this node has not sent them its rows. File is the file that
-	// holds those rows, if any.
-	Unasked []string `json:"unasked,omitempty"`
-	File    string   `json:"file,omitempty"`
+	Unasked []string `json:"unasked,omitempty" description:"online members without a score, because this node has not sent them its rows"`
+	File    string   `json:"file,omitempty" description:"the file with the rows that the unasked members did not get, if any"`
 
-	Board *Board `json:"board,omitempty"` // since 0.6.0: the leaderboard of this node's or a teammate's hidden test
+	Board *Board `json:"board,omitempty" description:"the leaderboard of this node's or a teammate's hidden test (since 0.6.0)"`
 
-	MinRows int `json:"least,omitempty"` // for privacy, saved reports hide row counts below this; set by --groups
+	MinRows int `json:"least,omitempty" description:"for privacy, saved reports hide row counts below this; set by --groups"`
 
-	Cells *Cells `json:"cells,omitempty"` // since 0.7.0: the figures above as a table of text
+	Cells *Cells `json:"cells,omitempty" description:"the leaderboard as a table of text, ready to show (since 0.7.0)"`
 }
 
-// Cells is the scoreboard as plain text. The terminal, the page and Python only choose columns and lay them out.
+// Cells is the leaderboard as plain text. The terminal, the web UI and Python only choose columns and lay them out.
 type Cells struct {
-	Columns []CellColumn `json:"columns"`
-	Lines   []CellLine   `json:"lines"`
-	Remarks []string     `json:"remarks,omitempty"` // sentences about members, to show below the table
+	Columns []CellColumn `json:"columns" description:"the columns in order; the first has the main score, accuracy or MAE"`
+	Lines   []CellLine   `json:"lines" description:"the rows in order"`
+	Remarks []string     `json:"remarks,omitempty" description:"sentences about members, to show below the table"`
 }
 
-// A CellColumn is a column of the scoreboard. The first one has the main score: the accuracy or the mean error.
+// A CellColumn is a column of the leaderboard. The first one has the main score: the accuracy or the mean error.
 type CellColumn struct {
-	Title    string `json:"title" description:"stable identifier of the column, and its key in the text of each line"`
+	Title    string `json:"title" description:"stable key of the column in lines[].text, such as right (accuracy), likely (95% CI) or usually off by (MAE)"`
 	Label    string `json:"label" description:"heading to display, such as accuracy, 95% CI or MAE; may change (since 0.8.0)"`
-	Optional bool   `json:"optional,omitempty"` // hidden by default
+	Optional bool   `json:"optional,omitempty" description:"hidden by default"`
 }
 
-// A CellLine is a line of the scoreboard.
+// A CellLine is a line of the leaderboard.
 type CellLine struct {
-	Kind     string            `json:"kind"`
+	Kind     string            `json:"kind" enum:"joint,anyone,member,baseline" description:"joint: the ensemble; anyone: the same without self weight; baseline: the plain mean, or a constant"`
 	Name     string            `json:"name" description:"the member's name, or a stable identifier such as together"`
 	Label    string            `json:"label" description:"name to display, such as ensemble or baseline (always setosa); may change (since 0.8.0)"`
-	Model    string            `json:"model,omitempty"`
-	Text     map[string]string `json:"text"`               // the cells by column title; empty cells are left out
-	Bar      [3]float64        `json:"bar"`                // the bar's length and both ends of its error bar, from 0 to 1
-	Optional bool              `json:"optional,omitempty"` // hidden by default: its score nearly equals the joint answer's
+	Model    string            `json:"model,omitempty" description:"a member's model type"`
+	Text     map[string]string `json:"text" description:"the cells by column title, as plain text; empty cells are left out"`
+	Bar      [3]float64        `json:"bar" description:"the score and both ends of its 95% CI, scaled from 0 to 1 for a bar chart"`
+	Optional bool              `json:"optional,omitempty" description:"hidden by default, because its score nearly equals the ensemble's"`
 }
 
 // The values of CellLine.Kind.
 const (
 	LineJoint    = "joint"
-	LineAnyone   = "anyone" // the joint answer with no extra weight for this node's own vote
+	LineAnyone   = "anyone" // the ensemble without self weight
 	LineMember   = "member"
-	LineBaseline = "baseline" // the plain mean of the votes, or the best constant answer
+	LineBaseline = "baseline" // the plain mean of the votes, or the best constant prediction
 )
 
 // An EvaluationFinding is one statement about an Evaluation, such as who is best. Programs should use Code and Values: Text may
 // change.
 type EvaluationFinding struct {
-	Code   string         `json:"code"`
-	Values map[string]any `json:"values,omitempty"` // a finding about a member has its name under "member"
-	Text   string         `json:"text"`
+	Code   string         `json:"code" description:"stable identifier, such as best_member, team_is_best or leak"`
+	Values map[string]any `json:"values,omitempty" description:"the names and numbers in the text; a finding about a member has its name under member"`
+	Text   string         `json:"text" description:"the finding as a sentence; its wording may change"`
 }
 
 // Score holds the metrics of a member, an ensemble or a baseline.
 type Score struct {
-	Name     string   `json:"name"`
-	Correct  int      `json:"correct"`
-	Counted  int      `json:"counted"` // number of rows answered
-	Accuracy float64  `json:"accuracy"`
-	Low      float64  `json:"low"` // Low and High are the accuracy's 95 % confidence interval
-	High     float64  `json:"high"`
-	Trained  int      `json:"trained,omitempty"` // number of the rows that were in its training data
-	Without  *float64 `json:"without,omitempty"` // accuracy of the joint answer without this member
+	Name     string   `json:"name" description:"name of the member, ensemble or baseline"`
+	Correct  int      `json:"correct" description:"number of rows predicted correctly"`
+	Counted  int      `json:"counted" description:"number of rows scored"`
+	Accuracy float64  `json:"accuracy" description:"accuracy from 0 to 1; for regression, see number"`
+	Low      float64  `json:"low" description:"lower end of the accuracy's 95% CI"`
+	High     float64  `json:"high" description:"upper end of the accuracy's 95% CI"`
+	Trained  int      `json:"trained,omitempty" description:"number of the rows that were in its training data"`
+	Without  *float64 `json:"without,omitempty" description:"accuracy of the ensemble without this member"`
 
 	// These fields are set only for members.
-	Model  string  `json:"model,omitempty"`
-	Rank   int     `json:"rank,omitempty"`   // 1 is the best; 0 if it cannot be compared with the others
-	Counts float64 `json:"counts,omitempty"` // the member's share of the total vote weight, averaged over the rows
-	Note   string  `json:"note,omitempty"`   // a remark, such as why the member is not measured
-	Origin string  `json:"origin,omitempty"` // since 0.6.0: the most common vote.Origin of its votes, such as held_out
+	Model  string  `json:"model,omitempty" description:"a member's model type"`
+	Rank   int     `json:"rank,omitempty" description:"a member's rank; 1 is the best; absent if it cannot be compared with the others"`
+	Counts float64 `json:"counts,omitempty" description:"a member's mean weight over the rows, from 0 to 1"`
+	Note   string  `json:"note,omitempty" description:"a remark about a member, such as why it has no score"`
+	Origin string  `json:"origin,omitempty" enum:"new_row,held_out,reported,confirmed,shared_row,other_rows,group_mean,stand_in,learnt,knows_part,unchecked,other_columns,too_good,refuted" description:"how most of a member's predictions relate to its training data; held_out: out-of-fold; too_good: suspected leakage (since 0.6.0)"`
 
-	CountsAnyone *float64 `json:"counts_anyone,omitempty"` // since 0.7.0: Counts with no extra weight for this node, if different
+	CountsAnyone *float64 `json:"counts_anyone,omitempty" description:"a member's mean weight without self weight, if it differs (since 0.7.0)"`
 
-	// Metrics of the probabilities. With more than two labels, AUC is the one-vs-rest macro average.
-	AUC      *float64  `json:"auc,omitempty"`
-	AUCRange []float64 `json:"auc_range,omitempty"` // 95 % confidence interval; only with two labels
-	LogLoss  *float64  `json:"log_loss,omitempty"`
+	AUC      *float64  `json:"auc,omitempty" description:"ROC AUC; with more than two classes, the one-vs-rest macro average"`
+	AUCRange []float64 `json:"auc_range,omitempty" description:"95% CI of the AUC; only with two classes"`
+	LogLoss  *float64  `json:"log_loss,omitempty" description:"log loss of the probabilities"`
 
-	Number *NumberScore `json:"number,omitempty"` // replaces the accuracy for regression
+	Number *NumberScore `json:"number,omitempty" description:"regression metrics, which replace the accuracy"`
 }
 
 // NumberScore holds regression metrics. All but R2 are in the unit of the target column.
 type NumberScore struct {
-	Error   float64  `json:"error"` // mean absolute error
-	Low     float64  `json:"low"`   // Low and High are the error's 95 % confidence interval
-	High    float64  `json:"high"`
-	RMSE    float64  `json:"rmse"`              // root mean squared error
-	R2      float64  `json:"r2"`                // 1: always right; 0: as good as always saying the mean
-	Without *float64 `json:"without,omitempty"` // error of the joint number without this member
+	Error   float64  `json:"error" description:"mean absolute error (MAE)"`
+	Low     float64  `json:"low" description:"lower end of the MAE's 95% CI"`
+	High    float64  `json:"high" description:"upper end of the MAE's 95% CI"`
+	RMSE    float64  `json:"rmse" description:"root mean squared error"`
+	R2      float64  `json:"r2" description:"R²: 1 is perfect, 0 is as good as predicting the mean"`
+	Without *float64 `json:"without,omitempty" description:"MAE of the ensemble without this member"`
 }
 
-// Sure is one bin of the calibration curve: rows on which the joint answer was about equally confident.
+// Sure is one bin of the calibration curve: rows on which the ensemble was about equally confident.
 type Sure struct {
-	Share    float64 `json:"share"`    // mean confidence of the joint answer
-	Accuracy float64 `json:"accuracy"` // accuracy of the joint answer in this bin
-	Rows     int     `json:"rows"`
+	Share    float64 `json:"share" description:"mean probability of the predicted class in this bin"`
+	Accuracy float64 `json:"accuracy" description:"accuracy of the ensemble in this bin"`
+	Rows     int     `json:"rows" description:"number of rows in this bin"`
 }
 
 // Ranking returns the members, the best first, and at the end those that have no rank.
@@ -132,7 +129,7 @@ func (e Evaluation) Ranking() []Score {
 	return slices.SortedStableFunc(slices.Values(e.Members), func(a, b Score) int { return rank(a) - rank(b) })
 }
 
-// HasTeam is false if exactly one member was measured, so that the joint score just repeats that member's.
+// HasTeam is false if exactly one member was measured, so that the ensemble's score just repeats that member's.
 func (e Evaluation) HasTeam() bool {
 	return len(slices.DeleteFunc(slices.Clone(e.Members), func(s Score) bool { return s.Counted == 0 })) != 1
 }

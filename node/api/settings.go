@@ -2,94 +2,94 @@ package api
 
 import "caucus/internal/advice"
 
-// Settings are the flags of "caucus serve" that the web page can change; each JSON name is the name of a flag. GET
+// Settings are the flags of "caucus serve" that the web UI can change; each JSON name is the name of a flag. GET
 // /settings returns all but Join and NewContest. PATCH /settings treats an omitted field like a flag omitted from the
 // command line.
 type Settings struct {
-	Data        *string            `json:"data,omitempty"` // the name of an Upload; empty means Iris or, for a student, the teacher's table
-	Label       *string            `json:"label,omitempty"`
-	As          *string            `json:"as,omitempty"`
-	Sheet       *string            `json:"sheet,omitempty"`
-	Drop        *[]string          `json:"drop,omitempty"`
-	Model       *string            `json:"model,omitempty"`
-	Params      *map[string]string `json:"params,omitempty"`
-	Test        *string            `json:"test,omitempty"` // the name of an upload; empty: none
-	Lend        *bool              `json:"lend,omitempty"`
-	Here        *bool              `json:"here,omitempty"`
-	MembersOnly *bool              `json:"members-only,omitempty"`
-	HandOut     *bool              `json:"hand-out,omitempty"`
-	Tunnel      *bool              `json:"tunnel,omitempty"` // true opens a tunnel at srv.us
-	Join        *string            `json:"join,omitempty"`   // the invitation that a teammate sent
-	Name        *string            `json:"name,omitempty"`   // the node's name; before 0.7.0, it changes only together with Join
+	Data        *string            `json:"data,omitempty" description:"training data: the name of an upload; empty means Iris or, for a student, the handed-out table"`
+	Label       *string            `json:"label,omitempty" description:"the target column"`
+	As          *string            `json:"as,omitempty" description:"the task for a numeric target: number (regression) or labels (classification); empty means detect it"`
+	Sheet       *string            `json:"sheet,omitempty" description:"the worksheet of an .xlsx file"`
+	Drop        *[]string          `json:"drop,omitempty" description:"columns to remove from the table, which keeps them private"`
+	Model       *string            `json:"model,omitempty" description:"model type: a name from kinds in GET /settings"`
+	Params      *map[string]string `json:"params,omitempty" description:"hyperparameters, named as in scikit-learn"`
+	Test        *string            `json:"test,omitempty" description:"hidden test set: the name of an upload; empty means none"`
+	Lend        *bool              `json:"lend,omitempty" description:"give teammates a copy of the model, which votes while this node is offline"`
+	Here        *bool              `json:"here,omitempty" description:"predict locally; never send inputs or labelled rows to peers"`
+	MembersOnly *bool              `json:"members-only,omitempty" description:"serve only members, and clients with the password"`
+	HandOut     *bool              `json:"hand-out,omitempty" description:"give the table to members, except for a hidden test set"`
+	Tunnel      *bool              `json:"tunnel,omitempty" description:"open a tunnel at srv.us, so that the node is reachable from the Internet"`
+	Join        *string            `json:"join,omitempty" description:"a teammate's join link or invitation; only in requests"`
+	Name        *string            `json:"name,omitempty" description:"name of the node; before 0.7.0, it changes only together with join"`
 
-	Ignore     *[]string `json:"ignore,omitempty"`      // since 0.7.0
-	With       *[]string `json:"with,omitempty"`        // since 0.7.0; all model files (--with): uploads, or names from GET /settings
-	NewContest *bool     `json:"new-contest,omitempty"` // since 0.7.0; only in PATCH requests
+	Ignore     *[]string `json:"ignore,omitempty" description:"columns that stay in the table, but are not used as features (since 0.7.0)"`
+	With       *[]string `json:"with,omitempty" description:"all exported model files that vote here: uploads, or names from GET /settings (since 0.7.0)"`
+	NewContest *bool     `json:"new-contest,omitempty" description:"start a new competition with an empty leaderboard; only in requests (since 0.7.0)"`
 }
 
 // Setup is the reply of GET and PATCH /settings. If Fixed is set, all other fields are empty.
 type Setup struct {
-	Settings Settings          `json:"settings"`
-	Fixed    string            `json:"fixed"`              // why the page cannot change this node; empty if it can
-	Flowers  bool              `json:"flowers"`            // the model was trained on the built-in Iris data
-	Unnamed  bool              `json:"unnamed"`            // since 0.7.0: the name looks like one that Caucus has made up
-	Taken    string            `json:"taken"`              // the teammate who provided this node's training table (--hand-out)
-	Command  string            `json:"command"`            // the "caucus serve" command with these settings
-	About    []string          `json:"about"`              // the model's description and accuracy, as the terminal prints them
-	Notes    []string          `json:"notes"`              // the notes that the terminal printed for these settings
-	Kinds    []ModelKind       `json:"kinds"`              // the choices for Settings.Model
-	Switches map[string]string `json:"switches"`           // for each on/off setting, a sentence on what the node shares when it is on
-	Progress *Progress         `json:"progress,omitempty"` // set while a change is being prepared
+	Settings Settings          `json:"settings" description:"the current settings"`
+	Fixed    string            `json:"fixed" description:"why the settings cannot be changed from here; if set, all other fields are empty"`
+	Flowers  bool              `json:"flowers" description:"the model was trained on the built-in Iris data"`
+	Unnamed  bool              `json:"unnamed" description:"the node's name looks like a generated one (since 0.7.0)"`
+	Taken    string            `json:"taken" description:"name of the teammate who handed out this node's training table"`
+	Command  string            `json:"command" description:"the caucus serve command with these settings"`
+	About    []string          `json:"about" description:"the model's description and score, as the terminal prints them"`
+	Notes    []string          `json:"notes" description:"the notes that the terminal printed for these settings"`
+	Kinds    []ModelKind       `json:"kinds" description:"the available model types"`
+	Switches map[string]string `json:"switches" description:"for each Boolean setting, what the node shares when it is on"`
+	Progress *Progress         `json:"progress,omitempty" description:"set while a change is being prepared"`
 
-	LendsAnswers bool `json:"lends_answers,omitempty"` // since 0.7.0: Settings.Lend shares predictions (--answers), not the model
+	LendsAnswers bool `json:"lends_answers,omitempty" description:"the setting lend shares predictions (--answers), not the model (since 0.7.0)"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in about and notes, for clients that word it themselves."`
 }
 
-// A ModelKind is a kind of model that Caucus can fit.
+// A ModelKind is a model type that Caucus can train.
 type ModelKind struct {
-	Name   string       `json:"name"`
-	About  string       `json:"about"`
-	Params []ModelParam `json:"params"`
+	Name   string       `json:"name" description:"name of the model type, such as randforest"`
+	About  string       `json:"about" description:"a short description of the algorithm"`
+	Params []ModelParam `json:"params" description:"its hyperparameters"`
 }
 
-// A ModelParam is a hyperparameter of a kind of model, named as in scikit-learn.
+// A ModelParam is a hyperparameter of a model type, named as in scikit-learn.
 type ModelParam struct {
-	Name    string `json:"name"`
-	Default string `json:"default"` // empty: the default depends on the table
-	About   string `json:"about"`   // since 0.7.0: what it does
+	Name    string `json:"name" description:"name of the hyperparameter, as in scikit-learn"`
+	Default string `json:"default" description:"its default; empty if that depends on the table"`
+	About   string `json:"about" description:"what it does (since 0.7.0)"`
 }
 
 // Progress reports how far a change of settings has got.
 type Progress struct {
-	What string  `json:"what"` // the current step: "reading" or "learning"
-	Part float64 `json:"part"` // the finished fraction of the step, from 0 to 1
+	What string  `json:"what" description:"the current step: reading (the table) or learning (training the model)"`
+	Part float64 `json:"part" description:"the finished fraction of the step, from 0 to 1"`
 }
 
-// An Upload is a file, or a folder of pictures, that PUT /files/NAME has put into the folder of a node.
+// An Upload is a file, or a folder of images, that PUT /files/NAME has put into a node's state directory.
 type Upload struct {
-	Name  string `json:"name"`
-	Bytes int64  `json:"bytes"`
-	InUse bool   `json:"in_use"` // the upload is the current Settings.Data or Settings.Test
+	Name  string `json:"name" description:"name of the file or folder on the node; it differs from the requested one if that was in use"`
+	Bytes int64  `json:"bytes" description:"size in bytes"`
+	InUse bool   `json:"in_use" description:"the current settings use the upload, so it cannot be deleted"`
 }
 
 // Preview is the reply of GET /files/NAME: how Caucus reads an upload.
 type Preview struct {
-	Columns  []string     `json:"columns"` // column names, spelled as in the file
-	Rows     [][]string   `json:"rows"`    // the first few rows
-	Count    int          `json:"count"`   // the total number of rows
-	Label    string       `json:"label"`   // the column to predict; guessed if the request names none
-	Labels   []LabelCount `json:"labels"`  // at most 50 labels; empty for regression
-	Pictures bool         `json:"pictures"`
-	Unused   []string     `json:"unused"` // columns that Caucus drops automatically
-	Notes    []string     `json:"notes"`
-	Problem  string       `json:"problem"` // why no model can be trained with these settings, if so
+	Columns  []string     `json:"columns" description:"column names, spelled as in the file"`
+	Rows     [][]string   `json:"rows" description:"the first few rows"`
+	Count    int          `json:"count" description:"total number of rows"`
+	Label    string       `json:"label" description:"the target column; guessed if the request names none"`
+	Labels   []LabelCount `json:"labels" description:"at most 50 classes with their row counts; empty for regression"`
+	Pictures bool         `json:"pictures" description:"the upload is a set of images"`
+	Unused   []string     `json:"unused" description:"columns that Caucus drops automatically"`
+	Notes    []string     `json:"notes" description:"remarks on how the file was read"`
+	Problem  string       `json:"problem" description:"why no model can be trained with these settings; empty if one can"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in notes and problem, for clients that word it themselves."`
 }
 
-// A LabelCount says how many rows have a label.
+// A LabelCount says how many rows have a class.
 type LabelCount struct {
-	Name string `json:"name"`
-	Rows int    `json:"rows"`
+	Name string `json:"name" description:"the class"`
+	Rows int    `json:"rows" description:"number of rows of this class"`
 }

@@ -2,40 +2,40 @@ package api
 
 // TakenTable is the reply of GET /table, since 0.7.0: a preview of the training table that this node got from its teacher.
 type TakenTable struct {
-	Columns []string   `json:"columns"`
-	Label   string     `json:"label"`  // the column to predict
-	Usable  []string   `json:"usable"` // the columns that a model can use, including those of Settings.Ignore
-	Rows    [][]string `json:"rows"`   // the first rows; long cells are cut
-	Count   int        `json:"count"`  // the number of rows that the model learns from
+	Columns []string   `json:"columns" description:"column names"`
+	Label   string     `json:"label" description:"the target column"`
+	Usable  []string   `json:"usable" description:"the columns that can be features, including ignored ones"`
+	Rows    [][]string `json:"rows" description:"the first rows; long cells are cut"`
+	Count   int        `json:"count" description:"number of training rows"`
 }
 
 // A Recipe has the settings that make a model from a table. As the body of PATCH /settings, it makes that model again.
 type Recipe struct {
-	Model  string            `json:"model"`
-	Params map[string]string `json:"params"`
-	Ignore []string          `json:"ignore"`
-	Drop   []string          `json:"drop"`
+	Model  string            `json:"model" description:"model type, such as randforest"`
+	Params map[string]string `json:"params" description:"hyperparameters, named as in scikit-learn"`
+	Ignore []string          `json:"ignore" description:"columns that are not used as features"`
+	Drop   []string          `json:"drop" description:"columns that are removed from the table"`
 }
 
 // A Try is a model that this node has trained on a handed-out table. GET /tries lists them, since 0.7.0.
 type Try struct {
-	Number   int      `json:"number"` // the first try is 1
-	Settings Recipe   `json:"settings"`
-	Only     []string `json:"only,omitempty"` // the columns that the model uses; set only if this list is shorter than Settings.Ignore
-	Table    string   `json:"table"`          // identifies the version of the handed-out table
-	Figure   float64  `json:"figure"`         // cross-validated accuracy or mean absolute error on that table
-	Mark     *Mark    `json:"mark,omitempty"` // nil until the hidden test has measured the model
+	Number   int      `json:"number" description:"number of the submission; the first is 1"`
+	Settings Recipe   `json:"settings" description:"send these to PATCH /settings to train this model again"`
+	Only     []string `json:"only,omitempty" description:"the model's features; set only if this list is shorter than settings.ignore"`
+	Table    string   `json:"table" description:"identifies the version of the handed-out table"`
+	Figure   float64  `json:"figure" description:"cross-validated accuracy or MAE on that table"`
+	Mark     *Mark    `json:"mark,omitempty" description:"the score on the hidden test; absent until the model is scored"`
 
-	IsCurrent  bool `json:"is_current"`
-	IsOnBoard  bool `json:"is_on_board"` // the leaderboard shows this try, since it was the last one scored
-	IsOutdated bool `json:"is_outdated"` // the table or the test has changed since
-	IsBest     bool `json:"is_best"`     // it has the best mark and, among equal marks, the best Figure
+	IsCurrent  bool `json:"is_current" description:"the node serves this model now"`
+	IsOnBoard  bool `json:"is_on_board" description:"the leaderboard shows this submission, since it was the last one scored"`
+	IsOutdated bool `json:"is_outdated" description:"the table or the test set has changed since"`
+	IsBest     bool `json:"is_best" description:"it has the best test score and, among equal ones, the best cross-validated score"`
 }
 
-// A Mark is one model's result on a hidden test, rounded as on the Board.
+// A Mark is one model's result on a hidden test, rounded as on the leaderboard.
 type Mark struct {
-	Figure float64 `json:"figure"`
-	Text   string  `json:"text"`
-	Reason string  `json:"reason,omitempty"` // why there is no figure
-	Test   string  `json:"test"`             // identifies the version of the test
+	Figure float64 `json:"figure" description:"accuracy from 0 to 1, or MAE, rounded as on the leaderboard"`
+	Text   string  `json:"text" description:"the score formatted for display"`
+	Reason string  `json:"reason,omitempty" description:"why there is no score"`
+	Test   string  `json:"test" description:"identifies the version of the test set"`
 }

@@ -4,35 +4,31 @@ import "caucus/ml/table"
 
 // Table is the body of POST /consensus/table: many rows as CSV text, as they are in a file.
 type Table struct {
-	CSV     string   `json:"csv"`               // the first line has the names of the columns
-	Members []string `json:"members,omitempty"` // members whose votes get a column; by default all that are asked to vote
-	// Forms gives each column's format, as detected on the whole file, if CSV is only a chunk of it.
-	Forms []table.Form `json:"forms,omitempty"`
-	// Probabilities adds a column for each label. To get the same columns for all chunks of a file, set Labels from the
-	// first reply.
-	Probabilities bool     `json:"probabilities,omitempty"`
-	Labels        []string `json:"labels,omitempty"`
-	Sure          bool     `json:"sure,omitempty"`  // add a confidence column before the prediction
-	Exact         bool     `json:"exact,omitempty"` // don't round probabilities; before 0.8.0, also predictions
-	// Pictures has each row's picture in base64, if the team predicts from pictures. The CSV cells are then only echoed.
-	Pictures []string `json:"pictures,omitempty"`
+	CSV           string       `json:"csv" description:"the input rows as CSV, with a header line"`
+	Members       []string     `json:"members,omitempty" description:"members whose votes get an output column; by default all that are invited to vote"`
+	Forms         []table.Form `json:"forms,omitempty" description:"each column's format, as detected on the whole file, if csv is only a chunk of it"`
+	Probabilities bool         `json:"probabilities,omitempty" description:"add a probability column for each class"`
+	Labels        []string     `json:"labels,omitempty" description:"classes that get a probability column; for later chunks of a file, pass those of the first reply"`
+	Sure          bool         `json:"sure,omitempty" description:"add a confidence column before the prediction"`
+	Exact         bool         `json:"exact,omitempty" description:"do not round probabilities; before 0.8.0, also predictions"`
+	Pictures      []string     `json:"pictures,omitempty" description:"each row's image in base64, if the team classifies images; the CSV cells are then only echoed"`
 	Options
 }
 
-// ScoredTable is the reply of POST /consensus/table: the input rows, followed by each label's probability (if requested),
+// ScoredTable is the reply of POST /consensus/table: the input rows, followed by each class's probability (if requested),
 // the prediction, the agreement (the weighted share of the votes that chose it), and each member's vote.
 type ScoredTable struct {
-	Header  string      `json:"header"`            // the first line
-	Rows    string      `json:"rows"`              // the lines below it
-	Members []string    `json:"members"`           // names, in the order of their columns
-	Labels  []string    `json:"labels,omitempty"`  // labels, in the order of their probability columns
-	Sure    string      `json:"sure,omitempty"`    // name of the confidence column, if requested
-	Votes   []BatchVote `json:"votes"`             // whether each member voted, or why not; the predictions are in Rows
-	Missing []string    `json:"missing,omitempty"` // offline teammates whose votes are missing
-	Notes   []string    `json:"notes,omitempty"`
-	Number  bool        `json:"number,omitempty"` // the prediction is a number, so there are no labels
-	Doubts  []Doubt     `json:"doubts"`           // the rows to check, in the order of the table; nil from nodes before 0.3.0
-	Differ  int         `json:"differ,omitempty"` // number of rows whose answer would change without this node's extra weight
+	Header  string      `json:"header" description:"header line of the output CSV"`
+	Rows    string      `json:"rows" description:"the other lines: input cells, any probabilities and confidence, prediction, agreement, each member's vote"`
+	Members []string    `json:"members" description:"member names, in the order of their columns"`
+	Labels  []string    `json:"labels,omitempty" description:"classes, in the order of their probability columns"`
+	Sure    string      `json:"sure,omitempty" enum:"sure,plus_minus" description:"name of the confidence column; sure: probability of the class; plus_minus: half the prediction interval"`
+	Votes   []BatchVote `json:"votes" description:"whether each member voted, or why not; the predictions are in rows"`
+	Missing []string    `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
+	Notes   []string    `json:"notes,omitempty" description:"warnings about the input or the team"`
+	Number  bool        `json:"number,omitempty" description:"the task is regression"`
+	Doubts  []Doubt     `json:"doubts" description:"the low-confidence rows, in the order of the table; absent before 0.3.0"`
+	Differ  int         `json:"differ,omitempty" description:"number of rows whose prediction would differ without self weight"`
 }
 
 // MemberSuffix is appended to a member's column name in a ScoredTable if that name is taken. For example, a member called
@@ -41,28 +37,28 @@ const MemberSuffix = " (member)"
 
 // A Doubt is a row that a person should check.
 type Doubt struct {
-	Row  int     `json:"row"`  // row index in this table, from 0
-	Sure float64 `json:"sure"` // how certain its answer is, from 0 to 1
-	Why  string  `json:"why"`  // the reason, such as "bo says 0" if the member bo disagrees
+	Row  int     `json:"row" description:"index of the row in this table, from 0"`
+	Sure float64 `json:"sure" description:"probability of the predicted class, or the agreement in regression"`
+	Why  string  `json:"why" description:"why the confidence is low, such as a member that disagrees"`
 }
 
 // File is an uploaded table of any supported format, converted to clean CSV.
 type File struct {
-	CSV      string       `json:"csv"`
-	Forms    []table.Form `json:"forms"`          // column formats, to pass as Table.Forms with each chunk
-	NeedsBOM bool         `json:"mark,omitempty"` // the output needs a UTF-8 byte order mark for Excel
-	Notes    []string     `json:"notes,omitempty"`
+	CSV      string       `json:"csv" description:"the table as clean CSV"`
+	Forms    []table.Form `json:"forms" description:"column formats, to pass to POST /consensus/table with each chunk"`
+	NeedsBOM bool         `json:"mark,omitempty" description:"the output needs a UTF-8 byte order mark for Excel"`
+	Notes    []string     `json:"notes,omitempty" description:"remarks on how the file was read"`
 
-	Pictures []string `json:"pictures,omitempty"` // each row's picture, in base64
+	Pictures []string `json:"pictures,omitempty" description:"each row's image, in base64"`
 }
 
-// TestTable is the body of POST /evaluate: rows with their right answers.
+// TestTable is the body of POST /evaluate: labelled rows.
 type TestTable struct {
-	CSV    string `json:"csv"`
-	Label  string `json:"label,omitempty"`  // the column with the right answers; by default the one that the node predicts
-	Method string `json:"method,omitempty"` // how to combine votes: auto, majority, soft or learnt
-	For    string `json:"for,omitempty"`    // tune the vote weights for rows like this node's ("me"), or for "anyone"
-	Here   bool   `json:"here,omitempty"`   // keep the rows on the node's machine
+	CSV    string `json:"csv" description:"labelled rows as CSV, with a header line"`
+	Label  string `json:"label,omitempty" description:"the target column; by default the one that the node predicts"`
+	Method string `json:"method,omitempty" enum:"auto,majority,soft,learnt" description:"the voting method, as for /consensus"`
+	For    string `json:"for,omitempty" enum:"me,anyone" description:"me: the rows are like this node's data, so its vote gets the full self weight; anyone: no self weight"`
+	Here   bool   `json:"here,omitempty" description:"never send the rows to peers"`
 
-	Pictures []string `json:"pictures,omitempty"` // each row's picture, in base64
+	Pictures []string `json:"pictures,omitempty" description:"each row's image, in base64"`
 }

@@ -17,73 +17,68 @@ const (
 
 // Members is the reply of GET /members.
 type Members struct {
-	Self       string   `json:"self"`
-	JoinLink   string   `json:"join_link"`
-	Invitation string   `json:"invitation"` // the arguments of "caucus serve" with which teammates join
-	Members    []Member `json:"members"`    // this node first
+	Self       string   `json:"self" description:"id of this node"`
+	JoinLink   string   `json:"join_link" description:"the team's join link; it contains the token, so keep it secret"`
+	Invitation string   `json:"invitation" description:"the arguments of caucus serve with which teammates join"`
+	Members    []Member `json:"members" description:"all members, this node first"`
 
-	InvitationNote string `json:"invitation_note,omitempty"` // what teammates should know before they use Invitation
+	InvitationNote string `json:"invitation_note,omitempty" description:"what teammates should know before they use the invitation"`
 
-	NewTable      string `json:"new_table,omitempty"`      // since 0.6.0: a notice to restart, to use a new training table from a teammate
-	TunnelProblem string `json:"tunnel_problem,omitempty"` // since 0.6.0: why the tunnel of this node is not open
-	JoinProblem   string `json:"join_problem,omitempty"`   // since 0.6.0: why this node is not in its team
-	LeaveNote     string `json:"leave_note,omitempty"`     // since 0.7.0, in the reply of POST /leave: what stays with the old team
+	NewTable      string `json:"new_table,omitempty" description:"a notice to restart, because a teammate hands out a new training table (since 0.6.0)"`
+	TunnelProblem string `json:"tunnel_problem,omitempty" description:"why this node's tunnel is not open (since 0.6.0)"`
+	JoinProblem   string `json:"join_problem,omitempty" description:"why this node has not joined its team (since 0.6.0)"`
+	LeaveNote     string `json:"leave_note,omitempty" description:"in the reply of POST /leave: what the old team keeps (since 0.7.0)"`
 
-	// Since 0.8.0.
-	Teacher      string `json:"teacher,omitempty"`       // id of the member whose handed-out table this node is trained on
-	LinkOutdated bool   `json:"link_outdated,omitempty"` // the team has a new link: this node was removed, or missed a removal
+	Teacher      string `json:"teacher,omitempty" description:"id of the member whose handed-out table this node is trained on (since 0.8.0)"`
+	LinkOutdated bool   `json:"link_outdated,omitempty" description:"the team has a new join link: this node was removed, or missed a removal (since 0.8.0)"`
 
-	Differences []Difference `json:"differences,omitempty"` // likely mismatches between the members' tables
+	Differences []Difference `json:"differences,omitempty" description:"likely mismatches between the members' tables"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in join_problem and tunnel_problem, for clients that word it themselves."`
 }
 
 // Member is one node of the cluster.
 type Member struct {
-	ID       string    `json:"id"`
-	Name     string    `json:"name"`
-	Model    string    `json:"model"`
-	Program  string    `json:"program,omitempty"` // the member's Caucus version, such as 0.2.0
-	URL      string    `json:"url"`               // where outsiders can ask it
-	Via      string    `json:"via,omitempty"`     // the member that relays messages to it, if there is no direct connection
-	State    string    `json:"state"`             // online, offline or other task
-	Down     bool      `json:"down,omitempty"`    // since 0.8.0: the node is online, but its model server does not respond
-	Reason   string    `json:"reason,omitempty"`
-	Since    time.Time `json:"since"`
-	Accuracy float64   `json:"accuracy,omitempty"`
-	Balanced float64   `json:"balanced_accuracy,omitempty"`
-	Range    []float64 `json:"accuracy_range,omitempty"` // confidence interval of the accuracy, if measured on few rows
-	Later    *ml.Later `json:"later,omitempty"`          // score in a time-based split (tested on the newest rows), if clearly worse
-	Facts    *ml.Facts `json:"facts,omitempty"`          // the score of a constant prediction, and the most important features
-	Error    float64   `json:"error,omitempty"`          // mean absolute error, for regression
-	Asks     string    `json:"asks,omitempty"`           // an external host to which the member's model sends rows
-	CopyOf   string    `json:"copy_of,omitempty"`        // a member with the same kind of model, from the same data
-	Copy     time.Time `json:"copy,omitzero"`            // when the member lent this node a copy of its model
-	Measured int       `json:"measured,omitempty"`       // number of members that have scored this member's model on their own rows
-	Notes    []string  `json:"notes,omitempty"`
-	MS       float64   `json:"ms,omitempty"` // how long its last vote took
+	ID       string    `json:"id" description:"id of the member, derived from its public key"`
+	Name     string    `json:"name" description:"name of the member"`
+	Model    string    `json:"model" description:"model type, such as randforest"`
+	Program  string    `json:"program,omitempty" description:"the member's Caucus version, such as 0.2.0"`
+	URL      string    `json:"url" description:"base URL of its HTTP API"`
+	Via      string    `json:"via,omitempty" description:"the member that relays messages to it, if there is no direct connection"`
+	State    string    `json:"state" enum:"online,offline,other task" description:"other task: the member predicts something else, so it does not vote here"`
+	Down     bool      `json:"down,omitempty" description:"the node is online, but its model server does not respond (since 0.8.0)"`
+	Reason   string    `json:"reason,omitempty" description:"why an online member cannot vote"`
+	Since    time.Time `json:"since" description:"when the member went online or offline"`
+	Accuracy float64   `json:"accuracy,omitempty" description:"held-out accuracy that the member reports on its own data, from 0 to 1"`
+	Balanced float64   `json:"balanced_accuracy,omitempty" description:"its balanced accuracy: the mean recall over all classes"`
+	Range    []float64 `json:"accuracy_range,omitempty" description:"95% CI of the accuracy, if it is wider than 5 points either way"`
+	Later    *ml.Later `json:"later,omitempty" description:"its score in a time-based split, if clearly worse"`
+	Facts    *ml.Facts `json:"facts,omitempty" description:"its baseline score, feature importances and other diagnostics"`
+	Error    float64   `json:"error,omitempty" description:"regression: held-out MAE that the member reports on its own data"`
+	Asks     string    `json:"asks,omitempty" description:"an external host to which the member's model sends input rows"`
+	CopyOf   string    `json:"copy_of,omitempty" description:"name of a member with the same model type and the same training data"`
+	Copy     time.Time `json:"copy,omitzero" description:"when the member lent its model to this node"`
+	Measured int       `json:"measured,omitempty" description:"number of members that have scored its model on their own rows"`
+	Notes    []string  `json:"notes,omitempty" description:"warnings about the member"`
+	MS       float64   `json:"ms,omitempty" description:"latency of its last vote in milliseconds"`
 
-	// Since 0.7.0.
-	FromFile    bool `json:"from_file,omitempty"`    // its model was loaded from a file (--with); State is Offline then
-	LentAnswers int  `json:"lent_answers,omitempty"` // it shares no model, but its stored predictions for this many rows
+	FromFile    bool `json:"from_file,omitempty" description:"its model comes from an exported model file (--with); the state is then offline (since 0.7.0)"`
+	LentAnswers int  `json:"lent_answers,omitempty" description:"it lends no model, but predictions for this many rows (since 0.7.0)"`
 }
 
-// Card is the reply of GET /card: the node's input columns, target and labels.
+// Card is the reply of GET /card: the node's model card, with its features, target and classes.
 type Card struct {
-	Name    string `json:"name"`
-	Version string `json:"version"`
-	For     string `json:"for,omitempty"`    // default for Options.For: me or anyone
-	Here    bool   `json:"here,omitempty"`   // no question leaves the machine of this node
-	Choice  bool   `json:"choice,omitempty"` // answers depend on Options.For, so clients should offer the choice
-	Role    string `json:"role,omitempty"`   // since 0.7.0: Teacher or Student, if a member hands out a table
-	// External says that a voter is a model server or language model, for which each row may cost a request. Since 0.8.0.
-	External bool   `json:"external,omitempty"`
-	ID       string `json:"id_column,omitempty"` // since 0.8.0: the column by which rows are matched (--id)
+	Name     string `json:"name" description:"name of the node"`
+	Version  string `json:"version" description:"its Caucus version"`
+	For      string `json:"for,omitempty" enum:"me,anyone" description:"the node's default for the option for"`
+	Here     bool   `json:"here,omitempty" description:"the node predicts locally, and never sends inputs to peers"`
+	Choice   bool   `json:"choice,omitempty" description:"predictions depend on the option for, so a client should offer it"`
+	Role     string `json:"role,omitempty" enum:"teacher,student" description:"teacher if this node hands out a table, student if it got one (since 0.7.0)"`
+	External bool   `json:"external,omitempty" description:"a voter is a model server or language model, so each row may cost a request (since 0.8.0)"`
+	ID       string `json:"id_column,omitempty" description:"the column by which rows are matched with teammates (--id, since 0.8.0)"`
 	ml.Card
-	Classes []string `json:"classes"` // all members' labels; the "prediction" of a joint answer is an index into this list
-	// Others lists the columns that only teammates' models use. Those that are constant in this node's table come first. The
-	// rest have Empty set, which makes them optional in the page's form.
-	Others []ml.Column `json:"others,omitempty"`
+	Classes []string    `json:"classes" description:"the classes of all members; the prediction of /consensus is an index into this list"`
+	Others  []ml.Column `json:"others,omitempty" description:"features that only teammates use: first those that are constant here, then optional ones with empty set; needs the password"`
 }
 
 // Values of Card.Role.
@@ -94,27 +89,27 @@ const (
 
 // Removed is the reply of POST /members/{name}/remove.
 type Removed struct {
-	Name        string   `json:"name"`
-	Unconfirmed []string `json:"unconfirmed"`    // members that need the new join link
-	Invitation  string   `json:"invitation"`     // the new arguments of "caucus serve" with which teammates join
-	Note        string   `json:"note,omitempty"` // set if the member's model still votes here, because it was loaded with --with
+	Name        string   `json:"name" description:"name of the removed member"`
+	Unconfirmed []string `json:"unconfirmed" description:"members that did not confirm the new token, and need the new join link"`
+	Invitation  string   `json:"invitation" description:"the new arguments of caucus serve with which teammates join"`
+	Note        string   `json:"note,omitempty" description:"set if the member's model still votes here, because it was loaded with --with"`
 }
 
 // Finding is one line of GET /doctor.
 type Finding struct {
-	Question string `json:"question"` // the question that this check answers
-	OK       bool   `json:"ok"`
-	What     string `json:"what"`
-	Do       string `json:"do,omitempty"` // one step that fixes the problem
+	Question string `json:"question" description:"what was checked"`
+	OK       bool   `json:"ok" description:"the check passed"`
+	What     string `json:"what" description:"what the check found"`
+	Do       string `json:"do,omitempty" description:"one step that fixes the problem"`
 }
 
 // Phone is the reply of GET /phone.
 type Phone struct {
-	URL string `json:"url"` // the page, without the password
-	QR  []byte `json:"qr"`  // URL as a QR code: a PNG, in base64
+	URL string `json:"url" description:"URL of the web UI, without the password"`
+	QR  []byte `json:"qr" description:"that URL as a QR code: a PNG in base64"`
 }
 
-// NewKind suggests a kind of model for a new member: of four good kinds, the one that the team uses least.
+// NewKind suggests a model type for a new member: of four good types, the one that the team uses least.
 func NewKind(members []Member) string {
 	good := []string{"randforest", "boost", train.Auto, "linear"} // ties go to the first two, which older releases support
 	uses := map[string]int{}
@@ -126,6 +121,6 @@ func NewKind(members []Member) string {
 
 // Credentials are the bearer tokens that a node accepts.
 type Credentials struct {
-	Password     string `json:"password" description:"for all routes"`
-	MetricsToken string `json:"metrics_token" description:"only for GET /metrics"`
+	Password     string `json:"password" description:"bearer token for all routes"`
+	MetricsToken string `json:"metrics_token" description:"bearer token for GET /metrics only"`
 }

@@ -7,11 +7,11 @@ const (
 	ForAnyone = "anyone" // this node's vote gets no extra weight
 )
 
-// Anyone is the joint answer without extra weight for this node's vote. It is sent only if that weight changes the answer.
+// Anyone is the ensemble prediction without self weight. It is sent only if the self weight changes the prediction.
 type Anyone struct {
-	Prediction *float64 `json:"prediction"`
-	Label      string   `json:"label"`
-	Text       string   `json:"text,omitempty"` // a sentence about the difference; empty in a batch
+	Prediction *float64 `json:"prediction" description:"index of the class, or the predicted value"`
+	Label      string   `json:"label" description:"the predicted class, or the rounded value as text"`
+	Text       string   `json:"text,omitempty" description:"the difference as a sentence; absent in a batch"`
 }
 
 // States of a Worth.
@@ -31,18 +31,18 @@ const (
 
 // Worth says whether the team predicts this node's rows better than this node's model alone.
 type Worth struct {
-	State      string  `json:"state"`
-	Verdict    string  `json:"verdict,omitempty"`
-	Choice     string  `json:"choice,omitempty"` // a hint to choose --for me or --for anyone; empty if that hardly matters
-	Advice     string  `json:"advice,omitempty"` // advice to ask teammates for copies of their models (--lend), or empty
-	Text       string  `json:"text"`             // the whole result as sentences
-	SelfWeight float64 `json:"own_part"`         // self weight: the share of an answer reserved for this node's vote, from 0 to 1
+	State      string  `json:"state" enum:"measuring,measured,not measured" description:"whether the comparison is done; if it is not possible, text says why"`
+	Verdict    string  `json:"verdict,omitempty" enum:"better,worse,unknown" description:"the ensemble without self weight against this node's model; unknown: no difference at 95% confidence"`
+	Choice     string  `json:"choice,omitempty" description:"a hint to choose between for=me and for=anyone; absent if that hardly matters"`
+	Advice     string  `json:"advice,omitempty" description:"a hint to ask teammates to lend their models"`
+	Text       string  `json:"text" description:"the whole result as sentences"`
+	SelfWeight float64 `json:"own_part" description:"self weight: the share of a prediction reserved for this node's vote, from 0 to 1"`
 
 	// The scores are set only if the team was evaluated on enough real rows. They are not set if this node sent only the
-	// means of its clusters of rows, to keep the rows private.
-	Rows     int     `json:"rows,omitempty"`
-	Alone    float64 `json:"alone,omitempty"`    // accuracy of this node's model from 0 to 1, or its error if Number is set
-	Together float64 `json:"together,omitempty"` // accuracy of the joint answer
-	Anyone   float64 `json:"anyone,omitempty"`   // like Together, but with no extra weight for this node's vote
-	Number   bool    `json:"number,omitempty"`   // regression: the three scores are mean absolute errors
+	// centroids of its rows, to keep the rows private.
+	Rows     int     `json:"rows,omitempty" description:"number of rows behind the three scores; all are absent if too few real rows were scored"`
+	Alone    float64 `json:"alone,omitempty" description:"accuracy of this node's model from 0 to 1, or its MAE"`
+	Together float64 `json:"together,omitempty" description:"the same score for the ensemble"`
+	Anyone   float64 `json:"anyone,omitempty" description:"the same score for the ensemble without self weight"`
+	Number   bool    `json:"number,omitempty" description:"regression: the three scores are MAE"`
 }

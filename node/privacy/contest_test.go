@@ -174,7 +174,7 @@ func testWithHereOnlyCopiesGetTheTest(t *simulation.T) {
 	lacks(t, bo.text.String(), secrets)
 	bo.mu.Unlock()
 	lacks(t, fmt.Sprint(ana.sent("bo"), ana.sent("cy")), api.SentTestRows)
-	has(t, cy.asOwner("GET /board")+ana.stranger("GET /board"), "200 null200 null")
+	has(t, cy.asOwner("GET /board")+ana.stranger("GET /board"), "200 null\n200 null\n")
 }
 
 func lending(t testing.TB, c node.Config) node.Config {

@@ -24,7 +24,7 @@ const (
 	Public                       // anyone; with --members-only, only a client with the password
 	Monitor                      // a client with the password or the read-only metrics token
 	Owner                        // a client with the password
-	LocalOwner                   // like Owner, but only from this machine, and only if the web page may change settings
+	LocalOwner                   // like Owner, but only from this machine, and only if the web UI may change settings
 )
 
 // authorize returns the middleware that enforces an access rule. The password is needed on this machine, too: behind
@@ -37,7 +37,7 @@ func (s *Server) authorize(access Access) gin.HandlerFunc {
 		case access != Monitor && access != Owner && access != LocalOwner:
 			sendProblem(c, problem(http.StatusForbidden, "this route has no access rule, so it is closed. Please report this"))
 		case !s.HasPassword(c.Request):
-			askForPassword(c, "this needs the password: on the machine of this node, run: caucus invite --password")
+			askForPassword(c, "this route needs the password. To print it, run on the node's machine: caucus invite --password")
 		case access == LocalOwner:
 			if reason := s.whyReadOnly(c.Request); reason != "" {
 				sendProblem(c, problem(http.StatusForbidden, reason))
@@ -55,12 +55,12 @@ func (s *Server) guardMembersOnly(c *gin.Context) {
 	}
 	isPage := c.FullPath() == "" && web.Has(c.Request.URL.Path)
 	isOpen := func(r *Route) bool {
-		isWrongMethod := c.FullPath() == "" && r.path == c.Request.URL.Path // let it pass, so that Gin answers 405
+		isWrongMethod := c.FullPath() == "" && r.path == c.Request.URL.Path // let it pass, so that Gin replies 405
 		isAllowed := r.access == AlwaysOpen || r.access == Monitor && s.hasMetricsToken(c.Request)
 		return isAllowed && (r.matches(c) || isWrongMethod)
 	}
 	if !isPage && !slices.ContainsFunc(s.routes, isOpen) {
-		askForPassword(c, "this node is for members only: join its team, and ask your own node")
+		askForPassword(c, "this node is for members only: join its team, and query your own node")
 	}
 }
 

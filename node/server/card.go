@@ -10,11 +10,11 @@ import (
 	"caucus/node/team"
 )
 
-// card serves GET /card, the model card: its input columns and labels. Clients without the password get it redacted.
+// card serves GET /card, the model card: its features and classes. Clients without the password get it redacted.
 func (s *Server) card(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
-	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the page sends rows built from it to members
+	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the web UI sends rows built from it to members
 	if v.Schema != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Schema.Columns, v.Schema.LeftOut
 	} else if whole {
@@ -67,7 +67,7 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 	return columns
 }
 
-const maxOtherColumns = 30 // more fields would swamp the page's form
+const maxOtherColumns = 30 // more fields would swamp the web UI's form
 
 // mergeKnownValues adds to column the categories and the range of the other members' columns of that name. It reports whether
 // any of them has such a column.

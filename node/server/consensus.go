@@ -14,7 +14,7 @@ import (
 	"caucus/node/team"
 )
 
-// consensus serves /consensus: the joint answer of all members, with every vote.
+// consensus serves /consensus: the ensemble prediction, with every vote.
 func (s *Server) consensus(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now()).Asked
 	q, rows, err := s.questionRows(c, v)
@@ -31,7 +31,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		v = s.awaitStudentsEvaluation(c, v, &o)
 	}
 	if q.NoExternal && v.HasExternalVoter() {
-		return nil, problem(http.StatusConflict, "a member has an external model: leave out no_external to ask it")
+		return nil, problem(http.StatusConflict, "a member serves an external model: leave out no_external to query it")
 	}
 	if q.Features != nil && c.GetHeader("Accept") == "text/event-stream" {
 		s.stream(c, v, rows, o, q.Quorum)
@@ -51,7 +51,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	return r.Consensus, nil
 }
 
-// AwaitWeights waits until the members' vote weights are learnt, if o needs them, and returns the team to ask. It is for
+// AwaitWeights waits until the members' vote weights are learned, if o needs them, and returns the team to ask. It is for
 // requests with many rows. The wait takes at most half of o.Timeout, and is subtracted from it.
 func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	wait := 20 * time.Second
@@ -88,7 +88,7 @@ func (s *Server) awaitEvaluation(c *gin.Context, o *consensus.Options, wait time
 	return s.viewFor(c, v).Asked
 }
 
-// consensusTable answers for each row of a CSV file.
+// consensusTable predicts each row of a CSV file.
 func (s *Server) consensusTable(c *gin.Context) (any, error) {
 	var table api.Table
 	if err := DecodeJSON(c, &table); err != nil {
@@ -135,7 +135,7 @@ func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) err
 	}
 	missing := cmp.Or(r.Missing(), "there are no other members")
 	p := problem(http.StatusServiceUnavailable, fmt.Sprintf(
-		"only %d voted, and you asked for %d: %s. Ask again later, or with a smaller quorum.", r.Counted(), quorum, missing))
+		"only %d voted, but the quorum is %d: %s. Try again later, or lower the quorum.", r.Counted(), quorum, missing))
 	if r.Rows.Len() == 1 {
 		p.Votes = r.Consensus.Votes
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/csv"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"reflect"
 	"regexp"
@@ -21,7 +22,7 @@ import (
 	"caucus/node/api"
 )
 
-// addDocs serves /openapi.json, generated from the routes, and its viewer /docs. The examples use the model's column names,
+// addDocs serves /openapi.json, generated from the routes, and its viewer /docs. The examples use the model's feature names,
 // which can change: a model without names adopts a teammate's.
 func (s *Server) addDocs() {
 	var mu sync.Mutex
@@ -37,7 +38,7 @@ func (s *Server) addDocs() {
 		}
 		made, err := s.document(card)
 		if err != nil {
-			return nil, problem(http.StatusInternalServerError, "the routes cannot be described: "+err.Error())
+			return nil, problem(http.StatusInternalServerError, "cannot generate the OpenAPI document: "+err.Error())
 		}
 		shown, document = card, made
 		return document, nil
@@ -52,8 +53,9 @@ var pathParameter = regexp.MustCompile(`:(\w+)`)
 func (s *Server) document(card ml.Card) ([]byte, error) {
 	r := openapi31.NewReflector()
 	r.Spec.Info.WithTitle("Caucus").WithVersion(cmp.Or(s.Version, "dev")).
-		WithDescription("Ask this node alone with /predict, or all members with /consensus.")
-	r.Spec.SetHTTPBearerTokenSecurity("password", "", "The password of this node: caucus invite --password")
+		WithDescription("A node of a peer-to-peer ensemble. /predict queries its own model, and /consensus combines the votes of all members. " +
+			"Not listed: /v2 (Open Inference Protocol), /metrics (Prometheus), the web UI's event streams, and routes between nodes.")
+	r.Spec.SetHTTPBearerTokenSecurity("password", "", "The node's password. To print it: caucus invite --password")
 	r.AddTypeMapping(ml.Value{}, cell{})
 	r.AddTypeMapping(api.Features{}, row{})
 	for _, route := range s.routes {
@@ -67,7 +69,8 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 		}
 		o.SetSummary(route.summary)
 		for _, match := range pathParameter.FindAllStringSubmatch(route.path, -1) { // the library reads parameters from struct tags
-			field := reflect.StructField{Name: "Value", Type: reflect.TypeFor[string](), Tag: reflect.StructTag(`path:"` + match[1] + `"`)}
+			tag := fmt.Sprintf("path:%q description:%q", match[1], describePathParameter(path))
+			field := reflect.StructField{Name: "Value", Type: reflect.TypeFor[string](), Tag: reflect.StructTag(tag)}
 			o.AddReqStructure(reflect.New(reflect.StructOf([]reflect.StructField{field})).Interface())
 		}
 		describeRequest(o, route.in)
@@ -89,6 +92,16 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 		}
 	}
 	return r.Spec.MarshalJSON()
+}
+
+func describePathParameter(path string) string {
+	switch {
+	case strings.HasPrefix(path, "/via/"):
+		return "id of the member"
+	case strings.HasPrefix(path, "/members/"):
+		return "name or id of the member"
+	}
+	return "name of the file, with its extension, or of the folder"
 }
 
 // File stands for a body that is not JSON in [Route.Doc]. It lists the possible content types.
@@ -148,20 +161,20 @@ func describeReply(o openapi.OperationContext, out any) {
 	o.AddRespStructure(api.Problem{}, openapi.WithContentType("application/problem+json"), func(cu *openapi.ContentUnit) { cu.IsDefault = true })
 }
 
-// valueParameters describes the columns as query parameters.
+// valueParameters describes the features as query parameters.
 func valueParameters(card ml.Card) (parameters []openapi31.ParameterOrReference) {
 	for _, column := range card.Columns[:min(shownColumns, len(card.Columns))] {
 		if slices.Contains(optionNames, column.Name) {
 			continue // a column with the name of an option cannot be given in the URL
 		}
 		p := (&openapi31.Parameter{}).WithName(column.Name).WithIn(openapi31.ParameterInQuery).
-			WithSchemaItem("type", "string").WithExample(column.Example())
+			WithDescription("a feature of this node's model").WithSchemaItem("type", "string").WithExample(column.Example())
 		parameters = append(parameters, openapi31.ParameterOrReference{Parameter: p})
 	}
 	return parameters
 }
 
-const shownColumns = 20 // limit of columns in the examples of /docs
+const shownColumns = 20 // limit of features in the examples of /docs
 
 // exampleBody returns an example request of the same type as kind, with values that suit this node's model.
 func exampleBody(kind any, card ml.Card) any {

@@ -12,7 +12,7 @@ import (
 	"caucus/node/team"
 )
 
-// stream runs a round, and sends each vote as a server-sent event when it arrives, followed by the joint answer.
+// stream runs a round, and sends each vote as a server-sent event when it arrives, followed by the ensemble prediction.
 func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o consensus.Options, quorum int) {
 	o.OnVote = func(v api.Vote) { sendEvent(c, "vote", v) }
 	r := consensus.Ask(c.Request.Context(), v, asked, o)
@@ -25,15 +25,19 @@ func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o con
 
 // sendEvent writes one server-sent event.
 func sendEvent(c *gin.Context, name string, body any) {
+	event, err := formatEvent(name, body)
+	if err != nil {
+		event, _ = formatEvent("problem", internalError(err)) // cannot fail for strings
+	}
 	setStreamHeaders(c)
-	c.SSEvent(name, body)
+	_, _ = c.Writer.WriteString(event) // if the client has gone, the request's context ends the round
 	c.Writer.Flush()
 }
 
-// events streams the members, the weights, the recent rounds and the feeds of the add-ons to the page. It checks for changes
+// events streams the members, the weights, the recent rounds and the feeds of the add-ons to the web UI. It checks for changes
 // once a second.
 func (s *Server) events(c *gin.Context) (any, error) {
-	s.Team.Cluster.Wake() // whoever opens the page expects to see the members that are back
+	s.Team.Cluster.Wake() // whoever opens the web UI expects to see the members that are back
 	core := func(ctx context.Context, send func(string, any) bool) {
 		for tick := time.Tick(time.Second); ctx.Err() == nil; {
 			send("members", s.Members(ctx))
@@ -51,7 +55,7 @@ func (s *Server) events(c *gin.Context) (any, error) {
 }
 
 // weightsForPage returns what GET /weights does. In a class it returns the current weights without calling Await, which would
-// start an evaluation just because a page is open.
+// start an evaluation just because the web UI is open.
 func (s *Server) weightsForPage(c *gin.Context) any {
 	v := s.Team.Now()
 	if v.Role == "" {
@@ -60,7 +64,7 @@ func (s *Server) weightsForPage(c *gin.Context) any {
 	}
 	weights := v.Weights
 	if weights.Worth = v.Worth(); !v.Measured && v.Role == api.Student {
-		weights.Worth.Text = `In a class, your node measures the others only when you ask a question, or open “On your own table”.`
+		weights.Worth.Text = "In a class, your node evaluates the others only when you request a prediction, or the leaderboard on your own table."
 	}
 	return weights
 }

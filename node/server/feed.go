@@ -3,7 +3,6 @@ package server
 import (
 	"compress/gzip"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/node/api"
 	"caucus/node/server/web"
 )
 
@@ -30,7 +30,7 @@ func (s *Server) ServeFeeds(c *gin.Context, feeds ...Feed) error {
 	if !s.HasPassword(c.Request) {
 		defer s.guestStreams.Add(-1)
 		if s.guestStreams.Add(1) > MaxGuestStreams {
-			return problem(http.StatusTooManyRequests, fmt.Sprintf("%d guests follow this node already: ask again in a minute", MaxGuestStreams))
+			return problem(http.StatusTooManyRequests, fmt.Sprintf("this node already streams events to %d guests: try again in a minute", MaxGuestStreams))
 		}
 	}
 	var running sync.WaitGroup
@@ -49,18 +49,24 @@ func (s *Server) ServeFeeds(c *gin.Context, feeds ...Feed) error {
 func sendChanges(ctx context.Context, events chan<- string) func(string, any) bool {
 	last := map[string]string{}
 	return func(name string, body any) bool {
-		text, err := json.Marshal(body)
-		if err != nil || string(text) == last[name] {
+		event, err := formatEvent(name, body)
+		if err != nil || event == last[name] {
 			return false
 		}
-		last[name] = string(text)
+		last[name] = event
 		select {
-		case events <- fmt.Sprintf("event:%s\ndata:%s\n\n", name, text):
+		case events <- event:
 			return true
 		case <-ctx.Done():
 			return false
 		}
 	}
+}
+
+// formatEvent returns a server-sent event with body as its JSON data.
+func formatEvent(name string, body any) (string, error) {
+	line, err := api.EncodeJSON(body)
+	return fmt.Sprintf("event:%s\ndata:%s\n", name, line), err
 }
 
 // writeEvents writes the events to the client. For a remote client, all events share one gzip stream, so an event that
@@ -95,6 +101,7 @@ func (s *Server) writeEvents(c *gin.Context, events <-chan string) {
 
 func setStreamHeaders(c *gin.Context) {
 	c.Header("Content-Type", "text/event-stream")
+	c.Header("X-Content-Type-Options", "nosniff")
 	c.Header("Cache-Control", "no-store, no-transform")
 	c.Header("X-Accel-Buffering", "no") // turn off nginx's buffering
 }

@@ -79,8 +79,8 @@ type output struct {
 	Data     any    `json:"data"`
 }
 
-// outputsOf builds the output tensors: numbers for a regression, otherwise labels and probabilities. A row without an
-// answer gets an empty label and zeros, or null, which NumPy reads as NaN.
+// outputsOf builds the output tensors: numbers for a regression, otherwise classes and probabilities. A row without a
+// prediction gets an empty class and zeros, or null, which NumPy reads as NaN.
 func outputsOf(numbers []*float64, labels []string, probabilities [][]float64, classes int) []output {
 	if classes == 0 {
 		return []output{{"predict", []int{len(numbers), 1}, "FP64", numbers}}
@@ -105,7 +105,7 @@ func (r *inferenceRequest) choose(all []output) ([]output, error) {
 		named := func(other output) bool { return other.Name == o.Name }
 		i := slices.IndexFunc(all, named)
 		if i < 0 {
-			return nil, fmt.Errorf("there is no output %.40q: use predict, or predict_proba if the team predicts labels", o.Name)
+			return nil, fmt.Errorf("unknown output %.40q: use predict or, for classification, predict_proba", o.Name)
 		}
 		if !slices.ContainsFunc(wanted, named) {
 			wanted = append(wanted, all[i])
@@ -134,13 +134,12 @@ func (s *Server) addInference() {
 // sendInferenceError writes an error in the format of the Open Inference Protocol.
 func sendInferenceError(c *gin.Context, err error) {
 	p := asProblem(err)
-	c.Header("Content-Type", errorType(c))
-	c.JSON(p.Status, gin.H{"error": p.Err})
+	_ = sendJSON(c, p.Status, errorType(c), gin.H{"error": p.Err}) // cannot fail for a string
 }
 
 func (s *Server) knowsModel(name string) error {
 	if self := s.Team.Cluster.Self(); name != consensusModel && name != self.Name && name != self.Kind {
-		return problem(http.StatusNotFound, fmt.Sprintf("there is no model %.40q here: use %s or %s", name, self.Name, consensusModel))
+		return problem(http.StatusNotFound, fmt.Sprintf("unknown model %.40q: use %s or %s", name, self.Name, consensusModel))
 	}
 	return nil
 }
@@ -172,7 +171,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	if c.GetHeader("Inference-Header-Content-Length") != "" {
-		return nil, problem(http.StatusBadRequest, "binary data is not understood here: in tritonclient or kserve, use set_data_from_numpy(rows, binary_data=False)")
+		return nil, problem(http.StatusBadRequest, "binary tensors are not supported: in tritonclient or kserve, use set_data_from_numpy(rows, binary_data=False)")
 	}
 	var request inferenceRequest
 	if err := DecodeJSON(c, &request); err != nil {
@@ -234,11 +233,11 @@ func (s *Server) inferOwnModel(c *gin.Context, v *team.View, asked question.Rows
 	if b := one.Ballots[0]; b.Abstain != "" && asked.Len() == 1 {
 		return nil, errors.New(b.Abstain)
 	}
-	answers, probabilities := one.Predictions(), make([][]float64, asked.Len())
+	predicted, probabilities := one.Predictions(), make([][]float64, asked.Len())
 	for i, b := range one.Ballots {
 		probabilities[i] = b.Probabilities
 	}
-	return outputsOf(answers.Predictions, answers.Labels, probabilities, len(one.Labels)), nil
+	return outputsOf(predicted.Predictions, predicted.Labels, probabilities, len(one.Labels)), nil
 }
 
 // rowsOf converts input tensors to rows. It accepts a single tensor with all columns, or one named tensor per column.
@@ -294,7 +293,7 @@ func namedRows(inputs []tensor) ([]api.Features, error) {
 		names += len(in.Name)
 	}
 	if limit := min(maxPublicRows, maxBody/names); len(inputs[0].Data) > limit {
-		return nil, fmt.Errorf("%d rows are too many in this form: send at most %d, or one input with all columns", len(inputs[0].Data), limit)
+		return nil, fmt.Errorf("%d rows are too many for one input per feature: send at most %d, or one input with all features", len(inputs[0].Data), limit)
 	}
 	rows := make([]api.Features, len(inputs[0].Data))
 	for i := range rows {

@@ -16,7 +16,7 @@ const (
 	maxPublicBody       = 1 << 20
 	maxPublicTableReply = 16 << 20
 	maxPublicRows       = 20_000
-	smallBody           = 512             // bytes; a request up to this size needs no slot, unless it may be a picture
+	smallBody           = 512             // bytes; a request up to this size needs no slot, unless it may be an image
 	maxLargeRequests    = 2               // large requests served at once, for each of Server.publicSlots and pictureSlots
 	slotTimeout         = 5 * time.Second // how long a large request without the password waits for its turn
 	bodyTimeout         = 10 * time.Second
@@ -30,7 +30,7 @@ func (s *Server) limit(c *gin.Context) {
 	wait := slotTimeout
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
-		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures() // a 40-byte picture can have millions of pixels
+		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures() // a 40-byte image can have millions of pixels
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
 			slots = s.publicSlots
 		}
@@ -45,7 +45,7 @@ func (s *Server) limit(c *gin.Context) {
 		case slots <- struct{}{}:
 			defer func() { <-slots }()
 		case <-time.After(wait):
-			sendProblem(c, problem(http.StatusServiceUnavailable, "too many large questions from outside at the moment: try again in a second"))
+			sendProblem(c, problem(http.StatusServiceUnavailable, "too many large requests without the password: try again in a second"))
 			return
 		}
 	}

@@ -12,31 +12,74 @@ import (
 	"caucus/node/consensus"
 )
 
-// metrics are the figures of GET /metrics. No feature values are in them.
+// A metric describes one of the node's own metrics. docs/reference/metrics.md is generated from these.
+type metric struct {
+	name, kind, help string
+	labels           []string
+}
+
+var (
+	requestsMetric = metric{"caucus_http_requests_total", "counter",
+		"HTTP requests, by route pattern and status code. The web UI and unknown paths have the route other.", []string{"route", "code"}}
+	durationsMetric = metric{"caucus_http_request_duration_seconds", "histogram",
+		"Duration of HTTP requests, except /events and /gossip.", []string{"route"}}
+	roundsMetric = metric{"caucus_rounds_total", "counter",
+		"Voting rounds for this node's clients, by status: ok, partial, minority, single, tie or unsure.", []string{"status"}}
+	roundSecondsMetric = metric{"caucus_round_duration_seconds", "histogram",
+		"Duration of those rounds.", nil}
+	votesMetric = metric{"caucus_votes_total", "counter",
+		"Each member's outcome in those rounds: ok, abstain, timeout, offline, error or not asked.", []string{"member", "outcome"}}
+	membersMetric = metric{"caucus_members", "gauge",
+		"Members, this node included, by state: online, offline or other task.", []string{"state"}}
+	weightMetric = metric{"caucus_member_weight", "gauge",
+		"Learned weight of a member. The weights add up to 1.", []string{"member"}}
+	errorMetric = metric{"caucus_member_error", "gauge",
+		"Mean absolute error of a member on labelled rows. Only in regression.", []string{"member"}}
+	recordsMetric = metric{"caucus_gossip_records_total", "counter",
+		"Gossiped rounds received from peers, by result: accepted, duplicate, invalid or rate_limited.", []string{"result"}}
+	buildMetric = metric{"caucus_build_info", "gauge",
+		"Always 1. The label has the node's Caucus version.", []string{"version"}}
+
+	allMetrics = []metric{
+		requestsMetric, durationsMetric, roundsMetric, roundSecondsMetric, votesMetric,
+		membersMetric, weightMetric, errorMetric, recordsMetric, buildMetric,
+	}
+)
+
+func (m metric) counter() *prometheus.CounterVec {
+	return prometheus.NewCounterVec(prometheus.CounterOpts{Name: m.name, Help: m.help}, m.labels)
+}
+
+func (m metric) histogram() *prometheus.HistogramVec {
+	return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: m.name, Help: m.help}, m.labels)
+}
+
+// sample returns the current value of a metric that is read at each scrape.
+func (m metric) sample(kind prometheus.ValueType, value float64, labels ...string) prometheus.Metric {
+	return prometheus.MustNewConstMetric(prometheus.NewDesc(m.name, m.help, m.labels, nil), kind, value, labels...)
+}
+
+// metrics collects what GET /metrics serves. No feature values are in it.
 type metrics struct {
 	registry     *prometheus.Registry
 	requests     *prometheus.CounterVec
 	durations    *prometheus.HistogramVec
 	rounds       *prometheus.CounterVec
-	roundSeconds prometheus.Histogram
+	roundSeconds prometheus.Observer
 	votes        *prometheus.CounterVec
 }
 
 func newMetrics(s *Server) *metrics {
-	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
-		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: "caucus_" + name, Help: help}, labels)
-	}
+	roundSeconds := roundSecondsMetric.histogram()
 	m := &metrics{
 		registry:     prometheus.NewRegistry(),
-		requests:     counter("http_requests_total", "HTTP requests.", "route", "code"),
-		durations:    prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "caucus_http_request_duration_seconds", Help: "How long HTTP requests took."}, []string{"route"}),
-		rounds:       counter("rounds_total", "Questions to all members.", "status"),
-		roundSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "caucus_round_duration_seconds", Help: "How long a joint answer took."}),
-		votes:        counter("votes_total", "What members did with questions.", "member", "outcome"),
+		requests:     requestsMetric.counter(),
+		durations:    durationsMetric.histogram(),
+		rounds:       roundsMetric.counter(),
+		roundSeconds: roundSeconds.WithLabelValues(),
+		votes:        votesMetric.counter(),
 	}
-	build := prometheus.NewGauge(prometheus.GaugeOpts{Name: "caucus_build_info", Help: "The version of this program.", ConstLabels: prometheus.Labels{"version": s.Version}})
-	build.Set(1)
-	m.registry.MustRegister(m.requests, m.durations, m.rounds, m.roundSeconds, m.votes, build,
+	m.registry.MustRegister(m.requests, m.durations, m.rounds, roundSeconds, m.votes,
 		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
@@ -61,34 +104,28 @@ func (m *metrics) round(r *consensus.Round) {
 	}
 }
 
-var (
-	membersGauge   = prometheus.NewDesc("caucus_members", "Members by state.", []string{"state"}, nil)
-	errorGauge     = prometheus.NewDesc("caucus_member_error", "How far off a member's numbers are, on average, on labelled rows.", []string{"member"}, nil)
-	recordsCounter = prometheus.NewDesc("caucus_gossip_records_total", "Gossiped rounds that came from peers, by result.", []string{"result"}, nil)
-	weightGauge    = prometheus.NewDesc("caucus_member_weight", "The weight of a member, learnt from labels.", []string{"member"}, nil)
-)
-
 func (s *Server) gossipCounters(values chan<- prometheus.Metric) {
 	stats := s.Team.Cluster.Records().Stats()
 	counts := map[string]int64{"accepted": stats.Accepted, "duplicate": stats.Duplicate, "invalid": stats.Invalid, "rate_limited": stats.RateLimited}
 	for result, n := range counts {
-		values <- prometheus.MustNewConstMetric(recordsCounter, prometheus.CounterValue, float64(n), result)
+		values <- recordsMetric.sample(prometheus.CounterValue, float64(n), result)
 	}
 }
 
-// gauges reads the gauges when somebody asks for them.
+// gauges reads the gauges at each scrape.
 func (s *Server) gauges(values chan<- prometheus.Metric) {
+	values <- buildMetric.sample(prometheus.GaugeValue, 1, s.Version)
 	count := map[string]float64{}
 	for _, m := range s.Recent.Members(s.Team.Now()) {
 		count[m.State]++
 	}
 	for state, n := range count {
-		values <- prometheus.MustNewConstMetric(membersGauge, prometheus.GaugeValue, n, state)
+		values <- membersMetric.sample(prometheus.GaugeValue, n, state)
 	}
 	for _, m := range s.Team.Now().Weights.Members {
-		values <- prometheus.MustNewConstMetric(weightGauge, prometheus.GaugeValue, m.Weight, m.Name)
+		values <- weightMetric.sample(prometheus.GaugeValue, m.Weight, m.Name)
 		if m.Error > 0 {
-			values <- prometheus.MustNewConstMetric(errorGauge, prometheus.GaugeValue, m.Error, m.Name)
+			values <- errorMetric.sample(prometheus.GaugeValue, m.Error, m.Name)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Valu
 	switch given.Method {
 	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
 	default:
-		return o, fmt.Errorf("there is no method %q: use auto, majority, soft or learnt", given.Method)
+		return o, fmt.Errorf("unknown method %.40q: use auto, majority, soft or learnt", given.Method)
 	}
 	if given.For != "" && given.For != api.ForMe && given.For != api.ForAnyone {
 		return o, fmt.Errorf("for=%.40s is unknown: use for=me or for=anyone", given.For)
@@ -61,7 +61,7 @@ func (s *Server) setTimeouts(c *gin.Context, given *api.Options, o *consensus.Op
 	}
 	timeout, err := time.ParseDuration(given.Timeout)
 	if err != nil || timeout <= 0 || timeout > limit {
-		return fmt.Errorf("timeout=%s is not a time up to %s, such as 2s or 500ms", given.Timeout, inWords)
+		return fmt.Errorf("timeout=%s is not a duration of up to %s, such as 2s or 500ms", given.Timeout, inWords)
 	}
 	o.Timeout = timeout
 	return nil
@@ -77,7 +77,7 @@ func (s *Server) MergeOptions(o *api.Options, query url.Values) error {
 	if quorum := query.Get("quorum"); quorum != "" && o.Quorum == 0 {
 		n, err := strconv.Atoi(quorum)
 		if err != nil {
-			return fmt.Errorf("quorum=%.40s is not a whole number", quorum)
+			return fmt.Errorf("quorum=%.40s is not an integer", quorum)
 		}
 		o.Quorum = n
 	}
@@ -128,7 +128,7 @@ func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
 				continue
 			}
 			if err != nil {
-				return fmt.Errorf(`%w. If it is a column, send the values as JSON: {"features": {%q: ...}}`, err, name)
+				return fmt.Errorf(`%w. If it is a feature, send the values as JSON: {"features": {%q: ...}}`, err, name)
 			}
 			delete(row.ByName, name)
 		}

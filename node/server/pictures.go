@@ -22,26 +22,26 @@ import (
 )
 
 const (
-	maxPictureBody = picture.MaxBytes + 64<<10 // a picture plus the other form fields
+	maxPictureBody = picture.MaxBytes + 64<<10 // an image plus the other form fields
 	pictureTimeout = time.Minute               // uploads from phones are slow
 	maxFormParts   = 100
 )
 
-const howToAsk = "this team predicts from pictures. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
+const howToAsk = "this team classifies images. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
 
 func isQuestion(c *gin.Context) bool {
 	return c.FullPath() == "/consensus" || strings.HasSuffix(c.FullPath(), "/predict")
 }
 
-// isPictureForm reports whether the request uploads pictures for prediction as a multipart form.
+// isPictureForm reports whether the request uploads images for prediction as a multipart form.
 func (s *Server) isPictureForm(c *gin.Context) bool {
 	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Schema.IsPictures()
 }
 
-// readPictureForm reads a multipart form with pictures. Unlike ParseMultipartForm, it never writes a file.
+// readPictureForm reads a multipart form with images. Unlike ParseMultipartForm, it never writes a file.
 func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 	if c.Request.ContentLength > maxPictureBody {
-		return q, problem(http.StatusRequestEntityTooLarge, "the picture is refused: "+picture.ErrTooLarge.Error())
+		return q, problem(http.StatusRequestEntityTooLarge, "cannot use the image: "+picture.ErrTooLarge.Error())
 	}
 	given := c.Request.URL.Query()
 	form, err := c.Request.MultipartReader()
@@ -68,10 +68,10 @@ func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 	return q, cmp.Or(err, s.MergeOptions(&q.Options, given))
 }
 
-// pictureRows reads rows that have one value each, the picture.
+// pictureRows reads rows that have one value each, the image.
 func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
 	if len(features) > question.MaxPictures {
-		return question.Rows{}, fmt.Errorf("these are too many pictures: send at most %d at once", question.MaxPictures)
+		return question.Rows{}, fmt.Errorf("%d images are too many: send at most %d at once", len(features), question.MaxPictures)
 	}
 	var cells []string
 	for _, f := range features {
@@ -90,7 +90,7 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 	}
 	asked, problems := question.FromPictures(ctx, cells, v.NeedsPixels())
 	if i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); i >= 0 {
-		return asked, fmt.Errorf("picture %d is refused: %w", i+1, problems[i])
+		return asked, fmt.Errorf("cannot use image %d: %w", i+1, problems[i])
 	}
 	return asked, nil
 }
@@ -98,26 +98,26 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 // checkLinks refuses cells that refer to local files, unless the owner sent them.
 func (s *Server) checkLinks(c *gin.Context, cells []string) error {
 	if slices.ContainsFunc(cells, picture.IsLink) && !s.HasPassword(c.Request) {
-		return problem(http.StatusUnauthorized, "a link to a file needs the password: send the picture itself")
+		return problem(http.StatusUnauthorized, "a link to a file needs the password: send the image itself")
 	}
 	return nil
 }
 
-// shrinkPictures downscales the pictures of a client without the password, in place, and limits their total size.
+// shrinkPictures downscales the images of a client without the password, in place, and limits their total size.
 func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
 	if s.HasPassword(c.Request) {
 		return nil
 	}
 	ctx, size := picture.Untrusted(c.Request.Context()), 0
 	for i, cell := range cells {
-		if cell == "" { // this row has no picture
+		if cell == "" { // this row has no image
 			continue
 		}
 		if cells[i], err = picture.Shrink(ctx, cell); err != nil {
-			return fmt.Errorf("picture %d is refused: %w", i+1, err)
+			return fmt.Errorf("cannot use image %d: %w", i+1, err)
 		}
 		if size += len(cells[i]); size > picture.MaxBytes {
-			return fmt.Errorf("these pictures are too large without the password: send at most %d at once", max(1, i))
+			return fmt.Errorf("these images are too large without the password: send at most %d at once", max(1, i))
 		}
 	}
 	return nil

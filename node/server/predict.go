@@ -12,7 +12,7 @@ import (
 	"caucus/node/team"
 )
 
-// predict serves /predict: the answer of one model.
+// predict serves /predict: the prediction of one model.
 func (s *Server) predict(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	q, rows, err := s.questionRows(c, v)

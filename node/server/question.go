@@ -35,11 +35,11 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	case len(q.Instances) == 0 && v.Schema.IsPictures():
 		return q, asked, errors.New(howToAsk)
 	case len(q.Instances) == 0:
-		return q, asked, errors.New("the question has no values: " + example(v.Self.Card.Card))
+		return q, asked, errors.New("the request has no feature values: " + example(v.Self.Card.Card))
 	}
 	asked, err = s.Rows(c, v, features)
 	if err == nil && q.Why && !asked.ArePictures() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {
-		err = fmt.Errorf("this row is too large for why without the password: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)
+		err = fmt.Errorf("without the password, this row is too large to explain: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)
 	}
 	return q, asked, err
 }
@@ -104,7 +104,7 @@ func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (qu
 const (
 	cellBytes           = 32
 	maxPublicTableBytes = 64 << 20
-	maxPublicWhyBytes   = 64 << 10 // largest row for why=true, which explains an answer by predicting hundreds of variants of the row
+	maxPublicWhyBytes   = 64 << 10 // largest row for why=true, which explains a prediction by predicting hundreds of variants of the row
 )
 
 // checkSize refuses rows from a client without the password if they are too many, or would need too much memory as a table.
@@ -167,7 +167,7 @@ func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 			row.ByName[name] = ml.ParseCell(values[len(values)-1])
 			delete(query, name)
 		case card.Find(name) >= 0:
-			return nil, fmt.Errorf(`%s is a column here, and also a setting. Send the values as JSON: {"features": {%q: ...}}`, name, name)
+			return nil, fmt.Errorf(`%s is both a feature and an option. Send the values as JSON: {"features": {%q: ...}}`, name, name)
 		}
 	}
 	if len(row.ByName) == 0 {
@@ -176,10 +176,10 @@ func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 	return row, nil
 }
 
-// example returns a hint for error messages, such as "try ?Sex=female&Age=29".
+// example returns a hint with the model's first features and their typical values, such as "try ?Sex=female&Age=29".
 func example(card ml.Card) string {
 	var parts []string
-	for _, c := range card.Columns[:min(3, len(card.Columns))] {
+	for _, c := range card.Columns[:min(6, len(card.Columns))] {
 		parts = append(parts, url.QueryEscape(c.Name)+"="+url.QueryEscape(c.Example()))
 	}
 	return "try ?" + strings.Join(parts, "&")

@@ -125,7 +125,7 @@ func testSmallQuestionsStaySmall(t *simulation.T) {
 		{infer, `{"inputs":[{"name":"` + long + `","shape":[9000],"data":[` + list("1", 9000) + `]}]}`, "9000 rows are too many"},
 		{"/consensus", `[{"` + long + `":1},` + list(`{"Age":1}`, 8999) + `]`, "9000 rows are too many"},
 		{"/predict", `[` + wide + `},` + list(`{"a":1,"b":1,"c":1}`, 14999) + `]`, "15000 rows are too many"},
-		{"/consensus", `{"features":[1,"` + long + `"],"why":true}`, "too large for why"},
+		{"/consensus", `{"features":[1,"` + long + `"],"why":true}`, "too large to explain"},
 	} {
 		if _, got := ask(t, n, "POST", c.path, c.body); !strings.Contains(got, c.want) || len(got) > 1000 {
 			t.Errorf("%s %.60s: %d bytes, %.300s", c.path, c.body, len(got), got)
@@ -172,7 +172,7 @@ func testNotANumber(t *simulation.T) {
 	n, _ := startEcho(t, "ana", "town")
 	for _, model := range []string{"ana", "consensus"} {
 		_, got := ask(t, n, "POST", "/v2/models/"+model+"/infer", `{"id":"null","inputs":[{"name":"Age","shape":[2],"data":[7,NaN]}]}`)
-		if !strings.HasSuffix(got, `"id":"null","outputs":[{"name":"predict","shape":[2,1],"datatype":"FP64","data":[7,null]}]}`) {
+		if !strings.HasSuffix(got, `"id":"null","outputs":[{"name":"predict","shape":[2,1],"datatype":"FP64","data":[7,null]}]}`+"\n") {
 			t.Errorf("%s: %s", model, got)
 		}
 	}

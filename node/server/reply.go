@@ -1,7 +1,6 @@
 package server
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -26,22 +25,33 @@ func reply(handle Handler, sendError func(*gin.Context, error)) gin.HandlerFunc 
 		if body == nil { // the handler has replied
 			return
 		}
-		text, err := json.Marshal(body)
-		if err != nil {
+		if err := sendJSON(c, http.StatusOK, "application/json; charset=utf-8", body); err != nil {
 			sendError(c, internalError(err))
-			return
 		}
-		c.Data(http.StatusOK, "application/json; charset=utf-8", text)
 	}
+}
+
+// sendJSON writes a reply, or nothing if body cannot be encoded.
+func sendJSON(c *gin.Context, status int, contentType string, body any) error {
+	text, err := api.EncodeJSON(body)
+	if err != nil {
+		return err
+	}
+	c.Header("Content-Type", contentType)         // replaces the type that a failed handler may have set
+	c.Header("X-Content-Type-Options", "nosniff") // replies quote their input with < and > unescaped
+	c.Data(status, contentType, text)
+	return nil
 }
 
 func sendProblem(c *gin.Context, err error) {
 	problem := asProblem(err)
-	c.Header("Content-Type", errorType(c))
 	if problem.Status == http.StatusServiceUnavailable {
 		c.Header("Retry-After", "1")
 	}
-	c.AbortWithStatusJSON(problem.Status, problem)
+	c.Abort()
+	if sendJSON(c, problem.Status, errorType(c), problem) != nil { // a vote has a number that JSON lacks
+		c.Status(problem.Status)
+	}
 }
 
 // errorType returns the content type of an error. KServe's client drops the message unless it is exactly application/json.
@@ -61,17 +71,17 @@ func asProblem(err error) *api.Problem {
 		return diskProblem(err)
 	}
 	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the question is larger than %d MB: send fewer rows at once", tooLarge.Limit>>20))
+		return problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the request is larger than %d MB: send fewer rows at once", tooLarge.Limit>>20))
 	}
 	return problem(http.StatusBadRequest, err.Error(), advice.In(err)...)
 }
 
 func diskProblem(err error) *api.Problem {
-	return problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
+	return problem(http.StatusInternalServerError, "file error on this node: "+err.Error())
 }
 
 func internalError(err error) *api.Problem {
-	return problem(http.StatusInternalServerError, "this node made a mistake: "+err.Error())
+	return problem(http.StatusInternalServerError, "internal error: "+err.Error())
 }
 
 var problem = api.NewProblem
@@ -79,5 +89,5 @@ var problem = api.NewProblem
 // crashed reports a panic. Gin's own report would have the URL's query, and so feature values.
 func (s *Server) crashed(c *gin.Context, reason any) {
 	s.Team.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason, "stack", string(debug.Stack()))
-	sendProblem(c, problem(http.StatusInternalServerError, "this node made a mistake; its log says more"))
+	sendProblem(c, problem(http.StatusInternalServerError, "internal error: see the node's log"))
 }

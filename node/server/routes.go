@@ -64,54 +64,56 @@ func (s *Server) mountRoutes(g *gin.Engine) {
 // addCoreRoutes adds the routes that every node has. Each add-on has its own in a routes.go.
 func (s *Server) addCoreRoutes() {
 	s.Route("GET /predict", Public, s.predict).Doc(nil, api.Prediction{},
-		"This node's own answer. Give values by the names of the columns, or as feature0, feature1, ...")
+		"Predict one row with this node's own model. Pass features by name, or by position as feature0, feature1 and so on.")
 	s.Route("POST /predict", Public, s.predict).Doc(api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
-		"The same for features, or for many rows in instances.")
+		"Predict one row (features) or many (instances) with this node's own model.")
 	s.Route("GET /consensus", Public, s.consensus).Doc(api.Options{}, api.Consensus{},
-		"The joint answer of all members, with every vote.")
+		"Get the ensemble prediction for one row, with every member's vote.")
 	s.Route("POST /consensus", Public, s.consensus).Doc(api.Question{}, anyOf{api.Consensus{}, api.Batch{}},
-		"The same for features, or for many rows in instances. A picture is a file in a form. With the header Accept: text/event-stream it sends the votes as they come.")
+		"Get the ensemble prediction for one row (features) or many (instances). Send an image as a file in a form. "+
+			"With Accept: text/event-stream, the votes on one row are streamed.")
 	s.Route("POST /consensus/table", Public, s.consensusTable).Doc(api.Table{}, api.ScoredTable{},
-		"The joint answer for each row of a CSV file, as new columns of the same rows.")
+		"Predict each row of a CSV file, and return the rows with new columns.")
 	s.Route("GET /card", Public, s.card).Doc(nil, api.Card{},
-		"What one can ask here: columns, labels, accuracy.")
+		"Get the model card: features, target, classes and score.")
 	s.Route("GET /via/:id/predict", Public, s.predict).Doc(nil, api.Prediction{},
-		"The answer of one member, asked through this node.")
+		"Predict one row with a member's model, relayed by this node.")
 	s.Route("POST /via/:id/predict", Public, s.predict).Doc(api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
-		"The same with a body.")
+		"Predict one row (features) or many (instances) with a member's model, relayed by this node.")
 	s.Route("GET /healthz", AlwaysOpen, s.healthy).Doc(nil, api.Health{},
-		"The node runs.")
+		"Liveness check: the node is running.")
 	s.Route("GET /readyz", AlwaysOpen, s.ready).Doc(nil, api.Health{},
-		"The node has joined and can answer.")
+		"Readiness check: the node has joined its team, and can predict.")
 	s.Route("GET /gossip", AlwaysOpen, Wrap(s.Team.Cluster)) // the handshake checks the team's token
 
 	s.Route("GET /members", Owner, s.members).Doc(nil, api.Members{},
-		"Who is in the team.")
+		"List the members of the team.")
 	s.Route("GET /compare", Owner, s.compare).Doc(nil, api.Comparison{},
-		"The tables of all members side by side, and where they differ.")
+		"Compare the members' tables, and list likely mismatches.")
 	s.Route("POST /members/:name/remove", Owner, s.remove).Doc(nil, api.Removed{},
-		"Remove a member for good. The others get a new token.")
+		"Remove a member permanently. The others get a new token.")
 	s.Route("POST /leave", Owner, s.leave).Doc(nil, api.Members{},
-		"Leave the team for good. The others forget this node.")
+		"Leave the team permanently. The others forget this node.")
 	s.Route("GET /rounds", Owner, s.rounds).Doc(nil, []api.Round{},
-		"Recent questions of the whole team, without their features.")
+		"List the team's recent predictions, the newest first. Only this node's own requests have their features.")
 	s.Route("GET /weights", Owner, s.weights).Doc(nil, api.Weights{},
-		"The weight of each vote, and what the team is worth.")
+		"Get each member's weight, and how the ensemble compares with this node's own model.")
 	s.Route("GET /phone", Owner, s.phone).Doc(nil, api.Phone{},
-		"Where phones can ask this node, also as a QR code.")
+		"Get the URL of the web UI for phones, also as a QR code.")
 	s.Route("GET /privacy", Owner, s.sheet).Doc(nil, api.Sheet{},
-		"What leaves this node, and what has left.")
+		"Get the privacy report: what this node shares with whom, and what it has sent.")
 	s.Route("GET /doctor", Owner, s.doctor).Doc(nil, []api.Finding{},
-		"What does not work, and what to do.")
+		"Run diagnostic checks, with a fix for each failure.")
 	s.Route("GET /settings", Owner, s.setup).Doc(nil, api.Setup{},
-		"The settings of this node, or why they cannot be changed. This and the next routes work only on its own machine.")
+		"Get this node's settings, or why they cannot be changed. They are shown only on the node's own machine.")
 	s.Route("PATCH /settings", LocalOwner, s.changeSetup).Doc(api.Settings{}, api.Setup{},
-		"Start this node again with other settings. If it asks first, with status 409, send it again with ?confirm=true. It may ask twice.")
+		"Restart this node with other settings; only from its own machine. "+
+			"Status 409 asks for confirmation, at most twice: repeat the request with ?confirm=true.")
 	s.Route("GET /credentials", Owner, s.credentials).Doc(nil, api.Credentials{},
-		"The node's password, and its read-only token for /metrics.")
+		"Get the node's password, and its read-only token for /metrics.")
 	s.Route("POST /credentials/rotate", Owner, s.rotateCredentials).Doc(nil, api.Credentials{},
 		"Replace the password and the token derived from it. The node keeps its identity and its team.")
 	s.Route("GET /events", Owner, s.events)
-	s.Route("POST /events", Owner, s.events) // Cloudflare's quick tunnels buffer an event stream if it answers a GET
+	s.Route("POST /events", Owner, s.events) // Cloudflare's quick tunnels buffer an event stream in reply to a GET
 	s.Route("GET /metrics", Monitor, Wrap(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
 }

@@ -22,11 +22,11 @@ import (
 	"caucus/node/team"
 )
 
-// Server answers HTTP for one node.
+// Server serves HTTP for one node.
 type Server struct {
 	Version      string
 	Password     func() string // returns the password that identifies the owner
-	Origins      []string      // other web sites that may ask (CORS), such as https://ana.github.io, or * for all
+	Origins      []string      // other web sites that may send requests (CORS), such as https://ana.github.io, or * for all
 	Port         int           // port for direct requests; tunnelled ones arrive at another, so they never pass as local
 	Team         *team.Team
 	Recent       *consensus.Recent
@@ -50,12 +50,12 @@ type Server struct {
 	metrics      *metrics
 	guestStreams atomic.Int32  // number of open event streams of clients without the password
 	publicSlots  chan struct{} // semaphore for large requests from clients without the password
-	pictureSlots chan struct{} // semaphore for picture uploads from clients with the password
+	pictureSlots chan struct{} // semaphore for image uploads from clients with the password
 }
 
 // Hooks let add-ons take part in the core routes. An add-on appends its functions when it starts.
 type Hooks struct {
-	OnRound      []func()                              // called after each joint answer that somebody has asked for
+	OnRound      []func()                              // called after each ensemble prediction that somebody has requested
 	Feeds        []Feed                                // add events to /events
 	OnAwait      []func() (done func())                // called when Server.Await begins to wait; done is called when the wait ends
 	OnRemove     []func(nameOrID string) (found bool)  // called to forget a removed member
@@ -63,7 +63,7 @@ type Hooks struct {
 	WeightsReady []func(*team.View) bool               // GET /weights waits a moment for all of these to return true
 }
 
-// Handler returns the handler for all of the node's routes and its web page. Call it once, after the add-ons have started.
+// Handler returns the handler for all of the node's routes and its web UI. Call it once, after the add-ons have started.
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
 	s.publicSlots, s.pictureSlots = make(chan struct{}, maxLargeRequests), make(chan struct{}, maxLargeRequests)
@@ -82,10 +82,10 @@ func (s *Server) Handler() http.Handler {
 			page(c)
 			return
 		}
-		sendProblem(c, problem(http.StatusNotFound, fmt.Sprintf("there is no %.40q here: ask /predict or /consensus. The page /docs lists more", c.Request.URL.Path)))
+		sendProblem(c, problem(http.StatusNotFound, fmt.Sprintf("unknown path %.40q: use /predict or /consensus, or see /docs for all routes", c.Request.URL.Path)))
 	})
 	g.NoMethod(func(c *gin.Context) {
-		sendProblem(c, problem(http.StatusMethodNotAllowed, fmt.Sprintf("%.40q takes %s here", c.Request.URL.Path, c.Writer.Header().Get("Allow"))))
+		sendProblem(c, problem(http.StatusMethodNotAllowed, fmt.Sprintf("%.40q accepts only %s", c.Request.URL.Path, c.Writer.Header().Get("Allow"))))
 	})
 	return g
 }

@@ -84,13 +84,13 @@ func TestQuestionsOfOtherPrograms(t *testing.T) { simulation.Run(t, testQuestion
 
 func testQuestionsOfOtherPrograms(t *simulation.T) {
 	n := start(t, node.Config{Name: "ana"})
-	const form, noQuotes = "application/x-www-form-urlencoded", "Names and texts need double quotes"
+	const form, noQuotes = "application/x-www-form-urlencoded", "Keys and strings need double quotes"
 	for _, c := range []struct{ about, method, path, kind, body, want string }{
 		{"a row", "POST", "/predict", "", `{"Age":60,"method":"sea"}`, `"label":"yes"`},
 		{"R", "POST", "/predict", "", `{"Age":[60],"method":["sea"]}`, `"label":"yes"`},
 		{"R", "POST", "/predict", "", `{"features":{"Age":[60]}}`, `"label":"yes"`},
-		{"R's columns", "POST", "/predict", "", `{"features":{"Age":[60,20]}}`, `has 2 values, and a row has one`},
-		{"a form", "POST", "/predict", form, `Age=60&method=sea`, `is a column here, and also a setting`},
+		{"R's columns", "POST", "/predict", "", `{"features":{"Age":[60,20]}}`, `has 2 values, but a row has one`},
+		{"a form", "POST", "/predict", form, `Age=60&method=sea`, `is both a feature and an option`},
 		{"a form", "POST", "/predict", form, `Age=60`, `"label":"yes"`},
 		{"a form of a web page", "POST", "/predict", "multipart/form-data; boundary=x", "--x\r\nContent-Disposition: form-data; name=\"Age\"\r\n\r\n60\r\n--x--\r\n", `"label":"yes"`},
 		{"curl -d", "POST", "/predict", form, `{"features":[60,"sea"]}`, `"label":"yes"`},
@@ -103,9 +103,9 @@ func testQuestionsOfOtherPrograms(t *simulation.T) {
 		{"Windows", "POST", "/predict", "", `{features:{Age:60}}`, noQuotes},
 		{"Windows", "POST", "/predict", form, `'{features:{Age:60}}'`, noQuotes},
 		{"another program's names", "POST", "/predict", "", `{"table":[[60,"sea"]]}`, `a value is a number, a text or null, not [[60`},
-		{"a wrong type", "POST", "/consensus", "", `{"features":[60,"sea"],"quorum":"two"}`, `"detail":"quorum cannot have a value of this type: string"`},
+		{"a wrong type", "POST", "/consensus", "", `{"features":[60,"sea"],"quorum":"two"}`, `"detail":"quorum cannot be a JSON string"`},
 		{"values in the URL", "POST", "/consensus?Age=60", "", "", `"label":"yes"`},
-		{"a setting in the URL", "POST", "/consensus?quorum=2", "", `{"Age":60}`, `"error":"only 1 voted, and you asked for 2`},
+		{"a setting in the URL", "POST", "/consensus?quorum=2", "", `{"Age":60}`, `"error":"only 1 voted, but the quorum is 2`},
 		{"a setting in the URL", "POST", "/consensus?method=soft", "", `{"Age":60}`, `"method":"soft"`},
 		{"a column like a setting", "GET", "/consensus?Age=60&method=sea", "", "", `Send the values as JSON: {\"features\": {\"method\": ...}}`},
 		{"infinity", "GET", "/predict?Age=inf", "", "", `"abstain":"nobody knows the age"`},
@@ -130,7 +130,7 @@ func testOpenInference(t *simulation.T) {
 			t.Errorf("%s: %s", model, got)
 		}
 		_, got = ask(t, n, "POST", "/v2/models/"+model+"/infer", `{`+inputs+`,"outputs":[{"name":"predict"}]}`)
-		if !strings.HasSuffix(got, `"outputs":[{"name":"predict","shape":[2,1],"datatype":"BYTES","data":["yes",""]}]}`) {
+		if !strings.HasSuffix(got, `"outputs":[{"name":"predict","shape":[2,1],"datatype":"BYTES","data":["yes",""]}]}`+"\n") {
 			t.Errorf("%s, one output: %s", model, got)
 		}
 	}

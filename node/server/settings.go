@@ -11,9 +11,9 @@ import (
 	"caucus/node/api"
 )
 
-// Setup lets a node's owner read and change its settings on its web page.
+// Setup lets a node's owner read and change its settings in the web UI.
 type Setup struct {
-	Fixed  string // reason why the page cannot change the node; used if Change is nil
+	Fixed  string // reason why the web UI cannot change the node; used if Change is nil
 	Now    func() api.Setup
 	Change func(to api.Settings, confirmed bool) error // restarts the node, and returns when it runs again
 }
@@ -21,7 +21,7 @@ type Setup struct {
 // whyReadOnly returns why the request may not change this node's settings, or "" if it may.
 func (s *Server) whyReadOnly(r *http.Request) string {
 	if s.Setup.Change == nil {
-		return cmp.Or(s.Setup.Fixed, "A program has started this node, so its settings are in that program.")
+		return cmp.Or(s.Setup.Fixed, "Another program started this node, so change its settings there.")
 	}
 	if !s.IsLocal(r) {
 		return fmt.Sprintf("A node can be changed only on its own machine. There, open the link that its terminal shows: http://localhost:%d/...", s.Port)
@@ -42,7 +42,7 @@ func (s *Server) changeSetup(c *gin.Context) (any, error) {
 	body := json.NewDecoder(c.Request.Body)
 	body.DisallowUnknownFields()
 	if err := body.Decode(&to); err != nil {
-		return nil, fmt.Errorf(`these settings cannot be read: %w. Send JSON such as {"model": "tree"}. GET /settings has all that can be changed here`, err)
+		return nil, fmt.Errorf(`invalid settings: %w. Send JSON such as {"model": "tree"}; GET /settings lists the fields`, err)
 	}
 	if err := s.Setup.Change(to, c.Query("confirm") == "true"); err != nil {
 		return nil, err

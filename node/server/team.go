@@ -43,7 +43,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}
 	for _, m := range s.Team.Now().Members {
 		if m.IsMailed() && (m.ID == removed.ID || before.Member(m.ID) == nil) {
-			reply.Note = fmt.Sprintf("The file of %s still votes on your node, until you take it out.", m.Name)
+			reply.Note = fmt.Sprintf("The exported model file of %s still votes on your node, until you remove it.", m.Name)
 		}
 	}
 	return reply, nil
@@ -75,7 +75,7 @@ func (s *Server) rounds(*gin.Context) (any, error) {
 	return s.Recent.List(s.Team.Now(), consensus.MaxRounds), nil
 }
 
-// compare waits briefly for a running evaluation, which finds swapped labels. A student's node does not start one for that.
+// compare waits briefly for a running evaluation, which finds swapped classes. A student's node does not start one for that.
 func (s *Server) compare(c *gin.Context) (any, error) {
 	v := s.Team.Now()
 	if v.Role != api.Student {

@@ -37,7 +37,7 @@ async def main(iris: str, plans: str) -> None:
     np.testing.assert_array_equal(probabilities.argmax(axis=1), [0, 2])
 
     await expect_error("send the shape [rows, 4]", infer(iris, np.ones((4, 3))))
-    await expect_error("there is no model", infer(iris, flowers, model="other"))
+    await expect_error("unknown model", infer(iris, flowers, model="other"))
     await expect_error("binary_data=False", infer(iris, flowers, binary=True))
     await expect_error("larger than 1 MB", infer(iris, np.ones((70_000, 4))))
 

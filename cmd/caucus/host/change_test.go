@@ -151,7 +151,7 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 		`{"test":"../serve.yaml"}`:                                  "cannot be the name",
 		`{"upstream":"` + dead + `"}`:                               "unknown field",
 		`{"model-file":"ship.csv"}`:                                 "unknown field",
-		`{"tunnel":"ngrok"}`:                                        "cannot be read",
+		`{"tunnel":"ngrok"}`:                                        "invalid settings",
 	} {
 		if l.want(400, words, "PATCH /settings", body); state() != before {
 			t.Fatalf("after %s:\n%s\nbefore:\n%s", body, state(), before)

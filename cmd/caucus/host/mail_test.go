@@ -84,7 +84,7 @@ func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
 		if status != 200 || strings.Contains(public, `"cy"`) {
 			t.Errorf("without the password: %d %s", status, public)
 		}
-		ana.want(200, "The file of cy still votes", "POST /members/cy/remove", "{}")
+		ana.want(200, "model file of cy still votes", "POST /members/cy/remove", "{}")
 		ana.want(400, "cy votes from a model file", "POST /members/cy/remove", "{}")
 		ana.want(400, "with --with= for none", "POST /members/cy.caucus/remove", "{}")
 		ana.Stop()
