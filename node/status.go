@@ -14,6 +14,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/api/shell"
+	"caucus/node/team"
 )
 
 // Members returns the team, this node first.
@@ -34,6 +35,7 @@ func (n *Node) Members(context.Context) api.Members {
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
 		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(), Teacher: string(n.addOns.teacher),
 	}
+	reply.Absent = n.absentMembers(view)
 	if problem := n.public.problem(); problem != nil {
 		reply.TunnelProblem, reply.Advice = problem.Error(), advice.In(problem)
 	}
@@ -47,6 +49,17 @@ func (n *Node) Members(context.Context) api.Members {
 			"Every member then has that model, which can reveal exact ranges and rare categories of their table."
 	}
 	return reply
+}
+
+// absentMembers describes the known teammates that view.Members no longer lists.
+func (n *Node) absentMembers(view *team.View) []api.Member {
+	absent := team.View{Self: view.Self, Members: []*team.Member{view.Self}} // Recent.Members expects this node first
+	for _, m := range view.Away {
+		if view.Member(m.ID) == nil {
+			absent.Members = append(absent.Members, m)
+		}
+	}
+	return n.recent.Members(&absent)[1:]
 }
 
 // invitation returns the "caucus serve" flags to send to a new teammate: --join with the link, and usually either a

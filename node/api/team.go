@@ -35,6 +35,7 @@ type Members struct {
 	Differences []Difference `json:"differences,omitempty" description:"likely mismatches between the members' tables"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in join_problem and tunnel_problem, for clients that word it themselves."`
+	Absent []Member        `json:"absent,omitempty" description:"Teammates that members omits: they shut down, or have been offline for over ten minutes. Since 0.8.0."`
 }
 
 // Member is one node of the cluster.
