@@ -99,7 +99,7 @@ func TestWithoutABoardTheScoreboardIsSaved(t *testing.T) {
 	p.clean()
 }
 
-// pretendBoard shows a board with these entries, which get their ranks in this order.
+// pretendBoard shows a leaderboard with these entries, which get their ranks in this order.
 func (p *page) pretendBoard(entries []api.Entry) {
 	p.t.Helper()
 	for i := range entries {
@@ -163,7 +163,7 @@ func TestTheBoardMoves(t *testing.T) {
 		entries[1].Tries++
 		slices.Reverse(entries[:2])
 		p.pretendBoard(entries)
-		p.see("#ranking li:first-child", "13 tries")
+		p.see("#ranking li:first-child", "13 submissions")
 		if got := p.eval("seen.sort()"); got != want {
 			t.Errorf("with motion %s: %s, want %s", motion, got, want)
 		}

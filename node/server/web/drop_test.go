@@ -34,7 +34,7 @@ func (p *page) reloadAndHold(path string) {
 func TestWhatIsDroppedWhileThePageLoadsGoesToThePreview(t *testing.T) {
 	for _, c := range []struct{ late, path, preview string }{
 		{"/settings", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
-		{"/files", skies(t, "photos", 10, 0), "20 pictures"},
+		{"/files", skies(t, "photos", 10, 0), "20 images"},
 		{"/card?told", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
 	} {
 		p := newPerson(t)

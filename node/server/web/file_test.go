@@ -34,8 +34,9 @@ func TestAFileAsExcelSavesIt(t *testing.T) {
 func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
 	p := open(t, flowers(t)[0].PageLink())
 	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // the last row goes into a second request
-	p.see("#scored .headline", "5,001 clear, 1 to check")
-	p.see("#scored .warn", "Choose columns")
+	p.see("#scored .headline", "5,001 confident, 1 to check")
+	p.see("#scored .warn", "sepal_length, sepal_width")
+	p.seeNoFlag()
 	p.wait(onScreen("#scored .warn"))
 	p.wait(`/^5,002.* says .*between/.test(document.querySelector(".doubts tbody").textContent)`)
 	p.clean()

@@ -36,10 +36,16 @@ func (p *page) repeat(key, condition string) {
 	}
 }
 
-// press goes to an element with Tab, and presses keys there.
+// press goes to an element with Tab, and presses keys there. If the element is folded away, it first opens that part.
 func (p *page) press(element, keys string) {
 	p.t.Helper()
-	p.wait(fmt.Sprintf(`document.querySelector(%q)?.checkVisibility()`, element))
+	closed := fmt.Sprintf(`document.querySelector(%q).closest("details[id]:not([open])")`, element)
+	isVisible := fmt.Sprintf(`document.querySelector(%q).checkVisibility()`, element)
+	p.wait(isVisible + " || " + closed + ".checkVisibility()")
+	if part := p.eval(isVisible + ` ? "" : ` + closed + `?.id ?? ""`); part != "" {
+		p.press("#"+part+" > summary", kb.Enter)
+		p.wait(isVisible)
+	}
 	// After the last element, Firefox goes on to its toolbar. So what lies before the focus is reached with Shift+Tab.
 	isBefore := fmt.Sprintf(`!%s && Boolean(document.activeElement.compareDocumentPosition(document.querySelector(%q)) & Node.DOCUMENT_POSITION_PRECEDING)`, hasFocus(element), element)
 	for presses := 0; presses < 100 && p.eval(isBefore) == "true"; presses++ {

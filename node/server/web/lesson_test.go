@@ -29,17 +29,17 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	teacher.see("#preview-stays", "stays on this machine")
 	teacher.arrowTo("#preview-label", "Survived")
 	teacher.see("#preview-rows th.predicted", "Survived")
-	teacher.press(`[aria-label="Leave out Boat"]`, " ") // the column Boat leaks who survived
+	teacher.press(`[aria-label="Use Boat"]`, " ") // the column Boat leaks who survived
 	teacher.see("#preview-rows th.dropped", "Boat")
-	teacher.wait(hasFocus(`[aria-label="Leave out Boat"]:checked`))
-	teacher.wait(`document.querySelector('th.unused [aria-label="Leave out Name"]').checkVisibility()`)
+	teacher.wait(hasFocus(`[aria-label="Use Boat"]:not(:checked)`))
+	teacher.wait(`document.querySelector('th.unused [aria-label="Use Name"]:checked').checkVisibility()`)
 	teacher.look("table-3-first-rows")
 	teacher.press("#learn", kb.Enter)
 	teacher.seeAfterReload("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.see("#data-outcome code", "--drop Boat")
 	teacher.see("#model-about", "accuracy")
-	teacher.see("#data-now .notes", "Name")
+	teacher.see("#data-notes .notes", "Name")
 	teacher.look("table-4-learnt")
 
 	teacher.press("#team-hand-out input", " ")
@@ -55,7 +55,7 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 		student.wait(hasFocus("#data-outcome"))
 		student.see("#data-outcome", "has arrived")
 	}
-	ana.see("#model-place", "Place 1 of 3") // all have the same model
+	ana.see("#model-place", "Rank 1 of 3") // all have the same model
 	ana.look("table-6-joined")
 	teacher.openTab("#to-test")
 	teacher.wait(boardHas("ana", "auto"))
@@ -63,10 +63,10 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	ana.arrowTo("#kind", "tree")
 	ana.press("#param-max_depth", "1"+kb.Enter) // too simple for these passengers
 	ana.see("#model-outcome code", "--params max_depth=1")
-	ana.see("#model-place", "Place 3 of 3")
+	ana.see("#model-place", "Rank 3 of 3")
 	ana.look("table-7-other-model")
 	teacher.wait(boardHas("ana", "tree"))
-	teacher.see("#references", "3 models together")
+	teacher.see("#references", "Ensemble of 3")
 	teacher.look("table-8-board")
 
 	bo.openTab("#to-privacy")
@@ -83,11 +83,11 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	nextDay(t, teacher, ana, bo)
 	teacher.wait(`document.querySelector("#switch-hand-out input")?.checked`)
 	teacher.see("#data-now", "ship.csv")
-	ana.see("#node", "ana predicts Survived")
+	ana.seeAfterReload("ana predicts Survived")
 	ana.wait(`document.getElementById("param-max_depth")?.value === "1"`)
-	bo.see("#node", "bo predicts Survived")
+	bo.seeAfterReload("bo predicts Survived")
 	bo.wait(`document.querySelector("#switch-lend input")?.checked`)
-	ana.see("#model-place", "Place 3 of 3")
+	ana.see("#model-place", "Rank 3 of 3")
 }
 
 func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
@@ -111,7 +111,7 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 	for name, student := range map[string]*person{"ana": ana, "bo": bo} {
 		student.join("#team-join", name)
 		student.see("#team-outcome", "You are in the team")
-		student.see("#node", name)
+		student.see("#team-self", name)
 		student.see("#data-now", "stays on this machine")
 	}
 	ana.see("#model-place", "of 3")
@@ -121,15 +121,15 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 	ana.press("#param-n_neighbors", "3"+kb.Enter)
 	ana.see("#model-place", "knn")
 	teacher.wait(boardHas("ana", "knn"))
-	teacher.see("#references", "3 models together")
+	teacher.see("#references", "Ensemble of 3")
 	teacher.see("#references .always", "50%")
 	teacher.look("pictures-4-board")
 
 	nextDay(t, teacher, ana, bo)
 	teacher.see("#test-now", "exam")
-	ana.see("#node", "ana predicts label")
+	ana.seeAfterReload("ana predicts label")
 	ana.wait(`document.getElementById("param-n_neighbors")?.value === "3"`)
-	bo.see("#node", "bo predicts label")
+	bo.seeAfterReload("bo predicts label")
 	bo.see("#model-place", "of 3")
 }
 
@@ -152,7 +152,7 @@ func (p *person) join(button, name string) {
 	p.keys(kb.Enter)
 }
 
-// boardHas is JavaScript: the board shows a member with this model.
+// boardHas is JavaScript: the leaderboard shows a member with this model.
 func boardHas(name, model string) string {
 	return fmt.Sprintf(`[...document.querySelectorAll("#ranking li")].some(({innerText}) => innerText.includes(%q) && innerText.includes(%q))`, name, model)
 }

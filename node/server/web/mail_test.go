@@ -32,11 +32,13 @@ func TestALessonWithMailedFiles(t *testing.T) {
 
 	nextDay(t, p)
 	p.openTab("#to-setup")
-	p.press(`[aria-label="Take out north.caucus"]`, "\r")
+	p.press(`[aria-label="Remove north.caucus"]`, "\r")
 	p.see("#mail-outcome", "no longer votes")
 	p.openTab("#to-team")
 	p.see("#members", "from a file")
-	p.wait(`!/north|offline|Remove south/.test(document.getElementById("members").innerHTML)`)
+	p.wait(`!/north|offline/.test(document.getElementById("members").innerHTML)`)
+	p.press("#members tr:last-child .opener", "\r")
+	p.wait(`document.querySelector(".member-details") && !document.querySelector(".member-details button")`) // a file is no member to remove
 	p.look("members")
 
 	p.dropPath(export(t, write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "ship.caucus"))

@@ -25,18 +25,22 @@ func tableOf(t *testing.T, csv string) *dataset.Dataset {
 	return table
 }
 
-// flowers starts the team of the README: each member has seen one kind.
-func flowers(t *testing.T) []*node.Node {
+// flowers starts the team of the README: each member has seen one species. It takes no names, or three.
+func flowers(t *testing.T, names ...string) (nodes []*node.Node) {
 	t.Helper()
-	var tables []*dataset.Dataset
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	for i := range 3 {
 		csv, err := os.ReadFile(fmt.Sprintf("../../../ml/dataset/data/flowers/laptop-%d.csv", i+1))
 		if err != nil {
 			t.Fatal(err)
 		}
-		tables = append(tables, tableOf(t, string(csv)))
+		c := member(t, tableOf(t, string(csv)), i)
+		if names != nil {
+			c.Name = names[i]
+		}
+		nodes = append(nodes, startNode(t, c, nodes))
 	}
-	return startNodes(t, tables[0], 1, tables[1:]...)
+	return nodes
 }
 
 // texts is JavaScript for the sorted texts of some elements.

@@ -33,7 +33,7 @@ func TestATeacherBeginsANewContestAndSavesTheOldMarks(t *testing.T) {
 	teacher.see("#preview-stays", "You hand out this table")
 	teacher.look("hand-out-another-file")
 	teacher.press("#learn", kb.Enter)
-	teacher.see("#data-now", "gets 211 rows")
+	teacher.see("#data-notes", "gets 211 rows")
 	for _, state := range []string{"off", "on"} {
 		teacher.press("#team-hand-out input", " ")
 		teacher.see("#team-hand-out-outcome", "is switched "+state)
@@ -43,11 +43,11 @@ func TestATeacherBeginsANewContestAndSavesTheOldMarks(t *testing.T) {
 	teacher.see("#confirm", "Members may have seen 90 of these")
 	teacher.look("new-contest")
 	teacher.press("#confirm .primary", kb.Enter)
-	teacher.see("#test-outcome", "A new contest has begun")
+	teacher.see("#test-outcome", "A new competition has started")
 
 	teacher.click("#to-test")
 	teacher.see("#unranked", "may have learnt the test")
-	teacher.see("#marks-list", "Test 2 · more.csv · runs now")
+	teacher.see("#marks-list", "Test 2 · more.csv · running")
 	teacher.look("marks")
 	if marks := teacher.download("#marks-1-csv", "marks-1.csv"); !strings.Contains(marks, "the teacher's model may have learnt") {
 		t.Errorf("the marks are %q", marks)

@@ -36,14 +36,14 @@ func TestANumber(t *testing.T) {
 	nodes := startNodes(t, houses(t), 3)
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
-	p.see("#facts", "on average. Answering the median for every row would be off by")
-	p.see("#members", "on average")
-	p.see("#facts", "It relies most on area and year.")
+	p.see("#facts", ". Baseline (always the median): ")
+	p.see("#members thead", "MAE")
+	p.see("#facts", "Top features: area and year.")
 	p.enter("#value-0", "100")
 	p.enter("#value-1", "1960")
 	p.click("#ask")
 	p.wait(`/^price: 1[345]\d,000$/.test(document.getElementById("decided")?.textContent)`)
-	p.see("#answer", "In 9 of 10 such cases it is between 1")
+	p.see("#answer", "90% prediction interval: 1")
 	p.see("#answer .banner", "close together")
 	p.wait(`document.querySelector(".big .shade-0")`)
 	p.wait(`[...document.querySelectorAll(".big .name")].every((name) => { // it does not cover the axis
@@ -61,7 +61,7 @@ func TestANumber(t *testing.T) {
 	p.drop("area,year\n100,1960\n60,2000\n")
 	p.see("#scored .headline", "2 rows: ")
 	p.choose("#test", "area,year,price\n"+strings.Repeat("101,1961,140000\n61,2001,110000\n", 10))
-	p.see("#tested tbody", "Together")
+	p.see("#tested tbody", "ensemble")
 	p.clean()
 }
 

@@ -44,8 +44,8 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p.see("#map-area", "Adams")
 	p.holds(`!document.getElementById("map-area").textContent.includes("Quill")`)
 	p.click("#to-privacy")
-	p.see("#privacy-tab > :first-child", "Do rows leave?")
-	p.holds(`!/Delete all|Take back|caucus serve/.test(document.body.innerText)`)
+	p.see("#in-short", "Do rows leave?")
+	p.holds(`!/Delete all|Undo last|caucus serve/.test(document.body.innerText)`)
 	p.click("#to-ask")
 	p.click("#truth button")
 	p.see("#truth", "Members can read these rows")
@@ -87,6 +87,6 @@ func TestKeepingRowsHereOnThePage(t *testing.T) {
 func TestAGuestAtANodeForMembersOnly(t *testing.T) {
 	n := labs(t, privacy.Switches{MembersOnly: true})
 	p := open(t, n.URL())
-	p.see("#login[open]", "answers nobody without its password")
+	p.see("#login[open]", "serves nobody without its password")
 	open(t, n.PageLink()).ready()
 }

@@ -121,10 +121,10 @@ func nextDay(t *testing.T, people ...*person) {
 	}
 }
 
-// seeAfterReload waits until the top of the page says what the node now predicts. For that, it is loaded again.
+// seeAfterReload waits for a part of "NAME predicts TARGET", which the title and the header say after the page has loaded again.
 func (p *person) seeAfterReload(text string) {
 	p.t.Helper()
-	condition := fmt.Sprintf(`document.getElementById("node")?.textContent.includes(%q)`, text)
+	condition := fmt.Sprintf(`(document.title.split(" – ")[0] + " " + document.getElementById("task")?.textContent).includes(%q)`, text)
 	for end := time.Now().Add(patience); time.Now().Before(end); { // each try fails while the page loads
 		if p.poll(condition) == nil {
 			return

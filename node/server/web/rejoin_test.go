@@ -26,7 +26,12 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 	ana.join("#welcome-join", "ana")
 	ana.seeAfterReload("ana predicts Survived")
 
-	const members, buttons = `document.querySelectorAll("#members .state.is-on").length`, `document.querySelectorAll("#members button").length`
+	const members, buttons = `document.querySelectorAll("#members .state.is-on").length`, `document.querySelectorAll("#members .remove").length`
+	for _, p := range []*person{teacher, ana} {
+		p.wait(members + ` === 2`)
+		p.eval(`document.querySelector("#members tbody tr:last-child").click()`)
+		p.see(".member-details", "URL")
+	}
 	teacher.wait(members + ` === 2 && ` + buttons + ` === 1`)
 	ana.wait(members + ` === 2 && ` + buttons + ` === 0`)
 
@@ -38,7 +43,7 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 	})()`)
 	teacher.click("#to-team")
 	teacher.wait(`!document.getElementById("link-outdated").hidden`)
-	teacher.holds(`!document.body.innerText.includes("Nothing looks wrong")`)
+	teacher.holds(`!document.body.innerText.includes("No problems found")`)
 	teacher.look("removed-teacher")
 
 	ana.wait(members + ` === 1`)

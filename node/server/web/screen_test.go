@@ -44,8 +44,13 @@ func TestThePageIsShort(t *testing.T) {
 		}
 	}
 	p.wait(`document.getElementById("form").offsetTop < document.getElementById("answer").offsetTop`)
-	p.click("#ask") // a phone goes down to the answer
-	p.wait(onScreen("#decided"))
+	p.wait(`new Set([...document.querySelectorAll("#tabs button")].map((tab) => tab.offsetTop)).size === 1`)
+	p.wait(`(({scrollWidth, clientWidth}) => scrollWidth <= clientWidth)(document.getElementById("tabs"))`)
+	p.click("#ask")
+	p.wait(onScreen("#tabs") + " && " + onScreen("#answer .likely")) // both fit on a phone
+	p.resize(390, 500)
+	p.click("#ask") // a small one goes down to the prediction
+	p.wait(onScreen("#answer .likely"))
 	for _, url := range p.requests() {
 		if !strings.HasPrefix(url, n.URL()) {
 			t.Errorf("the page loads %s", url)

@@ -12,7 +12,7 @@ import (
 func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 	teacher, ana := newPerson(t), newPerson(t)
 	teacher.ready()
-	teacher.see("#welcome", "combines the models of several people")
+	teacher.see("#welcome", "into one ensemble prediction")
 	teacher.look("projector-1-welcome")
 	teacher.press("#welcome-data", kb.Enter)
 	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
@@ -31,8 +31,8 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 	ana.seeAfterReload("ana predicts Fare")
 
 	teacher.openTab("#to-test")
-	teacher.see("#references", "2 models together")
-	teacher.see("#references", "Always “27.04”")
+	teacher.see("#references", "Ensemble of 2")
+	teacher.see("#references", "Baseline (always 27.04)")
 	teacher.press("#board-name-field", "Ms Rivera?"+kb.Enter)
 	teacher.see("#board-name-outcome", "cannot be the name")
 	teacher.look("projector-3-unnamed")
@@ -42,7 +42,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 	teacher.openTab("#to-setup")
 	teacher.press("#team-name-field", "Dr Rivera"+kb.Enter)
 	teacher.see("#team-name-outcome", "see you as Dr Rivera")
-	ana.see("#my-data .headline", "The table of Dr Rivera")
+	ana.see("#my-data .headline", "Table from Dr Rivera")
 	ana.openTab("#to-test")
 	ana.see("#board-title", "Dr Rivera’s hidden test")
 

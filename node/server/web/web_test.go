@@ -29,7 +29,7 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 	p.click("#ask")
 	p.see("#decided", "setosa")
 	p.wait(`document.querySelectorAll(".votes tbody tr").length === 3`)
-	p.see("#answer .banner", "The answer is clear")
+	p.see("#answer .banner", "Confident prediction")
 
 	p.click("#truth button")
 	p.wait(`document.querySelector('#truth [aria-pressed="true"]')?.textContent === "setosa"`)
@@ -43,7 +43,8 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 
 	p.eval(`window.confirm = () => true`)
 	p.click("#to-team")
-	p.eval(`document.querySelector("#members button").click()`) // find and click in one step: a member update replaces the button
+	p.eval(`document.querySelector("#members tbody tr:last-child").click()`) // find and click in one step: a member update replaces the row
+	p.eval(`document.querySelector(".member-details button").click()`)
 	p.see("#removed", "is removed")
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.clean()
@@ -72,7 +73,7 @@ func TestAskingWithoutThePassword(t *testing.T) {
 	}
 	p.click("#clear")
 	p.click("#ask")
-	p.see("#decided", "No answer")
+	p.see("#decided", "No prediction")
 	p.see("#answer .summary", "This node abstains: no known value was given.")
 	p.wait(`!document.querySelector(".likely")`)
 	p.clean()
@@ -88,7 +89,7 @@ func TestThoseWhoAbstainDoNotAgree(t *testing.T) {
 	p.enter("#value-3", "0.2") // petal_width, which the third model does not know
 	p.click("#ask")
 	p.see("#decided", "setosa")
-	p.see("#answer .banner", "Not everybody voted")
+	p.see("#answer .banner", "Not all members voted")
 }
 
 func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
@@ -103,8 +104,8 @@ func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
 	p.click("#ask")
 	p.see("#answer .asked", "length\u00a015") // the answer before it had the same summary
 	p.see("#answer .summary", "1 of 3 says long")
-	p.see("#answer .banner", "The answer is clear.") // the two others do not matter
-	p.see("#answer .votes", "knows such rows")
+	p.see("#answer .banner", "Confident prediction.") // the two others do not matter
+	p.see("#answer .votes", "has similar rows")
 
 	// The map has the values of all.
 	p.wait(`[...document.querySelectorAll("#map-area .tick")].some((tick) => tick.textContent === "100")`)
@@ -147,10 +148,10 @@ func TestWhoKnowsSuchRowsIsMissing(t *testing.T) {
 	if err := nodes[1].Close(); err != nil {
 		t.Fatal(err)
 	}
-	p.wait(`document.querySelectorAll("#members tbody tr").length === 1`)
+	p.see("#members-online", "1 of 2 online")
 	p.enter("#value-0", "115")
 	p.click("#ask")
-	p.see("#answer .banner", "The member that knows such rows is missing")
+	p.see("#answer .banner", "The member that was trained on similar rows is missing")
 }
 
 // lengths is a table of 40 rows. Those of usual length are long.
@@ -186,7 +187,7 @@ func TestAVoteThatIsNotNeededIsNoFault(t *testing.T) {
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 4`)
 	p.click("#ask")
 	p.see("#answer .votes", "not needed")
-	p.see("#answer .banner", "The answer is clear")
+	p.see("#answer .banner", "Confident prediction")
 }
 
 func TestAWholeFileIsAnswered(t *testing.T) {
@@ -218,7 +219,7 @@ func TestHowGoodTheMembersAre(t *testing.T) {
 	p.enter("#column", "kind")
 	p.choose("#test", "petal_length,petal_width,kind\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
 	p.see("#tested .headline", ".")
-	p.see("#tested .scores", "Together67")
+	p.see("#tested .scores", "ensemble67")
 	p.wait(`document.querySelector(".matrix tbody tr:last-child").textContent === "virginica0200"`)
 	p.clean()
 }
@@ -247,13 +248,19 @@ func startNodes(t *testing.T, table *dataset.Dataset, count int, others ...*data
 	t.Helper()
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	for i, table := range append(slices.Repeat([]*dataset.Dataset{table}, count), others...) {
-		model, err := train.New(t.Context(), table, train.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		nodes = append(nodes, startNode(t, node.Config{Model: model, Groups: groups.Of(table, 0, model.Card())}, nodes))
+		nodes = append(nodes, startNode(t, member(t, table, i), nodes))
 	}
 	return nodes
+}
+
+// member returns the settings of a team's i-th node. Each has another model.
+func member(t *testing.T, table *dataset.Dataset, i int) node.Config {
+	t.Helper()
+	model, err := train.New(t.Context(), table, train.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return node.Config{Model: model, Groups: groups.Of(table, 0, model.Card())}
 }
 
 // startNode starts a node that joins the last of some others.

@@ -60,7 +60,7 @@ func TestWhoseRowItIs(t *testing.T) {
 	p.see("#scored .headline", "2 rows")
 	p.wait(`!document.getElementById("scored").textContent.includes("something else")`)
 	p.choose("#test", "area,price\n"+strings.Repeat("100,102000\n120,123000\n", 10))
-	p.see("#tested tbody", "Together, for anyone")
+	p.see("#tested tbody", "ensemble (for anyone)")
 	p.clean()
 }
 
@@ -83,7 +83,7 @@ func TestAnAnswerThatIsNotSureHasNoTick(t *testing.T) {
 	p := open(t, nodes[0].PageLink())
 	p.click("#ask")
 	p.see("#answer .summary", "All 3 say well")
-	p.see("#answer .banner.warn", "Not clear: it is only 53")
+	p.see("#answer .banner.warn", "Low confidence: it is only 53")
 	p.wait(`document.querySelectorAll("#answer .banner p").length === 1 && !document.querySelector(".banner.good")`)
 	p.wait(`document.getElementById("for").parentElement.hidden`)
 	p.clean()

@@ -1,8 +1,9 @@
-// The joint answer: each vote as it comes, then the label and how far to trust it.
+// The ensemble prediction: each vote as it comes, then the label and how far to trust it.
 import { call, hasPassword, stream } from "./api.js";
-import { picker } from "./cluster.js";
+import { picker, truthName } from "./cluster.js";
 import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, share, table, tag, task, warnings, whole } from "./dom.js";
 import { columns, question } from "./form.js";
+import { showTeam } from "./header.js";
 import { grouped, isNumber, numberLine } from "./number.js";
 import { askAgain, asSent } from "./photo.js";
 import { offerPicture } from "./picture.js";
@@ -40,7 +41,7 @@ export async function ask(row, unlisted) {
     byId("votes")?.replaceWith(voteTable([...votes.values()]));
   };
   const timer = setTimeout(showVotes, moment);
-  if (!byId("votes")) fill("answer", el("div", { class: "result muted" }, "Asking\u2026"), voteTable([]));
+  if (!byId("votes")) fill("answer", el("div", { class: "result muted" }, "Predicting\u2026"), voteTable([]));
   byId("answer").ariaBusy = byId("truth").inert = true;
   try {
     for await (const [name, data] of stream("/consensus", asSent(body))) {
@@ -54,7 +55,7 @@ export async function ask(row, unlisted) {
       votes.set(data.node, { ...data, weight: votes.get(data.node)?.weight }); // it keeps its place
       if (slow) showVotes();
     }
-    throw new Error("The node stopped before it had an answer. Ask again.");
+    throw new Error("The node stopped before it had a prediction. Try again.");
   } catch (problem) {
     if (mine === last && problem.status === 400 && await askAgain()) return;
     if (mine === last) fail(sentence(problem.message));
@@ -65,8 +66,8 @@ export async function ask(row, unlisted) {
 }
 
 function fail(why) {
-  fill("answer", banner([["bad", "There is no answer.", why]]));
-  fill("said", `There is no answer. ${why}`);
+  fill("answer", banner([["bad", "No prediction.", why]]));
+  fill("said", `No prediction. ${why}`);
   fill("truth");
   byId("why").hidden = true;
   offerPicture(false);
@@ -74,7 +75,10 @@ function fail(why) {
 
 function show(answer, row) {
   voters = answer.votes;
-  if (!hasPassword()) document.body.classList.toggle("alone", answer.invited === 1); // guests get no news of the members
+  if (!hasPassword()) { // guests get no news of the members
+    document.body.classList.toggle("alone", answer.invited === 1);
+    showTeam({ size: answer.invited });
+  }
   addLabels(Object.keys(answer.shares));
   keepNames(voters);
   const [first, ...others] = judge(answer), judgement = first && banner([first]);
@@ -83,7 +87,7 @@ function show(answer, row) {
       asked(row),
       el("p", { class: "decided", id: "decided" }, answer.label
         ? [task.target && el("span", { class: "muted" }, `${task.target}: `), el("span", { class: colour(answer.label) }, prose(said(answer, answer.label)))]
-        : "No answer"),
+        : "No prediction"),
       answer.label && (isNumber(answer) ? numberLine(answer) : shares(answer)),
       (answer.invited > 1 || !answer.label) && el("p", { class: "summary" }, prose(sentence(answer.summary)))),
     voteTable(voters, true),
@@ -92,10 +96,10 @@ function show(answer, row) {
     banner(others),
     silences(voters),
     answer.counted > 1 && el("p", { class: "muted small" }, prose(sentence(answer.reason)),
-      answer.own_part >= 0.1 && ` Your own model alone decides ${percent(answer.own_part)} of this answer.`,
-      isNumber(answer) && answer.counted > 2 && " Only the middle votes count, so that one wild number does no harm."));
+      answer.own_part >= 0.1 && ` Self weight: your own model alone decides ${percent(answer.own_part)} of this prediction.`,
+      isNumber(answer) && answer.counted > 2 && " Extreme votes are trimmed, so that an outlier does no harm."));
   fill("said", [`${byId("decided").textContent}.`, sentence(answer.summary), judgement?.lastChild.textContent].join(" "));
-  fill("truth", hasPassword() && answer.counted > 0 && [el("span", { class: "muted" }, "Know the right answer?"), picker(answer.round)]);
+  fill("truth", hasPassword() && answer.counted > 0 && [el("span", { class: "muted" }, `${truthName()}:`), picker(answer.round)]);
   offerPicture(true);
 }
 
@@ -103,11 +107,11 @@ const said = (answer, label) => (isNumber(answer) ? grouped(label) : label);
 
 /** asked begins the sentence that the answer ends. */
 function asked(row) {
-  if (columns[0].picture) return el("img", { class: "photo", src: row[0], alt: "The picture that was asked" });
+  if (columns[0].picture) return el("img", { class: "photo", src: row[0], alt: "The input image" });
   const values = row.flatMap((value, i) => (value === null ? [] : [[columns[i].name, String(value)]]));
   const first = (n, where) => el("p", { class: `asked muted ${where}` }, "For ",
     values.slice(0, n).map(([name, value], i) => [i > 0 && ", ", `${name}\u00a0`, el("b", null, value)]),
-    values.length > n && ` and ${values.length - n} more`, ", the answer is");
+    values.length > n && ` and ${values.length - n} more`, ":");
   return values.length > 0 && [first(shownValues, "on-page"), first(mostValues, "on-poster")];
 }
 
@@ -122,29 +126,29 @@ function shares(answer) {
 /** judge says how far to trust an answer, the most important thing first. The node decides what is clear. */
 function judge(answer) {
   const { status, clear, doubt, close, notes } = answer, all = warnings(notes);
-  if (answer.expert) return [["warn", "The member that knows such rows is missing.", `Ask again when ${answer.expert} is back.`], ...all];
+  if (answer.expert) return [["warn", "The member that was trained on similar rows is missing.", `Try again when ${answer.expert} is back.`], ...all];
   if (status === "unsure") return all;
-  if (status === "minority") return [["bad", "Not clear:", `${doubt}.`], ...all];
+  if (status === "minority") return [["bad", "Low confidence:", `${doubt}.`], ...all];
   if (answer.votes.some((vote) => vote.outcome !== "ok" && vote.needed !== false)) {
-    return [["warn", "Not everybody voted.", clear ? "" : `It is not clear: ${doubt}.`], ...all];
+    return [["warn", "Not all members voted.", clear ? "" : `Low confidence: ${doubt}.`], ...all];
   }
-  if (isNumber(answer) && answer.anyone && !clear) return [["warn", "Not clear:", `${doubt}.`], ...all];
-  if (!clear) return [...all, ["warn", "Not clear:", `${doubt}.`]];
+  if (isNumber(answer) && answer.anyone && !clear) return [["warn", "Low confidence:", `${doubt}.`], ...all];
+  if (!clear) return [...all, ["warn", "Low confidence:", `${doubt}.`]];
   if (status === "single") return all;
-  return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "The answer is clear.", close ? "The votes are close together." : ""]];
+  return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "Confident prediction.", close ? "The votes are close together." : ""]];
 }
 
-/** explain says which values decide, as soon as "Why this answer?" is open. */
+/** explain says which values decide, as soon as "Why this prediction?" is open. */
 function explain(answer, body) {
   const mine = last;
   byId("why").hidden = false;
   fill("reasons");
   byId("why").ontoggle = async () => {
     if (!answer.label || !byId("why").open || byId("reasons").textContent) return;
-    fill("reasons", el("p", { class: "muted" }, "Asking\u2026"));
+    fill("reasons", el("p", { class: "muted" }, "Predicting\u2026"));
     try {
       const { because, why = [] } = answer.why ? answer : await call("/consensus", asSent({ ...body, why: true }));
-      if (mine === last) fill("reasons", el("p", null, because ?? "With other values, nobody votes."), reasonTable(answer, why));
+      if (mine === last) fill("reasons", el("p", null, because ?? "With other values, no member votes."), reasonTable(answer, why));
     } catch (problem) {
       if (mine === last) fill("reasons", el("p", { class: "bad-text", role: "alert" }, sentence(problem.message)));
     }
@@ -152,7 +156,7 @@ function explain(answer, body) {
   byId("why").ontoggle();
 }
 
-const reasonTable = (answer, why) => why.length > 0 && table("Why this answer", ["Value", "If it were different", "Matters"],
+const reasonTable = (answer, why) => why.length > 0 && table("Why this prediction", ["Feature", "If it were different", "Importance"],
   why.slice(0, shownReasons).map((reason) => [
     [whole(`${reason.column} `), el("small", { class: "muted" }, String(reason.value))],
     reason.prediction === undefined ? tag(reason.label) : grouped(reason.label),

@@ -2,15 +2,17 @@
 import { ask as askAll } from "./answer.js";
 import { call, forgetPassword, hasPassword, listen, untilVisible } from "./api.js";
 import { followAsGuest, setBoard } from "./board.js";
-import { showMembers, showRounds, showWeights } from "./cluster.js";
+import { showRounds, showWeights } from "./cluster.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
 import { watchDrops } from "./drop.js";
 import { aboutModel } from "./facts.js";
 import { makeFileBox } from "./file.js";
 import { columns, know, makeForm, offerChoice, row } from "./form.js";
+import { showTeam } from "./header.js";
 import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
+import { canVote, showMembers, showMemberWeights } from "./members.js";
 import { disableUnfitKinds } from "./model.js";
 import { tellOfTable } from "./newtable.js";
 import { askAbout, makePhotoBox } from "./photo.js";
@@ -32,6 +34,7 @@ const show = {
     document.body.classList.toggle("alone", news.members.length === 1);
     showInvitation(news);
     showMembers(news);
+    showTeam({ size: news.members.filter(canVote).length });
     offerRejoining(Boolean(news.link_outdated));
     showTunnel(news.tunnel_problem);
     tellOfTable(news.new_table);
@@ -44,6 +47,7 @@ const show = {
   board: setBoard,
   rounds: showRounds,
   async weights(news) {
+    showMemberWeights(news.members ?? []);
     if (news.worth?.state !== "measuring") showOwnScoreboard();
     await showWeights(news);
     if (news.worth?.state !== "measuring") offerChoice(Boolean(news.worth?.choice));
@@ -58,7 +62,7 @@ const show = {
 function showNode(card) {
   ownName = card.name;
   document.title = `${card.name} \u2013 Caucus`;
-  byId("node").textContent = `${card.name}${card.target ? ` predicts ${card.target}` : ""}`;
+  showTeam({ target: card.target ?? "" });
   knowTask(card);
   disableUnfitKinds();
   byId("facts").textContent = aboutModel(card);

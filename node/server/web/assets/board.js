@@ -1,8 +1,8 @@
-// The board: how good each member is on a test that one of them keeps.
+// The leaderboard: how good each member is on a test that one of them keeps.
 import { call, listen, untilVisible } from "./api.js";
 
 /**
- * An Entry is one member on a board, as in node/api/board.go.
+ * An Entry is one member on a leaderboard, as in node/api/board.go.
  * @typedef {object} Entry
  * @property {string} node its id
  * @property {string} name
@@ -31,7 +31,7 @@ const watchers = [];
 let current; // undefined until the first reply
 
 /**
- * watchBoard calls back with the board as soon as it is known, and whenever it changes. It gives null if there is none.
+ * watchBoard calls back with the leaderboard as soon as it is known, and whenever it changes. It gives null if there is none.
  * @param {Watcher} callback
  */
 export function watchBoard(callback) {
@@ -40,7 +40,7 @@ export function watchBoard(callback) {
 }
 
 /**
- * setBoard takes a board that the node has sent.
+ * setBoard takes a leaderboard that the node has sent.
  * @param {Board | null} board
  */
 export function setBoard(board) {
@@ -49,7 +49,7 @@ export function setBoard(board) {
   for (const watcher of watchers) watcher(board);
 }
 
-/** followAsGuest keeps the board up to date on a page without the password. The last one stays while the node is away. */
+/** followAsGuest keeps the leaderboard up to date on a page without the password. The last one stays while the node is away. */
 export async function followAsGuest() {
   for (let pause = firstPause; ; pause = Math.min(2 * pause, longestPause)) {
     await untilVisible();

@@ -1,6 +1,6 @@
 // The table that was handed out to this node: its first rows, and the columns that the model uses.
 import { call } from "./api.js";
-import { byId, count, el, fill, keepNames, rowCount, whole } from "./dom.js";
+import { byId, el, fill, keepNames, rowCount, whole } from "./dom.js";
 import { showProblem } from "./outcome.js";
 import { watchSetup } from "./settings.js";
 
@@ -21,7 +21,7 @@ export function rowsPart() {
 
 /** columnsPart makes the ticks for the form of the model. */
 export const columnsPart = () => el("fieldset", { id: "columns", hidden: true, oninput: markColumns },
-  el("legend", null, el("strong", null, "Choose columns"), " ", el("span", { id: "columns-count", class: "muted small" })),
+  el("legend", null, el("strong", null, "Features"), " ", el("span", { id: "columns-count", class: "muted small" })),
   el("div", { id: "column-ticks", class: "actions" }));
 
 const ticks = () => Array.from(byId("column-ticks").querySelectorAll("input"));
@@ -49,9 +49,9 @@ async function load({ taken, settings: { ignore = [], model, params } }) {
  * @param {TakenTable} taken
  * @param {string[]} ignored
  */
-function draw({ columns, label, usable, rows, count: total }, ignored) {
+function draw({ columns, usable, rows, count: total }, ignored) {
   keepNames(columns.map((name) => ({ name })));
-  fill("taken-count", `${rows.length < total ? `The first ${count(rows.length)} of` : "All"} ${rowCount(total)}. Your model predicts ${label}, and does not use the grey columns.`);
+  fill("taken-count", rows.length < total && `First ${rowCount(rows.length)}. `, "Grey columns are unused.");
   fill("taken-rows", el("table", null,
     el("thead", null, el("tr", null, columns.map((name) => el("th", { scope: "col" }, whole(name))))),
     el("tbody", null, rows.map((row) => el("tr", null, row.map((cell) => el("td", null, whole(cell))))))));
@@ -73,7 +73,7 @@ function markColumns() {
   if (!table) return;
   const { columns, label, usable } = table;
   const used = new Set(ticks().filter(({ checked }) => checked).map(({ value }) => value));
-  fill("columns-count", `${used.size} of ${usable.length} are ticked for your model`);
+  fill("columns-count", `${used.size} of ${usable.length} used`);
   fill("columns-all", used.size === usable.length ? "Tick none" : "Tick all");
   for (const { cells } of byId("taken-rows").querySelectorAll("tr")) {
     for (const cell of cells) {

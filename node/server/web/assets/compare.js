@@ -1,8 +1,9 @@
 // The tables of all members side by side. Ranges are bars on one line.
 import { call } from "./api.js";
-import { banner, byId, el, fill, line, sentence, svg, warnings } from "./dom.js";
+import { banner, byId, el, fill, groupBy, line, sentence, svg, warnings } from "./dom.js";
 
 const most = 15; // findings, and columns of a wide table
+const mostShown = 2; // findings; the others are folded with the columns
 let shown = "", all = false;
 
 /** showComparison asks for the comparison, if its tab is open. */
@@ -14,7 +15,8 @@ export async function showComparison() {
     shown = now;
   } catch (problem) {
     shown = "";
-    fill("compared", el("p", { class: "bad-text", role: "alert" }, sentence(problem.message)));
+    fill("compared");
+    fill("findings", el("p", { class: "bad-text", role: "alert" }, sentence(problem.message)));
   }
 }
 
@@ -25,11 +27,23 @@ function show({ differences, columns }) {
     all = true;
     showComparison();
   };
+  const notes = warnings(found.map((difference) => difference.text)), more = differences.length - mostShown;
+  fill("findings", banner(notes.slice(0, mostShown)) ?? el("p", { class: "all-clear" }, "No problems found."),
+    more > 0 && el("p", { class: "muted small" }, `${more} more below.`));
   fill("compared",
-    banner(warnings(found.map((difference) => difference.text))) ?? el("p", { class: "all-clear" }, "Nothing looks wrong."),
+    banner(notes.slice(mostShown)),
     el("dl", null, chosen.map(showColumn)),
     chosen.length + found.length < columns.length + differences.length &&
       el("button", { type: "button", class: "chip", onclick: showAll }, "Show all"));
+}
+
+/**
+ * merged gives members with equal values one line.
+ * @param {{who: string, text: string, range?: number[]}[]} values
+ */
+function merged(values) {
+  return [...groupBy(values, ({ text, range }) => JSON.stringify([text, range])).values()].map((same) =>
+    ({ ...same[0], who: same.length > 1 && same.length === values.length ? "all members" : same.map(({ who }) => who).join(", ") }));
 }
 
 function showColumn({ name, values }) {
@@ -37,7 +51,7 @@ function showColumn({ name, values }) {
   const place = (x) => 0.01 + (0.98 * (x - low)) / (high - low);
   return el("div", null,
     el("dt", null, name),
-    values.map(({ who, text, range }) => el("dd", null,
+    merged(values).map(({ who, text, range }) => el("dd", null,
       el("span", { class: "muted" }, who),
       el("span", { class: range ? false : "words" }, text),
       range && rangeBar(...range.map(place)))));

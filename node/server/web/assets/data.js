@@ -1,27 +1,32 @@
-// The data of the node: what it learns from, and the way to other data.
+// Step 1, the data: what the model is trained on, and the way to other data.
 import { rowsPart } from "./columns.js";
-import { byId, el, fill } from "./dom.js";
+import { byId, el, fill, rowCount } from "./dom.js";
 import { noteList, outcome } from "./outcome.js";
 import { openPreview, whereItStays } from "./preview.js";
 import { saveOnClick } from "./report.js";
-import { change, watchSetup } from "./settings.js";
+import { change, watchCard, watchSetup } from "./settings.js";
+import { fold, step } from "./steps.js";
 import { showTab } from "./tabs.js";
 import { chooser, upload } from "./upload.js";
+import { uploadsPart } from "./uploads.js";
 
 /** @type {import("./settings.js").Settings} */
 let settings = {};
 
 export function dataPart() {
   watchSetup(show);
-  return el("section", { id: "my-data", class: "stack" },
-    el("h2", null, "Your data"),
+  watchCard(showSize);
+  return step("my-data", 1, "Data",
     el("div", { id: "data-now", class: "stack" }),
     rowsPart(),
+    el("div", { id: "data-actions", class: "actions" }),
     el("div", { id: "data-zone", class: "zone" },
-      el("p", { class: "headline" }, "Drop a table here, or a folder of pictures"),
+      el("p", null, el("strong", null, "Drop your own data here"), el("br", null), el("span", { class: "muted small" }, "CSV, Excel, Parquet, or images in one folder per class")),
       el("div", { class: "actions" }, chooser("data", ["Choose a table", "Choose a folder"], bringData)),
-      el("p", { class: "muted small" }, "CSV, Excel or Parquet. Pictures need one folder for each label.", el("br", null), whereItStays({}))),
-    outcome("data-outcome"));
+      el("p", { class: "muted small" }, whereItStays({})),
+      el("button", { id: "data-stop", class: "link", onclick: stop }, "Stop using my data")),
+    outcome("data-outcome"),
+    el("div", { class: "folds" }, fold("data-notes", "Notes", el("div", { id: "data-note-list" })), uploadsPart()));
 }
 
 /**
@@ -46,22 +51,24 @@ function show(setup, uploads) {
   settings = setup.settings;
   byId("data-zone").hidden = !setup.flowers;
   byId("data-table").classList.add("primary");
-  if (setup.flowers) {
-    fill("data-now", el("p", { class: "muted" }, "Your node has only an example: the Iris flowers."));
-    return;
-  }
+  byId("data-stop").hidden = setup.flowers || Boolean(setup.taken);
+  byId("data-notes").hidden = setup.flowers || !setup.notes?.length;
+  fill("data-notes-title", `Notes (${setup.notes?.length})`);
+  fill("data-note-list", noteList(setup.notes));
   const { data = "" } = settings;
-  fill("data-now",
-    el("div", null,
-      el("p", { class: "headline" }, setup.taken ? `The table of ${setup.taken}` : data),
-      el("p", { class: "muted" }, setup.taken ? "It was handed out to your team." : whereItStays(settings))),
-    setup.taken ? el("details", { class: "small" }, el("summary", null, `Notes (${setup.notes?.length})`), noteList(setup.notes)) : noteList(setup.notes),
-    el("div", { class: "actions" },
-      setup.taken && saveOnClick(el("button", { id: "data-save", class: "chip" }, "Save the table"), "/table.csv", "table.csv", "data-outcome"),
-      el("button", { id: "data-ask", class: setup.taken || settings["hand-out"] ? "chip" : "primary", onclick: goToQuestion }, "Ask a question"),
-      data && el("button", { id: "data-edit", class: "chip", onclick: () => chooseColumns(data, uploads) }, "Choose columns"),
-      el("button", { id: "data-other", class: "chip", onclick: offerData }, "Use other data"),
-      !setup.taken && el("button", { id: "data-stop", class: "chip", onclick: stop }, "Stop using it")));
+  const [name, about] = setup.flowers ? ["Iris example", ""]
+    : setup.taken ? [`Table from ${setup.taken}`, ""] : [data, whereItStays(settings)];
+  fill("data-now", el("div", null, el("p", { class: "headline" }, name), el("p", { id: "data-size", class: "muted" })), about && el("p", { class: "small" }, about));
+  fill("data-actions", !setup.flowers && [
+    setup.taken && saveOnClick(el("button", { id: "data-save" }, "Download"), "/table.csv", "table.csv", "data-outcome"),
+    data && el("button", { id: "data-edit", onclick: () => chooseColumns(data, uploads) }, "Choose columns"),
+    el("button", { id: "data-other", class: "link", onclick: offerData }, "Use other data")]);
+}
+
+/** @param {import("./settings.js").Card} card */
+function showSize({ rows, columns, target }) {
+  const features = !columns[0]?.picture && `${columns.length} ${columns.length === 1 ? "feature" : "features"}`;
+  fill("data-size", [rows && rowCount(rows), features, target && `target\u00a0${target}`].filter(Boolean).join(" \u00b7 "));
 }
 
 /**
@@ -74,15 +81,10 @@ function chooseColumns(data, uploads) {
     return;
   }
   offerData();
-  fill("data-outcome", el("p", null, `The page cannot open a file that was named in a terminal. Choose ${data} here once more.`));
-}
-
-function goToQuestion() {
-  showTab(byId("to-ask"));
-  byId("to-ask").focus();
+  fill("data-outcome", el("p", null, `The web UI cannot open a file that was named in a terminal. Choose ${data} here once more.`));
 }
 
 function stop() {
   change({ data: "", test: "", "hand-out": false }, "data-outcome", ({ taken }) =>
-    ({ outcome: "data-outcome", text: taken ? `Your model has learnt from the table of ${taken}.` : "Your node has the flowers again." }));
+    ({ outcome: "data-outcome", text: taken ? `Your model is trained on the table from ${taken}.` : "Your node uses the Iris example again." }));
 }

@@ -158,7 +158,16 @@ export const number = (x) => (Number.isInteger(x) ? String(x) : digits.format(x)
 export const percent = (x, decimals = 0) => `${Number((100 * x).toFixed(decimals))}%`;
 export const count = (n) => n.toLocaleString("en");
 export const rowCount = (n) => `${count(n)} ${n === 1 ? "row" : "rows"}`;
-export const time = (date) => new Date(date).toLocaleTimeString("en", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+const time = (date) => new Date(date).toLocaleTimeString("en", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+
+/**
+ * timeOrDay shows the time if it is today, and else the date.
+ * @param {string} date
+ */
+export function timeOrDay(date) {
+  const isToday = new Date(date).toDateString() === new Date().toDateString();
+  return isToday ? time(date) : new Date(date).toLocaleDateString("en", { month: "short", day: "numeric" });
+}
 
 const names = new Set();
 

@@ -1,4 +1,4 @@
-// A whole file: every row gets the joint answer.
+// A whole file: every row gets an ensemble prediction.
 import { call } from "./api.js";
 import { parse, pieces, read, takeChoices } from "./csv.js";
 import { banner, bar, byId, count, el, fill, labels, prose, rowCount, sentence, table, tag, warnings, whole } from "./dom.js";
@@ -20,7 +20,7 @@ async function score(file) {
   byId("large").hidden = !(file.size >= large); // a folder has no size
   const mine = ++last;
   const result = { parts: [], rows: 0, toCheck: 0, differ: 0, doubts: [], silent: new Map(), reasons: {} };
-  fill("scored", el("p", { class: "muted" }, "Asking\u2026"));
+  fill("scored", el("p", { class: "muted" }, "Predicting\u2026"));
   try {
     const { csv: text, forms, mark, notes, pictures } = await read(file);
     Object.assign(result, { notes: notes ?? [], parts: mark ? ["\ufeff"] : [] });
@@ -68,14 +68,14 @@ function show(result, file) {
   fill("scored",
     problem && el("p", { class: "banner bad", role: "alert" }, `It stopped after ${rowCount(rows)}. In the next part: ${problem}`),
     banner(warnings(result.notes)),
-    el("p", { class: "headline", role: "status" }, `${rowCount(rows)}: ${count(rows - toCheck)} clear, ${count(toCheck)} to check`),
+    el("p", { class: "headline", role: "status" }, `${rowCount(rows)}: ${count(rows - toCheck)} confident, ${count(toCheck)} to check`),
     bar([[1 - toCheck / rows, "accent"]]),
-    differ > 0 && el("p", { class: "banner" }, `These answers are for rows like your own. For anyone\u2019s, the team says something else in ${rowCount(differ)}.`),
+    differ > 0 && el("p", { class: "banner" }, `These predictions are for rows like your own. For anyone\u2019s, the ensemble predicts something else in ${rowCount(differ)}.`),
     silent.size > 0 && el("p", null, [...silent].map(([member, n]) => `${member} did not vote on ${rowCount(n)}. `),
-      "A member does not vote while it is away, or on rows that are too different from its data."),
-    Object.entries(reasons).map(([member, reason]) => el("p", null, `${member} did not answer: ${reason}.`)),
-    el("p", null, el("a", { class: "primary", download: file.replace(/(\.\w+)?$/, "-answers.csv"), href: URL.createObjectURL(new Blob(result.parts)) }, "Download the answers")),
-    doubts.length > 0 && [el("h3", null, doubts.length < toCheck ? `The ${shownRows} least certain rows to check` : "Rows to check"), doubtTable(result)]);
+      "A member does not vote while it is offline, or on rows far outside its training data."),
+    Object.entries(reasons).map(([member, reason]) => el("p", null, `${member} did not vote: ${reason}.`)),
+    el("p", null, el("a", { class: "primary", download: file.replace(/(\.\w+)?$/, "-answers.csv"), href: URL.createObjectURL(new Blob(result.parts)) }, "Download predictions")),
+    doubts.length > 0 && [el("h3", null, doubts.length < toCheck ? `The ${shownRows} least confident rows` : "Rows to check"), doubtTable(result)]);
 }
 
 /** doubtTable shows rows with their answer, the reason to check it, and the columns of the file. */
@@ -83,6 +83,6 @@ function doubtTable({ doubts, header, members }) {
   const own = header.length - 2 - members.length;
   const answer = (text) => tag(labels.length || text.includes(",") ? text : grouped(text));
   return el("div", { class: "doubts", tabindex: 0, role: "region", "aria-label": "Rows to check" },
-    table("Rows to check", ["Row", "Answer", "Why check it", ...header.slice(0, own).map(whole)], doubts.map(({ row, why, cells }) =>
+    table("Rows to check", ["Row", "Prediction", "Reason", ...header.slice(0, own).map(whole)], doubts.map(({ row, why, cells }) =>
       [count(row), cells[own] ? answer(cells[own]) : "none", prose(why), ...cells.slice(0, own).map(whole)])));
 }

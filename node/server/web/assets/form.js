@@ -4,6 +4,7 @@ import { byId, el, keepNames, number, task } from "./dom.js";
 
 const day = 86_400_000; // ms; the node counts dates in days since 1970
 const mostBytes = 800_000; // in one question; without the password a node takes a megabyte
+const resultHeight = 220; // px, of the prediction without its votes
 const few = 12; // words; of more, the most common one is no good guess
 
 /** columns are those of the form. The first ones are those of the node's model. */
@@ -20,9 +21,8 @@ export function makeForm(card, onAsk) {
   know(card);
   const submit = (value) => {
     if (value) inputs.forEach((field, i) => { field.value = value(columns[i]) ?? field.value; });
-    const answer = byId("answer").closest("section");
-    const isBelow = answer.offsetTop > byId("form").offsetTop; // on a phone
-    if (isBelow || byId("answer").getBoundingClientRect().top < 0) answer.scrollIntoView();
+    const { top } = byId("answer").getBoundingClientRect();
+    if (top < 0 || top + resultHeight > innerHeight) byId("answer").closest("section").scrollIntoView(); // on a phone, it is below the form
     ask();
   };
   byId("typical").onclick = () => submit(typical);
@@ -43,7 +43,7 @@ export function makeForm(card, onAsk) {
 
 /** offerWhose lets people say whose rows they ask about. If they say nothing, the setting of the node counts. */
 function offerWhose(setting) {
-  const choices = Object.entries({ "": "Not sure: Caucus decides", me: "Yes, from the same place", anyone: "No, from anywhere" }).slice(setting ? 1 : 0);
+  const choices = Object.entries({ "": "Not sure: automatic", me: "Yes, from the same place", anyone: "No, from anywhere" }).slice(setting ? 1 : 0);
   for (const select of document.querySelectorAll(".whose")) {
     select.append(...choices.map(([value, text]) => el("option", { value, selected: value === setting }, text)));
   }
@@ -69,6 +69,7 @@ export function know({ columns: known, others = [], choice = false }) {
   const longest = Math.max(...columns.flatMap(({ name }) => name.split(" ")).map((word) => word.length));
   const roomy = columns.length <= 6 || longest > 14;
   byId("fields").classList.toggle("roomy", roomy);
+  byId("fields").classList.toggle("short-names", longest <= 14);
   columns.forEach((column, i) => {
     if (!inputs[i]) addField(column, i);
     byId(`hint-${i}`).textContent = hint(column);
@@ -83,7 +84,7 @@ function foldFields() {
   const fit = byId("fields").classList.contains("roomy") ? 6 : 8;
   const isFolded = !showsAll && columns.length > fit + 4;
   inputs.forEach((field, i) => { field.parentElement.hidden = isFolded && i >= fit; });
-  Object.assign(byId("all-fields"), { hidden: !isFolded, textContent: `Show all ${columns.length} columns` });
+  Object.assign(byId("all-fields"), { hidden: !isFolded, textContent: `Show all ${columns.length} features` });
 }
 
 function addField(column, i) {

@@ -1,10 +1,14 @@
-// The team of the node: joining with the line of a teammate, inviting, and handing out a table.
-import { byId, el } from "./dom.js";
+// Step 3, the team: joining with the line of a teammate, inviting, and handing out a table.
+import { byId, el, fill } from "./dom.js";
+import { mailPart } from "./mail.js";
+import { teamSize } from "./members.js";
 import { nameForm } from "./name.js";
 import { clearOutcome, outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { fold, step } from "./steps.js";
 import { switchFor } from "./switches.js";
 import { showTab } from "./tabs.js";
+import { testPart } from "./uploads.js";
 
 const line = el("input", { id: "join-line", required: true, autofocus: true, autocomplete: "off", spellcheck: "false", placeholder: "caucus serve --join \u2026" });
 const name = el("input", { id: "join-name", autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
@@ -23,18 +27,32 @@ export function teamPart() {
   document.body.append(dialog);
   watchSetup(({ settings, flowers, taken }) => {
     name.placeholder = settings.name ?? "";
-    byId("team-hand-out").hidden = flowers || Boolean(taken);
+    byId("team-hand-out").hidden = flowers;
+    byId("hand-out-later").hidden = !flowers;
+    byId("hidden-test").hidden = Boolean(taken);
     byId("team-invite").hidden = Boolean(settings["hand-out"]); // that switch has its own button
+    byId("team-invite").classList.toggle("primary", !flowers);
+    byId("team-ask").classList.toggle("primary", !taken && !settings["hand-out"]);
+    fill("team-self", `You are ${settings.name}.`);
   });
-  return el("section", { id: "my-team", class: "stack" },
-    el("h2", null, "Your team"),
+  return step("my-team", 3, "Team",
+    el("div", null, teamSize, el("p", { id: "team-self", class: "muted" })),
     el("div", { class: "actions" },
-      el("p", { class: "muted" }, el("span", { class: "if-alone" }, "No teammate is online."), el("span", { class: "in-team" }, "Your node is in a team.")),
-      el("button", { id: "team-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join ", el("span", { class: "if-alone" }, "a"), el("span", { class: "in-team" }, "another"), " team"),
-      el("button", { id: "team-invite", "aria-haspopup": "dialog", onclick: () => byId("invite").click() }, "Invite")),
-    nameForm("team"),
-    switchFor("hand-out", "team"),
-    outcome("team-outcome"));
+      el("button", { id: "team-ask", class: "in-team", onclick: goToAsk }, "Get a prediction"),
+      el("button", { id: "team-invite", "aria-haspopup": "dialog", onclick: () => byId("invite").click() }, "Invite", el("span", { class: "if-alone" }, " a teammate")),
+      el("button", { id: "team-join", class: "link", "aria-haspopup": "dialog", onclick: offerJoining },
+        "Join ", el("span", { class: "if-alone" }, "a"), el("span", { class: "in-team" }, "another"), " team")),
+    outcome("team-outcome"),
+    el("div", { id: "hidden-test", class: "stack" },
+      el("div", null, el("h3", null, "Hidden test"),
+        el("p", { class: "muted small" }, "Ranks the team on a leaderboard.", el("span", { id: "hand-out-later" }, " To hand one out, first add your data in step 1."))),
+      switchFor("hand-out", "team")),
+    el("div", { class: "folds" }, fold("my-name", "Change your name", nameForm("team")), testPart(), mailPart()));
+}
+
+function goToAsk() {
+  showTab(byId("to-ask"));
+  byId("to-ask").focus();
 }
 
 /** offerJoining asks for the line and a name. */
@@ -61,7 +79,7 @@ async function join(event) {
  * @returns {import("./outcome.js").Done}
  */
 function welcomeToTeam({ taken, flowers }) {
-  if (taken) return { outcome: "data-outcome", focus: "data-outcome", text: `You are in the team. The table of ${taken} has arrived, and your model has learnt from it.` };
-  if (flowers) return { outcome: "data-outcome", focus: "data-table", text: "You are in the team. No table was handed out, so you can bring your own data." };
+  if (taken) return { outcome: "data-outcome", focus: "data-outcome", text: `You are in the team. The table from ${taken} has arrived.` };
+  if (flowers) return { outcome: "data-outcome", focus: "data-table", text: "You are in the team. No table was handed out, so you can add your own data." };
   return { outcome: "team-outcome", focus: "team-outcome", text: "You are in the team." };
 }

@@ -3,6 +3,7 @@ import { byId, el, fill } from "./dom.js";
 import { isMail } from "./drop.js";
 import { outcome, showProblem } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { fold } from "./steps.js";
 import { showTab } from "./tabs.js";
 import { upload } from "./upload.js";
 
@@ -14,7 +15,7 @@ export function mailPart() {
     inUse = settings.with ?? [];
     fill("mail", inUse.map((name) => el("li", null,
       el("span", { class: "whole", title: name }, name),
-      el("button", { class: "chip", "aria-label": `Take out ${name}`, onclick: () => takeOut(name) }, "Take out"))));
+      el("button", { class: "chip", "aria-label": `Remove ${name}`, onclick: () => takeOut(name) }, "Remove"))));
     byId("mail").hidden = !inUse.length;
   });
   const field = el("input", { type: "file", accept: ".caucus", multiple: true, hidden: true, onchange: () => {
@@ -22,11 +23,10 @@ export function mailPart() {
     field.value = ""; // so that the same file can be chosen again
     if (files.length) bringMail(files);
   } });
-  return el("section", { id: "my-mail", class: "stack" },
-    el("h2", null, "Files of teammates"),
-    el("p", { class: "muted" }, "Has a teammate sent you a .caucus file? Drop it on this page. Its model votes on your machine until you take it out."),
+  return fold("my-mail", "Members from files",
+    el("p", { class: "muted small" }, "A teammate\u2019s exported model (.caucus) votes on your machine until you remove it."),
     el("ul", { id: "mail" }),
-    el("div", { class: "actions" }, el("button", { id: "mail-add", type: "button", onclick: () => field.click() }, "Add a member from a file"), field),
+    el("div", { class: "actions" }, el("button", { id: "mail-add", type: "button", onclick: () => field.click() }, "Add a model file"), field),
     outcome("mail-outcome"));
 }
 
@@ -38,7 +38,7 @@ export async function bringMail(files) {
   showTab(byId("to-setup"));
   byId("my-mail").scrollIntoView({ block: "center" });
   const other = files.find(({ name }) => !isMail(name));
-  if (other) return showProblem("mail-outcome", new Error(`The name ${other.name} does not end in .caucus. Bring only your teammates' files here.`));
+  if (other) return showProblem("mail-outcome", new Error(`The name ${other.name} does not end in .caucus. Only exported model files can be added here.`));
   const names = [];
   for (const file of files) {
     const name = await upload(file, "mail-outcome");

@@ -53,7 +53,7 @@ export function showMap(news = {}, row = asked) {
  */
 function cost() {
   if (task.external) return `Each map sends ${budgeted ** 2} rows to the external models, so it is drawn only on request.`;
-  if (task.role) return "It asks the whole class, so it is drawn only when you click.";
+  if (task.role) return "It queries the whole class, so it is drawn only on request.";
   return isSlow ? "A member is slow, so the map is drawn only on request." : "";
 }
 
@@ -166,7 +166,7 @@ async function askAll([x, y], keep, most, budget = false) {
   return { key, n, axes, rows, reply: await call("/consensus", { instances: rows.map(question), show: true, for: byId("for").value, ...limits }) };
 }
 
-/** inLabels returns the kinds of a map of labels, the layer of the joint answer, and a function for that of a vote. */
+/** inLabels returns the kinds of a map of labels, the layer of the ensemble prediction, and a function for that of a vote. */
 function inLabels({ classes, results }) {
   addLabels(classes);
   return {
@@ -187,20 +187,20 @@ function draw(map) {
   const even = (i) => 1.3 / voters.length - Math.max(...weights[i]); // above 0: hardly more than the others
   const leaders = heaviest.points.map((k, i) => (even(i) > 0 ? -1 : k)), leaderNames = names(leaders, team);
   const tell = (i) => [
-    results[i].label ? [task.target, classes?.length ? results[i].label : grouped(results[i].label)].filter(Boolean).join(": ") : "No answer",
+    results[i].label ? [task.target, classes?.length ? results[i].label : grouped(results[i].label)].filter(Boolean).join(": ") : "No prediction",
     map.axes.map(({ column }) => `${columns[column].name} ${map.rows[i][column]}`).join(", "),
     leaders[i] >= 0 && `${team[leaders[i]].text} has ${percent(weights[i][leaders[i]])} of the weight`,
   ].filter(Boolean);
   const little = 0.5 / voters.length;
   const varies = leaderNames.length > 0 && new Set(leaders).size > 1; // else a map of the leaders would have one colour
   const note = weights.flat().some((weight) => weight < little) ? "Faded: its vote has little weight there" : leaders.every((k) => k < 0) && "All have about the same weight";
-  const each = voters.length > 1 && el("figure", null, caption("What each says", note),
+  const each = voters.length > 1 && el("figure", null, caption("Each member", note),
     el("div", { class: voters.length > 6 ? "smalls many" : "smalls" }, voters.slice(0, mostMembers).map((vote) => el("div", null, member(vote.name),
       plot(vote.name, layerOf(vote), kinds, (i) => little - vote.weights[i])))));
-  const title = votes.length > 1 ? "What we say" : "What it says";
+  const title = votes.length > 1 ? "Ensemble prediction" : "Prediction";
 
   fill("map-area",
-    el("figure", null, caption(rest.checked ? title : `${title} from two columns`, results.some((_, i) => split(i) > 0) && "Faded: we disagree"),
+    el("figure", null, caption(rest.checked ? title : `${title} from two features`, results.some((_, i) => split(i) > 0) && "Faded: members disagree"),
       large("say", plot(title, joint, kinds, split), names(joint.points, kinds), map, tell),
       legend(kinds.filter((_, k) => joint.points.includes(k)), !classes?.length)),
     !varies ? each : el("figure", null, caption("Who has most weight", leaders.includes(-1) && "Faded: all the same"),
@@ -209,7 +209,7 @@ function draw(map) {
   fill("each-area", varies && each);
   const missing = votes.filter((vote) => vote.outcome !== "ok").map((vote) => `${vote.name} (${vote.down ? "down" : vote.outcome})`);
   fill("map-line", missing.length > 0 && `Not on the map: ${missing.length > 3 ? `${missing.length} members` : missing.join(", ")}.`,
-    joint.points.includes(-1) && " Where it is empty, nobody answers.");
+    joint.points.includes(-1) && " In empty regions, no member votes.");
 }
 
 const caption = (title, note) => el("figcaption", null, el("strong", null, title), el("small", { class: "muted" }, note));
@@ -218,11 +218,11 @@ const legend = (kinds, isScale) => el("ul", { class: "legend" },
   isScale && kinds.length > 0
     ? el("li", { class: "label" }, `${task.target ?? ""} ${kinds[0].text}`, el("span", { class: "scale" }, kinds.map((kind) => swatch(kind.colour))), kinds.at(-1).text)
     : kinds.map((kind) => el("li", { class: "label" }, swatch(kind.colour), kind.text)),
-  el("li", { class: "label" }, el("span", { class: "marker" }), "your question"));
+  el("li", { class: "label" }, el("span", { class: "marker" }), "your input"));
 
 /** large adds names and axes to a plot. A click on it asks there. */
 function large(id, drawing, texts, { n, rows, axes: [across, up] }, tell) {
-  Object.assign(drawing, { id: `map-${id}`, tabIndex: 0, role: "application", ariaLabel: `${drawing.firstChild.ariaLabel}. Arrow keys move, Enter asks there.` });
+  Object.assign(drawing, { id: `map-${id}`, tabIndex: 0, role: "application", ariaLabel: `${drawing.firstChild.ariaLabel}. Arrow keys move, Enter predicts there.` });
   drawing.append(
     ...texts,
     ...across.ticks.map((tick) => place(el("span", { class: "tick across whole" }, tick.text), tick.place, 1)),

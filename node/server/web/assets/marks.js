@@ -1,14 +1,14 @@
-// The tests that this node has kept, with buttons that save their marks.
+// The tests that this node has kept, with buttons that save their scores.
 import { call } from "./api.js";
 import { byId, el, fill, rowCount, whole } from "./dom.js";
 import { saveOnClick } from "./report.js";
 
 /**
- * Marks are the board of one test, as in node/api/board.go.
+ * Marks are the leaderboard of one test, as in node/api/board.go.
  * @typedef {{number: number, began: string, source: string, is_current: boolean, board: import("./board.js").Board}} Marks
  */
 
-/** showMarks lists the tests, if the board above does not show all that there is. */
+/** showMarks lists the tests, if the leaderboard above does not show all that there is. */
 export async function showMarks() {
   /** @type {Marks[]} */
   const all = await call("/marks").catch(() => []); // the top of the page says what is wrong
@@ -33,7 +33,7 @@ function drawTest({ number, began, source, is_current: isCurrent, board }) {
     `/marks/${number}.${ending}`, `marks-${number}.${ending}`);
   return el("li", null,
     el("div", null,
-      el("p", null, el("strong", null, `Test ${number}`), source && [" \u00b7 ", whole(source)], isCurrent && " \u00b7 runs now"),
+      el("p", null, el("strong", null, `Test ${number}`), source && [" \u00b7 ", whole(source)], isCurrent && " \u00b7 running"),
       el("p", { class: "muted small" }, about.filter(Boolean).join(" \u00b7 "))),
-    el("div", { class: "actions" }, button("Save as web page", "html"), button("Save for marks", "csv")));
+    el("div", { class: "actions" }, button("Export HTML", "html"), button("Export CSV", "csv")));
 }

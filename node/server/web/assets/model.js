@@ -1,10 +1,13 @@
-// The model of the node: what it is worth, its place on the board, and its kind and settings.
+// Step 2, the model: its score, its rank on the leaderboard, and its algorithm and hyperparameters.
 import { watchBoard } from "./board.js";
 import { columnsPart, hasNoTick, untickedColumns } from "./columns.js";
-import { byId, el, fill, sentence, task } from "./dom.js";
+import { banner, byId, el, fill, percent, sentence, task, whole } from "./dom.js";
+import { factWarnings, scoreFormat } from "./facts.js";
 import { outcome, showProblem } from "./outcome.js";
-import { change, watchSetup } from "./settings.js";
+import { change, watchCard, watchSetup } from "./settings.js";
+import { fold, step } from "./steps.js";
 import { showTab } from "./tabs.js";
+import { term } from "./terms.js";
 
 /** @type {import("./settings.js").Setup} */
 let setup;
@@ -15,6 +18,7 @@ let inForm = ""; // the model and settings with which the form was filled, as JS
 const onlyForLabels = ["bayes"];
 
 const kind = el("select", { id: "kind", "aria-describedby": "kind-about", onchange: showKind });
+const hyperparameters = el("details", { id: "hyperparameters" }, el("summary", null, "Hyperparameters"), el("div", { id: "params" }));
 
 const boardOffer = el("section", { id: "board-offer", class: "stack", hidden: true },
   el("div", { class: "actions" }, el("p", { id: "board-offer-text", role: "status" }), takeButton("board")), outcome("board-outcome"));
@@ -24,16 +28,34 @@ export const offerAboveBoard = () => byId("board").before(boardOffer);
 
 export function modelPart() {
   watchSetup(show);
-  return el("section", { id: "my-model", class: "stack" },
-    el("h2", null, "Your model"),
+  watchCard(showScores);
+  return step("my-model", 2, "Model",
+    el("div", { id: "model-now", class: "stack" }),
     el("div", { id: "model-place", role: "status" }),
-    el("div", { id: "model-about" }),
     el("form", { class: "stack", onsubmit: train, oninput: () => byId("train").classList.add("primary") },
-      el("div", { class: "inline" }, el("label", { class: "inline" }, el("strong", null, "Kind"), kind), el("span", { id: "kind-about", class: "muted small" })),
-      el("div", { id: "params" }),
+      el("div", null, el("label", { class: "above" }, el("strong", null, "Algorithm"), kind), el("p", { id: "kind-about", class: "muted small" })),
+      hyperparameters,
       columnsPart(),
-      el("button", { id: "train" }, "Train this model")),
-    outcome("model-outcome"));
+      el("button", { id: "train" }, "Train")),
+    outcome("model-outcome"),
+    el("div", { class: "folds" }, fold("model-details", "Model details", el("div", { id: "model-about", class: "small" }))));
+}
+
+/**
+ * showScores shows the validation score of the model beside its baseline, and what limits it.
+ * @param {import("./settings.js").Card} card
+ */
+function showScores({ kind: algorithm, accuracy, number, facts, later }) {
+  const score = number?.error || accuracy, format = number ? scoreFormat([number.error]) : percent;
+  /** @type {(name: string, value: number) => HTMLElement} */
+  const stat = (name, value) => el("div", null, el("dt", null, term(name)), el("dd", null, format(value)));
+  fill("model-now",
+    el("dl", { class: "stats" },
+      el("div", null, el("dt", null, "In use"), el("dd", null, whole(algorithm))),
+      score && stat(number ? "MAE" : "Accuracy", score),
+      facts && stat("Baseline", facts.fixed),
+      later && stat("On later dates", later.error ?? later.accuracy ?? 0)),
+    banner([...factWarnings(facts), ...facts?.give_away ? ["Untick features that are unknown at prediction time."] : []].map((text) => ["warn", "", text])));
 }
 
 /** @type {import("./settings.js").Watcher} */
@@ -42,11 +64,11 @@ function show(now) {
   setup = now;
   if (isFirst) watchBoard(showPlace);
   else showPlace(lastBoard);
-  fill("model-about", setup.about?.map((line, i) => el("p", { class: i > 0 && "muted" }, line)));
+  fill("model-about", setup.about?.map((line) => el("p", null, line)));
   const model = JSON.stringify([setup.settings.model, setup.settings.params]);
   if (model === inForm) return; // what was typed stays
   inForm = model;
-  byId("train").classList.remove("primary");
+  byId("train").classList.toggle("primary", Boolean(setup.taken)); // a student's next step is always another model
   if (kind.value && model === JSON.stringify([kind.value, typedParams()])) return; // and so does the cursor
   kind.replaceChildren(...setup.kinds.map(({ name }) => el("option", { value: name, selected: name === setup.settings.model }, name)));
   disableUnfitKinds();
@@ -63,6 +85,7 @@ function showKind() {
   const { name, about, params } = setup.kinds[kind.selectedIndex];
   const values = name === setup.settings.model ? setup.settings.params : undefined;
   fill("kind-about", sentence(about));
+  hyperparameters.hidden = !params?.length;
   fill("params", params?.map((param) => el("label", { class: "small" }, el("code", null, param.name),
     el("input", { id: `param-${param.name}`, name: param.name, inputmode: "decimal", autocomplete: "off", placeholder: param.default || "automatic", value: values?.[param.name] }),
     el("span", { class: "muted" }, param.about))));
@@ -84,7 +107,7 @@ function typedParams() {
 function train(event) {
   event.preventDefault();
   if (hasNoTick()) {
-    showProblem("model-outcome", "A model needs a column to learn from. Tick at least one.");
+    showProblem("model-outcome", "A model needs a feature. Tick at least one.");
     return;
   }
   const model = kind.value, params = typedParams();
@@ -103,16 +126,16 @@ function showPlace(board) {
   const ranked = entries.filter(({ rank }) => rank).length;
   const equals = entries.filter(({ rank }) => rank === own.rank).length - 1;
   const place = own.rank
-    ? [el("p", { class: "headline" }, `Place ${own.rank} of ${ranked}`, equals > 0 && el("small", { class: "muted" }, ` shared with ${equals} more`)),
-      el("p", { class: "small" }, `${own.model}: ${board.is_number ? "error" : "accuracy"} ${own.text} on the test of ${board.keeper}`)]
-    : [el("p", { class: "headline" }, "No place yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
+    ? [el("p", { class: "headline" }, `Rank ${own.rank} of ${ranked}`, equals > 0 && el("small", { class: "muted" }, ` tied with ${equals} more`)),
+      el("p", { class: "small" }, `${own.model}: ${board.is_number ? "MAE" : "accuracy"} ${own.text} on the hidden test`)]
+    : [el("p", { class: "headline" }, "No rank yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
   const canTake = !own.rank && board.is_main && !setup.taken && !setup.settings["hand-out"];
   const offer = `${board.keeper} hands out a table for this test. Your own file is not deleted.`;
   boardOffer.hidden = !canTake;
-  fill("board-offer-text", el("strong", null, "No place yet."), " ", offer);
+  fill("board-offer-text", el("strong", null, "No rank yet."), " ", offer);
   fill("model-place", el("div", { class: "banner" },
     el("div", null, place, canTake && el("p", { class: "small" }, offer)),
-    canTake ? takeButton("model") : el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "See the board")));
+    canTake ? takeButton("model") : el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "Leaderboard")));
 }
 
 /**
@@ -122,9 +145,9 @@ function showPlace(board) {
 function takeButton(place) {
   const take = () => change({ data: "", test: "", model: "auto" }, `${place}-outcome`, ({ taken }) => {
     showTab(byId("to-setup"));
-    return { outcome: "data-outcome", focus: "data-outcome", text: `Your model has learnt from the table of ${taken}.` };
+    return { outcome: "data-outcome", focus: "data-outcome", text: `Your model is trained on the table from ${taken}.` };
   });
-  return el("button", { id: `${place}-take`, class: "primary", onclick: take }, "Take that table");
+  return el("button", { id: `${place}-take`, class: "primary", onclick: take }, "Use that table");
 }
 
 function goToBoard() {

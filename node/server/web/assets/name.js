@@ -1,7 +1,8 @@
-// The name of the node. Who keeps a test is asked for one, since the title of the board has it.
+// The name of the node. Who keeps a test is asked for one, since the title of the leaderboard has it.
 import { byId, el } from "./dom.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { unfold } from "./steps.js";
 
 /**
  * nameForm makes a form with the id PLACE-name. It has the class "asks" while a keeper has chosen no name.
@@ -12,7 +13,7 @@ export function nameForm(place, next) {
   const id = `${place}-name`, label = el("label", { for: `${id}-field` });
   const field = el("input", { id: `${id}-field`, required: true, maxlength: "60", pattern: ".*\\S.*", autocomplete: "name", spellcheck: "false" });
   const form = el("form", { id, class: "name-form stack", onsubmit: save },
-    el("div", { class: "actions" }, label, field, el("button", null, "Save name")), outcome(`${id}-outcome`));
+    el("div", { class: "actions" }, label, field, el("button", null, "Save")), outcome(`${id}-outcome`));
 
   /** @param {Event} event */
   async function save(event) {
@@ -26,7 +27,8 @@ export function nameForm(place, next) {
 
   watchSetup(({ settings: { name = "", test, "hand-out": handsOut }, unnamed }) => {
     const asks = form.classList.toggle("asks", Boolean(test || handsOut) && unnamed && localStorage.getItem("chosen-name") !== name);
-    label.textContent = asks ? `What is your name? The board calls you \u201c${name}\u201d.` : "Your name";
+    label.textContent = asks ? `What is your name? The leaderboard calls you \u201c${name}\u201d.` : "Your name";
+    if (asks) unfold(form);
     field.placeholder = asks ? "" : name;
   });
   return form;

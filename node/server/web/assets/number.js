@@ -1,7 +1,8 @@
 // What is different if the team predicts a number. Then answers have no shares of labels.
 import { el, memberColour, place } from "./dom.js";
+import { term } from "./terms.js";
 
-/** isNumber reports whether a joint answer is a number. */
+/** isNumber reports whether an ensemble prediction is a number. */
 export const isNumber = ({ prediction, shares }) => prediction !== null && Object.keys(shares).length === 0;
 
 /** rounded writes a number with the digits that an error allows: 182,000 for 182034.27 if that is 18,400 off. */
@@ -13,7 +14,7 @@ export function rounded(x, off) {
 /** grouped writes the text of a number for people: 182,000. */
 export const grouped = (text) => text.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ","));
 
-/** numberLine shows the votes on one line, with the joint answer and its interval. */
+/** numberLine shows the votes on one line, with the ensemble prediction and its interval. */
 export function numberLine({ votes, prediction, interval = [] }) {
   const voted = votes.filter((vote) => vote.prediction !== undefined).sort((a, b) => a.prediction - b.prediction);
   const all = [prediction, ...interval, ...voted.map((vote) => vote.prediction)];
@@ -29,18 +30,18 @@ export function numberLine({ votes, prediction, interval = [] }) {
       voted.map((vote, i) => place(el("span", { class: `swatch dot ${memberColour(vote.name)}`, title: `${vote.name}: ${grouped(vote.label)}` }),
         at(vote.prediction), crowded ? 0.25 * (1 + (i % 3)) : 0.5)),
       at(to) - at(from) > 0.2 && interval.map((x) => place(el("span", { class: "tick across" }, text(x)), at(x), 1))),
-    band && el("p", { class: "small" }, `In 9 of 10 such cases it is between ${text(from)} and ${text(to)}.`));
+    band && el("p", { class: "small" }, term("90% prediction interval"), `: ${text(from)} to ${text(to)}`));
 }
 
 /** askNumber lets people type the right number. */
 export const askNumber = (give) => el("form", { class: "inline", onsubmit: (event) => {
   event.preventDefault();
   give(event.target.elements.right.value).then((done) => { if (done) event.target.replaceChildren("Saved."); });
-} }, el("input", { name: "right", type: "number", step: "any", required: true, "aria-label": "Right answer" }), el("button", { class: "chip" }, "Save"));
+} }, el("input", { name: "right", type: "number", step: "any", required: true, "aria-label": "True value" }), el("button", { class: "chip" }, "Save"));
 
 const steps = 8;
 
-/** inSteps returns the kinds of a map of numbers, which are ranges, the layer of the joint answer, and a function for that of a vote. */
+/** inSteps returns the kinds of a map of numbers, which are ranges, the layer of the ensemble prediction, and a function for that of a vote. */
 export function inSteps({ results }) {
   const numbers = results.map((result) => result.prediction), all = numbers.filter((x) => x !== null);
   const low = Math.min(...all), width = (Math.max(...all) - low) / steps;

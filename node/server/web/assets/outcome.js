@@ -1,5 +1,6 @@
 // How a change goes: its progress, its problem or its result, each beside the place where it was made.
 import { byId, copyBox, el, fill, prose, sentence } from "./dom.js";
+import { unfold } from "./steps.js";
 
 /**
  * @typedef {object} Done
@@ -18,6 +19,12 @@ export const outcome = (id) => el("div", { id, class: "outcome", role: "status",
 /** @param {string} id */
 export const clearOutcome = (id) => fill(id);
 
+/** @param {string} id */
+function bringIntoView(id) {
+  unfold(byId(id));
+  byId(id).scrollIntoView({ block: "nearest" });
+}
+
 /**
  * @param {string} id
  * @param {string} what
@@ -27,7 +34,7 @@ export function showProgress(id, what, part) {
   const text = `${what}\u2026`;
   if (byId(id).textContent !== text) { // else it is said again and again
     fill(id, el("label", { class: "working" }, el("span", null, text), el("progress", { "aria-hidden": "true" })));
-    byId(id).scrollIntoView({ block: "nearest" });
+    bringIntoView(id);
   }
   const bar = byId(id).querySelector("progress");
   if (part) bar?.setAttribute("value", String(part));
@@ -40,7 +47,7 @@ export function showProgress(id, what, part) {
  */
 export function showProblem(id, problem) {
   fill(id, message("bad", problem instanceof Error ? problem.message : String(problem)));
-  byId(id).scrollIntoView({ block: "nearest" });
+  bringIntoView(id);
 }
 
 /**
@@ -52,19 +59,19 @@ export function showDone(done, command) {
   sessionStorage.setItem("done", JSON.stringify([done, command]));
   for (const other of document.querySelectorAll(".outcome")) other.replaceChildren();
   fill(done.outcome, message("good", done.text), done.spoken && el("p", { class: "visually-hidden" }, done.spoken), sameCommand(command));
+  bringIntoView(done.outcome);
   const hasLostFocus = document.activeElement === document.body || !document.activeElement?.getClientRects().length;
   if (done.focus || hasLostFocus) byId(done.focus ?? done.outcome).focus();
-  byId(done.outcome).scrollIntoView({ block: "nearest" });
 }
 
 /**
- * sameCommand shows a command whose flags don't break at their hyphens.
+ * sameCommand folds away a command whose flags don't break at their hyphens.
  * @param {string} command
  */
 function sameCommand(command) {
   const box = copyBox(command);
   box.querySelector("code").replaceChildren(...command.split(/(--[\w-]+)/).map((part, i) => (i % 2 ? el("span", null, part) : part)));
-  return el("div", { class: "same small" }, el("p", { class: "muted" }, "The same in a terminal:"), box);
+  return el("details", { class: "same small" }, el("summary", null, "Equivalent command"), box);
 }
 
 /** showLastDone shows what was said before the page was loaded again, once. */

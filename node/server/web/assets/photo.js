@@ -22,10 +22,10 @@ export function makePhotoBox() {
   };
   document.body.classList.add("of-pictures");
   byId("fields").before(el("div", { id: "photo-box", class: "stack" },
-    button("camera", "Take a picture", "primary camera", "environment"),
-    button("photo", "Choose a picture", "primary"),
-    el("p", { class: "muted small" }, "Or drop or paste one. No node keeps it, but a member\u2019s own app can.")));
-  fill("answer", el("p", { class: "muted" }, "Choose a picture.", el("span", { class: "in-team" }, " Every member votes, and you see each vote here.")));
+    button("camera", "Take a photo", "primary camera", "environment"),
+    button("photo", "Choose an image", "primary"),
+    el("p", { class: "muted small" }, "Or drop or paste one. No node keeps it, but a member\u2019s model server can.")));
+  fill("answer", el("p", { class: "muted" }, "Choose an image.", el("span", { class: "in-team" }, " Every member votes, and you see each vote here.")));
   addEventListener("paste", (event) => askAbout(event.clipboardData.files[0]));
 }
 

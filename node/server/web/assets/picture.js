@@ -14,7 +14,7 @@ async function picture() {
   const root = document.documentElement;
   const poster = el("div", { class: "poster", "data-theme": root.dataset.theme },
     el("div", null, copyOf("answer"), !byId("map").hidden && byId("map-area").matches("[aria-busy=false]:not(:empty)") && copyOf("map-area")),
-    el("p", { class: "muted" }, el("strong", null, "Caucus"), " combines the models of several people into one prediction."));
+    el("p", { class: "muted" }, el("strong", null, "Caucus"), " combines a team\u2019s models into one ensemble prediction."));
   document.body.append(poster);
   const { offsetWidth: width, offsetHeight: height } = poster;
   poster.remove();
@@ -34,7 +34,7 @@ async function picture() {
 function act(button, done, action) {
   const text = button.textContent;
   button.onclick = async () => {
-    byId("said").textContent = button.textContent = await action().then(() => done, () => "Browser refuses");
+    byId("said").textContent = button.textContent = await action().then(() => done, () => "Not allowed");
     setTimeout(() => { button.textContent = text; }, 3000);
   };
 }

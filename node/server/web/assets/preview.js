@@ -1,8 +1,9 @@
-// An upload as Caucus reads it. Here people choose the column to predict, and what to leave out.
+// An upload as Caucus reads it. Here people choose the target, and the columns to use.
 import { call } from "./api.js";
 import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
 import { change } from "./settings.js";
+import { term } from "./terms.js";
 import { pathOf } from "./upload.js";
 
 /**
@@ -35,7 +36,7 @@ let opener;
 const label = el("select", { id: "preview-label", onchange: () =>
   read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }) });
 const as = el("select", { id: "preview-as", onchange: () => read({ as: as.value }) },
-  el("option", { value: "" }, "Caucus decides"), el("option", { value: "labels" }, "Labels"), el("option", { value: "number" }, "A number"));
+  el("option", { value: "" }, "Automatic"), el("option", { value: "labels" }, "Classification"), el("option", { value: "number" }, "Regression"));
 const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", onchange: readSheet, onkeydown: (/** @type {KeyboardEvent} */ event) => {
   if (event.key !== "Enter") return;
   event.preventDefault(); // people want to see the sheet, and not yet learn from it
@@ -53,20 +54,20 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
   el("form", { class: "stack", onsubmit: learn },
     el("div", { class: "inline" }, el("h2", { id: "preview-title", class: "whole", tabindex: "-1" }), el("span", { id: "preview-count", class: "muted" })),
     el("div", { class: "inline of-table" },
-      el("label", { class: "inline" }, el("strong", null, "Column to predict"), label),
+      el("label", { class: "inline" }, el("strong", null, term("Target column")), label),
       el("span", { id: "preview-labels", class: "muted small" })),
-    el("p", { class: "of-table" }, el("strong", null, "Tick what to leave out,"), " such as people\u2019s names, or a column that you won\u2019t know when you ask."),
+    el("p", { class: "of-table" }, el("strong", null, "Ticked columns are used."), " Untick personal data, and anything that is unknown at prediction time."),
     el("div", { id: "preview-rows", class: "of-table small" }),
-    el("ul", { id: "preview-pictures", "aria-label": "Pictures of each label" }),
+    el("ul", { id: "preview-pictures", "aria-label": "Images per class" }),
     el("div", { id: "preview-notes" }),
-    el("details", { class: "small" }, el("summary", null, "Not read as you meant it?"),
+    el("details", { class: "small" }, el("summary", null, "Import options"),
       el("div", { class: "inline" },
-        el("label", { class: "inline" }, "The answers are", as),
-        el("label", { class: "inline" }, "Sheet of an Excel file", sheet))),
+        el("label", { class: "inline" }, "Task", as),
+        el("label", { class: "inline" }, "Excel sheet", sheet))),
     goesOnLabel,
     el("div", { id: "preview-problem", role: "status" }),
     el("div", { class: "actions" },
-      el("button", { id: "learn", class: "primary" }, "Learn from it"),
+      el("button", { id: "learn", class: "primary" }, "Train"),
       el("button", { type: "button", class: "cancel", onclick: cancel }, "Cancel"),
       el("span", { id: "preview-stays", class: "muted small" })),
     outcome("preview-outcome")));
@@ -102,7 +103,7 @@ export async function openPreview(name, settings) {
 /** @param {import("./settings.js").Settings} settings as they would be */
 function showWhereItStays(settings) {
   fill("preview-stays", whereItStays(settings));
-  fill("learn", reading["hand-out"] === false ? "Learn from it, and stop the hidden test" : "Learn from it");
+  fill("learn", reading["hand-out"] === false ? "Train, and stop the hidden test" : "Train");
 }
 
 /**
@@ -110,7 +111,7 @@ function showWhereItStays(settings) {
  * @param {import("./settings.js").Settings} settings
  */
 export const whereItStays = (settings) =>
-  (settings["hand-out"] ? "You hand out this table: your team gets its rows, with each column that you have not left out." : "Your data stays on this machine.");
+  (settings["hand-out"] ? "You hand out this table: your team gets its ticked columns." : "Your data stays on this machine.");
 
 /**
  * read asks the node how it reads the upload after one more choice. It reports whether the reply is shown.
@@ -152,7 +153,7 @@ function show(preview) {
   shownColumns = columns;
   if (isTable) reading.label ||= preview.label;
   byId("preview").classList.toggle("no-table", !isTable);
-  fill("preview-count", preview.count > 0 && (preview.pictures ? `${count(preview.count)} pictures` : rowCount(preview.count)));
+  fill("preview-count", preview.count > 0 && (preview.pictures ? `${count(preview.count)} images` : rowCount(preview.count)));
   const cells = JSON.stringify([columns, preview.rows]);
   if (cells !== shownCells) { // else a click that is under way would be lost
     shownCells = cells;
@@ -175,7 +176,7 @@ function show(preview) {
 
 /** @param {{name: string, rows: number}[]} labels */
 function labelLine(labels) {
-  if (!labels.length) return "It is a number.";
+  if (!labels.length) return "Numeric target: regression.";
   const first = labels.slice(0, mostLabels).map(({ name, rows }) => el("span", { class: "pill whole" }, el("strong", null, `${name}:`), ` ${rowCount(rows)}`));
   return [first, labels.length > mostLabels && ` and ${labels.length - mostLabels} more`];
 }
@@ -186,9 +187,9 @@ function labelLine(labels) {
  */
 function firstRows(columns, rows) {
   const heads = columns.map((name, i) => {
-    const box = el("input", { id: `drop-${i}`, type: "checkbox", "aria-label": `Leave out ${name}`, onchange: () =>
-      read({ drop: box.checked ? [...reading.drop, name] : reading.drop.filter((other) => other !== name) }) });
-    return el("th", { scope: "col" }, el("span", { class: "whole", title: name }, name), el("label", null, box, " leave out"), el("small", null));
+    const box = el("input", { id: `keep-${i}`, type: "checkbox", "aria-label": `Use ${name}`, onchange: () =>
+      read({ drop: box.checked ? reading.drop.filter((other) => other !== name) : [...reading.drop, name] }) });
+    return el("th", { scope: "col" }, el("span", { class: "whole", title: name }, name), el("label", null, box, " use"), el("small", null));
   });
   return el("table", null,
     el("caption", { class: "visually-hidden" }, "The first rows"),
@@ -197,7 +198,7 @@ function firstRows(columns, rows) {
 }
 
 /**
- * markColumns shows what becomes of each column. One that is not used can be ticked, too: else it would be handed out.
+ * markColumns shows what becomes of each column. One that the model skips can be unticked, too: else it would be handed out.
  * @param {string[]} columns
  * @param {string[]} unused
  */
@@ -211,8 +212,8 @@ function markColumns(columns, unused) {
   for (const { cells } of rows.querySelectorAll("tr")) {
     for (const cell of cells) cell.className = uses[cell.cellIndex];
   }
-  rows.querySelectorAll("input").forEach((box, i) => { box.checked = uses[i] === "dropped"; });
-  rows.querySelectorAll("small").forEach((text, i) => { text.textContent = { predicted: "to predict", unused: "not used", dropped: "", used: "" }[uses[i]]; });
+  rows.querySelectorAll("input").forEach((box, i) => { box.checked = uses[i] !== "dropped"; });
+  rows.querySelectorAll("small").forEach((text, i) => { text.textContent = { predicted: "target", unused: "model skips it", dropped: "", used: "" }[uses[i]]; });
 }
 
 /** @param {Event} event */
@@ -221,7 +222,7 @@ function learn(event) {
   const { data } = reading;
   change(reading, "preview-outcome", ({ about }) => {
     byId("preview").hidden = true;
-    return { outcome: "data-outcome", text: `Your model has learnt from ${data}.`, spoken: about?.[0], focus: "data-outcome" };
+    return { outcome: "data-outcome", text: `Your model is trained on ${data}.`, spoken: about?.[0], focus: "data-outcome" };
   });
 }
 

@@ -1,9 +1,11 @@
 // What leaves this node: its sheet, and the switch that keeps questions on its machine.
 import { call, hasPassword, keepHere, staysHere } from "./api.js";
 import { byId, el, fill, prose, rowCount, sentence, table } from "./dom.js";
+import { fold } from "./steps.js";
 import { whenShown } from "./tabs.js";
 
 const mostRows = 13; // of a table that is not folded, with its titles
+const openAnswers = 3; // of the summary, on a node without switches
 
 /** makePrivacy prepares the tab and the switch. */
 export function makePrivacy(card, ask) {
@@ -14,7 +16,7 @@ export function makePrivacy(card, ask) {
   if (hasPassword() && card.columns.some((column) => column.hidden)) offerRareWords().catch(console.error);
   whenShown("privacy-tab", showSheet);
   byId("undo-labels").onclick = () => change("/labels/undo");
-  byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be taken back.") && change("/labels/clear");
+  byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be undone.") && change("/labels/clear");
 }
 
 /**
@@ -38,8 +40,8 @@ async function offerRareWords() {
 /** showLocked is all that a guest sees of a node with --members-only. */
 export function showLocked() {
   document.body.classList.replace("loading", "locked");
-  byId("node").textContent = "For members only";
-  byId("login-why").textContent = "This node answers nobody without its password.";
+  byId("node").textContent = "Members only";
+  byId("login-why").textContent = "This node serves nobody without its password.";
   if (byId("join").hidden) byId("login").showModal();
 }
 
@@ -61,15 +63,17 @@ function showLabelled({ node, given }, hasChanged) {
   const rows = given[node] ?? 0;
   byId("labelled").hidden = rows === 0 && !hasChanged;
   byId("undo-labels").hidden = byId("clear-labels").hidden = rows === 0;
-  fill("labels-changed", hasChanged && "Done. ", `You have given the right answer for ${rowCount(rows)}.`);
+  fill("labels-changed", hasChanged && "Done. ", `You have labelled ${rowCount(rows)}.`);
 }
 
 async function showSheet(hasChanged = false) {
   try {
     const [{ sections: [inShort, ...sections] }, labels] = await Promise.all([call("/privacy"), call("/labels")]);
-    const section = ({ title, lines }, show) => el("section", { class: "stack" }, el("h2", null, title), lines.map(show));
-    fill("in-short", section(inShort, showAnswer));
-    fill("sheet", sections.map((each) => section(each, showLine)));
+    const section = ({ title, lines }) => el("section", { class: "stack" }, el("h2", null, title), lines.map(showLine));
+    const open = Array.from(byId("in-short").querySelectorAll("details"), (part) => part.open);
+    const hasRoom = document.body.classList.contains("read-only"); // it has no switches
+    fill("in-short", el("section", null, el("h2", null, "What leaves this node"), inShort.lines.map((line, i) => showAnswer(line, i, open[i] ?? (hasRoom && i < openAnswers)))));
+    fill("sheet", sections.map(section));
     showLabelled(labels, hasChanged);
   } catch (problem) {
     fill("sheet");
@@ -78,12 +82,15 @@ async function showSheet(hasChanged = false) {
 }
 
 /**
- * showAnswer shows a line that begins with a question.
+ * showAnswer folds a line of the summary under the question with which it begins.
  * @param {{text: string}} line
+ * @param {number} i its place
+ * @param {boolean} open
  */
-function showAnswer({ text }) {
+function showAnswer({ text }, i, open) {
   const end = text.indexOf("? ") + 1;
-  return el("p", null, el("strong", null, text.slice(0, end)), prose(text.slice(end)));
+  if (!end) return el("p", null, prose(text));
+  return Object.assign(fold(`in-short-${i}`, text.slice(0, end), el("p", null, prose(text.slice(end)))), { open });
 }
 
 /**

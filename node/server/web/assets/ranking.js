@@ -1,4 +1,4 @@
-// The board on the page: a ranking for a projector, which moves as members change their models.
+// The leaderboard: a ranking for a projector, which moves as members change their models.
 import { hasPassword } from "./api.js";
 import { watchBoard } from "./board.js";
 import { bar, byId, el, fill, groupBy, rowCount, sentence, whole } from "./dom.js";
@@ -22,7 +22,7 @@ let shown = new Map(); // by the id of the member
 let hadBoard = false;
 
 /**
- * makeRanking shows the board whenever there is one.
+ * makeRanking shows the leaderboard whenever there is one.
  * @param {() => string} ownName returns the name of this node
  */
 export function makeRanking(ownName) {
@@ -34,7 +34,7 @@ export function makeRanking(ownName) {
   watchBoard((board) => {
     document.body.classList.toggle("has-board", board !== null);
     section.hidden = board === null;
-    // After a change of name, the board can have the new one first.
+    // After a change of name, the leaderboard can have the new one first.
     showScoresHeading(board !== null && [ownName(), board.entries.find(({ own }) => own)?.name].includes(board.keeper), Boolean(board?.is_main));
     if (board) showBoard(board);
     else if (document.fullscreenElement === section) document.exitFullscreen();
@@ -43,13 +43,13 @@ export function makeRanking(ownName) {
 }
 
 /**
- * showScoresHeading names the scoreboard below the board. That of the keeper tells more of the test than the
+ * showScoresHeading names the scoreboard below the leaderboard. That of the keeper tells more of the test than the
  * class may see, so it begins folded. So does a student's, because it measures the whole class.
  * @param {boolean} isKeeper
  * @param {boolean} isClass
  */
 function showScoresHeading(isKeeper, isClass) {
-  const heading = isKeeper ? "Exact figures of your test (only for you)" : "On your own table";
+  const heading = isKeeper ? "Exact scores on your test (only for you)" : "On your own table";
   if (section.hidden || !hadBoard || byId("scores-title")?.textContent !== heading) scores.open = !isKeeper && !isClass;
   hadBoard = !section.hidden;
   fill("scores-title", heading);
@@ -63,8 +63,8 @@ function showBoard({ keeper, rows, target, is_number: isNumber, entries, note, t
   fill("board-title", [`${keeper}\u2019s hidden test`, rowCount(rows), target].filter(Boolean).join(" \u00b7 "));
   fill("board-about", explain(ranked, isNumber));
   fill("references",
-    together && drawReference("together", `${together.models} models together`, together.text),
-    always && drawReference("always", `Always \u201c${always.answer}\u201d`, always.text));
+    together && drawReference("together", `Ensemble of ${together.models}`, together.text),
+    always && drawReference("always", `Baseline (always ${always.answer})`, always.text));
   fill("unranked", note && el("li", null, el("strong", null, "Note:"), " ", sentence(note)), [...remarks].map(([remark, same]) =>
     el("li", null, el("strong", null, same.map(({ name, own }) => (own ? `${name} (you)` : name)).join(", ")), " \u2013 ", remark)));
 
@@ -93,10 +93,10 @@ function showBoard({ keeper, rows, target, is_number: isNumber, entries, note, t
  * @param {boolean} isNumber
  */
 function explain(ranked, isNumber) {
-  if (ranked.length === 0) return "Nobody has a rank yet. Each model is measured when it joins.";
-  const figure = isNumber ? "How far off each model is, on average. Less is better." : "How many of these rows each model gets right.";
+  if (ranked.length === 0) return "Nobody has a rank yet. Each model is scored when it joins.";
+  const figure = isNumber ? "Leaderboard by mean absolute error (MAE). Lower is better." : "Leaderboard by accuracy.";
   const looksLikeTie = ranked.some(({ text, rank }, i) => i > 0 && text === ranked[i - 1].text && rank !== ranked[i - 1].rank);
-  return looksLikeTie ? `${figure} The figures are rounded, and the ranks are exact.` : figure;
+  return looksLikeTie ? `${figure} Scores are rounded, and ranks are exact.` : figure;
 }
 
 /**
@@ -129,8 +129,8 @@ function drawRow({ rank, name, model, tries, text, own, away }, length, row = el
   row.replaceChildren(
     el("span", { class: "rank" }, String(rank)),
     el("span", { class: name.length > longName ? "who long-name" : "who" }, drawName(name),
-      own && el("span", { class: "pill" }, "you"), away && el("span", { class: "pill" }, "away")),
-    el("span", { class: "how" }, whole(model), el("span", null, `\u00a0\u00b7 ${tries} ${tries === 1 ? "try" : "tries"}`)),
+      own && el("span", { class: "pill" }, "you"), away && el("span", { class: "pill" }, "offline")),
+    el("span", { class: "how" }, whole(model), el("span", null, `\u00a0\u00b7 ${tries} ${tries === 1 ? "submission" : "submissions"}`)),
     bar([[length, away ? "grey" : "accent"]]),
     el("strong", { class: "figure" }, text));
   return row;

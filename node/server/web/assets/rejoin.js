@@ -5,7 +5,7 @@ import { offerJoining } from "./join.js";
 const banner = el("div", { id: "link-outdated", class: "banner bad actions", role: "alert", hidden: true },
   el("div", null,
     el("p", null, el("strong", null, "You are no longer in your team."), " A member removed you, or removed somebody else while you were offline."),
-    el("p", null, "Ask a student or teammate to click Invite and send you the line. Your table, model and scores are kept.")),
+    el("p", null, "Ask a teammate to press Invite and send you the line. Your table, model and scores are kept.")),
   el("button", { id: "rejoin", class: "primary", "aria-haspopup": "dialog", onclick: offerJoining }, "Join again"));
 
 byId("welcome").before(banner);

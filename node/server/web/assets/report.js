@@ -1,4 +1,4 @@
-// Saving the board, or the scoreboard, as a file.
+// Saving the leaderboard, or the scoreboard, as a file.
 import { byId, el, fill, sentence } from "./dom.js";
 
 /**
@@ -7,10 +7,10 @@ import { byId, el, fill, sentence } from "./dom.js";
  */
 async function fetchReport(path) {
   const reply = await fetch(path, { headers: { Authorization: `Bearer ${sessionStorage.getItem("password")}` } })
-    .catch(() => Promise.reject(new Error("This node does not answer. Is it still running?")));
+    .catch(() => Promise.reject(new Error("This node is not responding. Is it still running?")));
   if (reply.ok) return reply.blob();
   const problem = await reply.json().catch(() => ({}));
-  throw new Error(problem.error ?? `The node answered with status ${reply.status}.`);
+  throw new Error(problem.error ?? `The node replied with status ${reply.status}.`);
 }
 
 /**

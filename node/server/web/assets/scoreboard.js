@@ -1,9 +1,10 @@
 // The scoreboard: how good each member is, and all together.
 import { call } from "./api.js";
 import { banner, bar, byId, count, el, fill, line, prose, sentence, table, task, warnings, whole } from "./dom.js";
+import { term } from "./terms.js";
 
-/** @typedef {{kind: string, name: string, model?: string, text: Record<string, string>, bar: number[], optional?: boolean}} CellLine */
-/** @typedef {{columns: {title: string, optional?: boolean}[], lines: CellLine[]}} Cells */
+/** @typedef {{kind: string, name: string, label?: string, model?: string, text: Record<string, string>, bar: number[], optional?: boolean}} CellLine */
+/** @typedef {{columns: {title: string, label?: string, optional?: boolean}[], lines: CellLine[]}} Cells */
 
 /** @type {Record<string, string>} CSS classes by the kind of line */
 const COLOURS = { joint: "accent all", anyone: "accent all", member: "accent", baseline: "grey" };
@@ -16,7 +17,7 @@ byId("scores").ontoggle = () => task.role === "student" && showOwnScoreboard();
 export async function showOwnScoreboard() {
   if (byId("test-tab").hidden || (task.role === "student" && !byId("scores").open)) return;
   const mine = ++last;
-  if (!byId("scoreboard").firstChild) fill("scoreboard", el("p", { class: "muted" }, "Measuring\u2026"));
+  if (!byId("scoreboard").firstChild) fill("scoreboard", el("p", { class: "muted" }, "Evaluating\u2026"));
   try {
     const reply = await call("/evaluate");
     if (mine === last) fill("scoreboard", scoreboard(reply), banner(warnings(otherNotes(reply))));
@@ -41,12 +42,10 @@ export function scoreboard(reply) {
   return [
     reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
     reply.joint.counted > 0 && scores(reply, titles),
-    el("p", { class: "muted small" }, reply.about, reply.joint.counted > 0 && " With other rows, the figures would be different. The thin line on each bar shows by how much.",
-      reply.joint.counted > 0 && titles.includes("weight") && " \u201cWeight\u201d is a member\u2019s share in the joint answer.",
-      titles.includes("for anyone") && " \u201cFor anyone\u201d is the same for other people\u2019s rows."),
+    el("p", { class: "muted small" }, reply.about, reply.joint.counted > 0 && " The line on each bar is its 95% CI."),
     rareNotes(reply).map((note) => el("p", null, `${note}.`)),
     (reply.cells.remarks ?? []).map((remark) => el("p", { class: "small" }, prose(remark))),
-    reply.unasked && el("p", { class: "small" }, "To send them your rows, and measure them, too, choose your table below."),
+    reply.unasked && el("p", { class: "small" }, "To send them your rows and evaluate them too, choose your table below."),
   ];
 }
 
@@ -64,18 +63,17 @@ const shownTitles = ({ columns }) => columns.filter((c) => c.title === "weight" 
  * @returns {HTMLElement}
  */
 function scores({ cells, joint, anyone }, titles) {
-  /** @type {Record<string, string>} */
-  const jointNames = { joint: anyone ? "Together, for your rows" : "Together", anyone: "Together, for anyone\u2019s" };
-  const rows = cells.lines.filter(({ optional }) => !optional).map(({ kind, name, model, text, bar: [length, low, high] }) => {
+  const rows = cells.lines.filter(({ optional }) => !optional).map(({ kind, name, label, model, text, bar: [length, low, high] }) => {
     const likely = kind === "baseline" ? "" : text.likely, answered = Number(text.rows ?? joint.counted);
     const figures = titles.map((title) => (title === "likely" ? likely : text[title]) ?? "");
     return [
-      el("span", { class: COLOURS[kind] }, whole(jointNames[kind] ?? name), model && model !== name && el("small", { class: "muted" }, whole(model)),
+      el("span", { class: COLOURS[kind] }, whole(`${label ?? name}${anyone && kind === "joint" ? " (for your rows)" : ""}`), model && model !== name && el("small", { class: "muted" }, whole(model)),
         answered !== joint.counted && el("small", { class: "muted" }, `${count(answered)} rows`)),
       bar([[length, COLOURS[kind]]], likely ? [line(low, 0.5, high, 0.5)] : []),
       ...figures.map((figure) => (figure === "-" ? "\u2013" : figure)),
     ];
   });
-  const heads = titles.map((title) => title[0].toUpperCase() + title.slice(1));
-  return el("div", { class: "scores" }, table("Scoreboard", ["Name", joint.number ? "Less is better" : "", ...heads], rows));
+  const heads = cells.columns.filter(({ title }) => titles.includes(title)).map(({ title, label = title }) =>
+    term(label[0].toUpperCase() + label.slice(1), title === "for anyone" ? "The weight for other people\u2019s rows." : undefined));
+  return el("div", { class: "scores" }, table("Scores", ["Name", joint.number ? "Lower is better" : el("span", { class: "visually-hidden" }, "Chart"), ...heads], rows));
 }

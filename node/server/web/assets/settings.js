@@ -11,6 +11,16 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  * @typedef {{name: string, about: string, params: {name: string, default: string, about: string}[] | null}} Kind
  * @typedef {{name: string, bytes: number, in_use: boolean}} Upload
  *
+ * @typedef {object} Card the reply of GET /card
+ * @property {string} kind
+ * @property {string} [target]
+ * @property {number} [rows]
+ * @property {{picture?: unknown}[]} columns
+ * @property {number} [accuracy]
+ * @property {{error?: number}} [number]
+ * @property {{error?: number, accuracy?: number}} [later]
+ * @property {{fixed: number, give_away?: string[]}} [facts]
+ *
  * @typedef {object} Setup
  * @property {Settings} settings
  * @property {string} fixed why the node cannot be changed from here; then there is nothing else
@@ -32,6 +42,8 @@ const pause = 300; // ms between two looks at the progress
 
 /** @type {Watcher[]} */
 const watchers = [];
+/** @type {((card: Card) => void)[]} */
+const cardWatchers = [];
 let shown = ""; // what the watchers have got last, as JSON
 let requests = 0;
 let newest = 0; // the last of these requests that has been answered
@@ -44,19 +56,28 @@ let running;
  */
 export const watchSetup = (callback) => watchers.push(callback);
 
-/** refresh asks the node for its settings and uploads. */
+/**
+ * watchCard calls back with the model card at the same times.
+ * @param {(card: Card) => void} callback
+ */
+export const watchCard = (callback) => cardWatchers.push(callback);
+
+/** refresh asks the node for its settings, uploads and model card. */
 export async function refresh() {
   const mine = ++requests;
   /** @type {Setup} */
   const setup = await call("/settings");
   /** @type {Upload[]} */
   const uploads = await call("/files") ?? [];
-  const now = JSON.stringify([{ ...setup, progress: undefined }, uploads]);
+  /** @type {Card} */
+  const card = await call("/card");
+  const now = JSON.stringify([{ ...setup, progress: undefined }, uploads, card]);
   newest = Math.max(newest, mine);
   if (mine < newest || now === shown) return;
   shown = now;
   keepNames(uploads);
   for (const watcher of watchers) watcher(setup, uploads);
+  for (const watcher of cardWatchers) watcher(card);
 }
 
 /**
@@ -131,7 +152,7 @@ function sendAndAsk(path, settings, outcome) {
  * @returns {Promise<Setup>}
  */
 async function send(path, settings, outcome) {
-  const waiting = settings.join ? "Joining" : "Changing your node";
+  const waiting = settings.join ? "Joining" : "Applying";
   let isWaiting = true;
   const look = async () => {
     /** @type {Partial<Setup>} */

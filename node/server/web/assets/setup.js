@@ -5,7 +5,7 @@ import { bringData, dataPart, offerData } from "./data.js";
 import { byId, el, fill, prose, sentence } from "./dom.js";
 import { holdDropsUntil, pageShown } from "./drop.js";
 import { offerJoining, teamPart } from "./join.js";
-import { bringMail, mailPart } from "./mail.js";
+import { bringMail } from "./mail.js";
 import { modelPart, offerAboveBoard } from "./model.js";
 import { askAboveBoard } from "./name.js";
 import { offerNewTables } from "./newtable.js";
@@ -16,10 +16,10 @@ import { switchesPart } from "./switches.js";
 import { showTab, whenShown } from "./tabs.js";
 import { triesPart } from "./tries.js";
 import { dropped } from "./upload.js";
-import { bringTest, testPart, uploadsPart } from "./uploads.js";
+import { bringTest } from "./uploads.js";
 
 const welcome = () => [
-  el("p", null, el("strong", null, byId("purpose").textContent), " Yours knows only Iris flowers so far."),
+  el("p", null, el("strong", null, byId("purpose").textContent), " This node runs the Iris example."),
   el("div", { class: "actions" },
     el("button", { id: "welcome-data", class: "primary", onclick: offerData }, "Use my own data"),
     el("button", { id: "welcome-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join a team")),
@@ -66,12 +66,13 @@ function followKeepersName() {
 
 async function start() {
   const { fixed } = await call("/settings");
+  document.body.classList.toggle("read-only", Boolean(fixed));
   if (fixed) {
-    fill("setup-tab", el("section", { class: "stack" }, el("h2", null, "This page cannot change your node"), el("p", null, prose(sentence(fixed)))));
+    fill("setup-tab", el("section", { class: "stack" }, el("h2", null, "This node is read-only here"), el("p", null, prose(sentence(fixed)))));
     return;
   }
   fill("welcome", welcome());
-  fill("setup-tab", previewPart(), dataPart(), modelPart(), triesPart(), teamPart(), testPart(), mailPart(), uploadsPart());
+  fill("setup-tab", previewPart(), dataPart(), modelPart(), teamPart(), triesPart());
   fill("switches", switchesPart());
   watchSetup(({ flowers }) => {
     byId("welcome").hidden = !flowers;

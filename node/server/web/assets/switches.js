@@ -9,10 +9,16 @@ import { change, watchSetup } from "./settings.js";
 const titles = {
   "hand-out": "Hand out my table",
   lend: "Lend my model",
-  here: "Keep all questions here",
-  "members-only": "Answer members only",
   tunnel: "Open a tunnel to the Internet",
+  here: "Predict locally",
+  "members-only": "Members only",
 };
+
+/**
+ * The switches that only restrict need no consent, so the node's sentence is their tooltip, and the page shows these.
+ * @type {Partial<Record<Switch, string>>}
+ */
+const shortTexts = { here: "Never send inputs to teammates.", "members-only": "Guests need the password." };
 
 const closed = el("div", { id: "tunnel-closed", role: "status" });
 
@@ -24,7 +30,7 @@ export const showTunnel = (problem) =>
   closed.replaceChildren(problem ? message("bad", `The tunnel is not open: ${problem}\nYour node keeps trying.`) : "");
 
 export const switchesPart = () => [
-  el("h2", null, "What may leave your node"),
+  el("h2", null, "Sharing settings"),
   el("div", { class: "switches" }, /** @type {Switch[]} */ (Object.keys(titles)).map((name) => switchFor(name, "switch"))),
 ];
 
@@ -48,9 +54,10 @@ export function switchFor(name, place) {
   }
 
   watchSetup(({ settings, switches, lends_answers: lendsAnswers }) => {
-    title.data = name === "lend" && lendsAnswers ? "Lend my answers" : titles[name];
+    title.data = name === "lend" && lendsAnswers ? "Lend my predictions" : titles[name];
     box.checked = Boolean(settings[name]);
-    about.textContent = sentence(switches[name]);
+    about.textContent = shortTexts[name] ?? sentence(switches[name]);
+    if (shortTexts[name]) about.title = sentence(switches[name]);
     if (invite) invite.hidden = !box.checked;
   });
   return el("div", { id, class: "switch stack" }, el("div", null, el("label", null, box, title), about), invite, name === "tunnel" && closed, outcome(`${id}-outcome`));

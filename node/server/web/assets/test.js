@@ -1,4 +1,4 @@
-// How good the members are, on a file with right answers.
+// How good the members are, on a file with true labels.
 import { send, takeChoices } from "./csv.js";
 import { addLabels, banner, bar, byId, count, el, fill, line, percent, rowCount, sentence, table, tag, warnings } from "./dom.js";
 import { otherNotes, scoreboard } from "./scoreboard.js";
@@ -13,7 +13,7 @@ export function makeTestBox(card) {
 
 async function measure(file) {
   const mine = ++last;
-  fill("tested", el("p", { class: "muted" }, "Asking\u2026"));
+  fill("tested", el("p", { class: "muted" }, "Evaluating\u2026"));
   try {
     const reply = await send("/evaluate", file, `?${new URLSearchParams({ label: byId("column").value, for: byId("test-for").value })}`);
     if (mine !== last) return;
@@ -26,16 +26,16 @@ async function measure(file) {
   }
 }
 
-/** pictures shows where the joint answer is wrong. */
+/** pictures shows where the ensemble is wrong. */
 function pictures({ classes, confusion, sure }) {
   addLabels(classes);
   return el("div", { class: "pictures" },
-    el("div", null, el("h3", null, "Which labels are mixed up?"), matrix(classes, confusion),
-      el("p", { class: "muted small" }, "Each line has the rows of one right label, and how often each joint answer (\u2192) was given.")),
+    el("div", null, el("h3", null, "Confusion matrix"), matrix(classes, confusion),
+      el("p", { class: "muted small" }, "Rows are true labels, and columns (\u2192) are ensemble predictions.")),
     el("div", null,
-      el("h3", null, "Is it right as often as it is sure?"),
-      el("ul", { class: "shares" }, sure.map((group) => row(`${percent(group.share)} sure`, group.accuracy, [line(group.share, 0, group.share, 1)], rowCount(group.rows)))),
-      el("p", { class: "muted small" }, "A bar should end at its mark. If it is shorter, the joint answer is too sure.")));
+      el("h3", null, "Calibration"),
+      el("ul", { class: "shares" }, sure.map((group) => row(`Probability ${percent(group.share)}`, group.accuracy, [line(group.share, 0, group.share, 1)], rowCount(group.rows)))),
+      el("p", { class: "muted small" }, "Each bar is the accuracy at that probability. If it ends before its mark, the ensemble is overconfident.")));
 }
 
 const row = (name, accuracy, lines, more) => el("li", null,
@@ -46,7 +46,7 @@ const row = (name, accuracy, lines, more) => el("li", null,
 /** matrix shows how often each label was taken for each other one. */
 function matrix(classes, confusion) {
   const used = classes.map((_, i) => i).filter((i) => confusion.some((counts, k) => counts[i] > 0 || (k === i && counts.some(Boolean))));
-  return el("div", { class: "matrix" }, table("Rows by their right label and by the joint answer", ["Right label", ...used.map((i) => `\u2192 ${classes[i]}`)],
+  return el("div", { class: "matrix" }, table("Confusion matrix", ["True label", ...used.map((i) => `\u2192 ${classes[i]}`)],
     used.map((right) => [tag(classes[right]), ...used.map((i) => {
       const cell = el("span", { class: i === right ? "accent" : "wrong" }, count(confusion[right][i]));
       cell.style.setProperty("--share", Math.sqrt(confusion[right][i] / Math.max(1, ...confusion[right])));

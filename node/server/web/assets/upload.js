@@ -11,7 +11,7 @@ import { refresh } from "./settings.js";
 
 // The node refuses more without reading it, and then some browsers don't show its reason.
 const mostBytes = 2 * 2 ** 30;
-const tooLarge = "An upload can have 2 GB at most. Take a part, or name it in a terminal: caucus serve FILE";
+const tooLarge = "Uploads are limited to 2 GB. Use a sample, or name the file in a terminal: caucus serve FILE";
 
 /** @param {string} name of an upload */
 export const pathOf = (name) => `/files/${encodeURIComponent(name)}`;

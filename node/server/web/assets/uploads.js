@@ -6,21 +6,22 @@ import { addMail } from "./mail.js";
 import { outcome, showProblem } from "./outcome.js";
 import { openPreview } from "./preview.js";
 import { change, refresh, watchSetup } from "./settings.js";
+import { fold } from "./steps.js";
 import { chooser, pathOf, upload } from "./upload.js";
 
 export function testPart() {
   watchSetup(({ settings: { test, "hand-out": handsOut } }) => {
     fill("test-now", test
-      ? el("div", { class: "actions" }, el("p", { class: "headline" }, test), el("button", { id: "test-stop", class: "chip", onclick: () => useTest("") }, "Stop using it"))
-      : handsOut && el("p", null, "A hidden part of your table is the test."));
+      ? el("div", { class: "actions" }, el("p", null, el("strong", null, test)), el("button", { id: "test-stop", class: "chip", onclick: () => useTest("") }, "Stop using it"))
+      : handsOut && el("p", null, "The test set is a held-out part of your table."));
+    fill("my-test-title", test ? `Test set: ${test}` : "Test set and competition");
     byId("new-contest").hidden = !test && !handsOut;
   });
-  return el("section", { id: "my-test", class: "stack" },
-    el("h2", null, "A test for the team"),
+  return fold("my-test", "Test set and competition",
     el("div", { id: "test-now" }),
-    el("p", { class: "muted" }, "A test gives each member a place on the board. Its rows or pictures go to the members. Its right answers stay on this machine."),
+    el("p", { class: "muted small" }, "A separate file can be the hidden test. Its rows or images go to the members. Its labels stay on this machine."),
     el("div", { class: "actions" }, chooser("own-test", ["Choose a test file", "Choose a test folder"], bringTest),
-      el("button", { id: "new-contest", hidden: true, onclick: beginContest }, "Begin a new contest")),
+      el("button", { id: "new-contest", hidden: true, onclick: beginContest }, "Start a new competition")),
     outcome("test-outcome"));
 }
 
@@ -35,10 +36,10 @@ export async function bringTest(choice) {
 
 /** @param {string} test the name of an upload, or nothing */
 const useTest = (test) => change({ test }, "test-outcome", () =>
-  ({ outcome: "test-outcome", text: test ? `Your team is now measured on ${test}.` : "This test is no longer used." }));
+  ({ outcome: "test-outcome", text: test ? `Your team is now scored on ${test}.` : "This test is no longer used." }));
 
 const beginContest = () => change({ "new-contest": true }, "test-outcome", () =>
-  ({ outcome: "test-outcome", text: "A new contest has begun. The earlier marks are under \u201cHow good are we?\u201d." }));
+  ({ outcome: "test-outcome", text: "A new competition has started. Earlier results are under \u201cScores\u201d." }));
 
 export function uploadsPart() {
   watchSetup(({ settings }, uploads) => {
@@ -50,9 +51,8 @@ export function uploadsPart() {
         el("button", { class: "chip", "aria-label": `Use ${name}`, onclick: () => isMail(name) ? addMail([name]) : openPreview(name, settings) }, "Use"),
         el("button", { class: "chip", "aria-label": `Delete ${name}`, onclick: () => deleteUpload(name) }, "Delete")]))));
   });
-  return el("section", { id: "my-uploads", class: "stack" },
-    el("h2", { id: "uploads-title", tabindex: "-1" }, "Your files"),
-    el("p", { class: "muted small" }, "These are copies that your node keeps. If you delete one, your original stays."),
+  return fold("my-uploads", "Uploaded files",
+    el("p", { class: "muted small" }, "Your node keeps these copies. Deleting one leaves your original."),
     el("ul", { id: "uploads" }),
     outcome("uploads-outcome"));
 }
@@ -63,7 +63,7 @@ async function deleteUpload(name) {
     await remove(pathOf(name));
     await refresh();
     fill("uploads-outcome", el("p", { class: "small" }, `${name} is deleted.`));
-    byId(byId("my-uploads").hidden ? "to-setup" : "uploads-title").focus();
+    byId(byId("my-uploads").hidden ? "to-setup" : "my-uploads-title").focus();
   } catch (problem) {
     showProblem("uploads-outcome", problem);
   }

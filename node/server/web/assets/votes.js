@@ -1,6 +1,7 @@
 // Who said what, and how much it counted.
-import { el, groupBy, member, memberColour, percent, share, table, tag } from "./dom.js";
+import { el, groupBy, member, memberColour, share, table, tag } from "./dom.js";
 import { grouped } from "./number.js";
+import { term } from "./terms.js";
 
 const longName = 15; // letters; a longer one gets a line of its own
 const few = 5; // members keep their places; of more, those who count most come first
@@ -14,13 +15,13 @@ export function voteTable(votes, counted) {
   if (votes.length > few) sorted.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
   const layout = votes.length > few ? "dense" : votes.some((vote) => vote.name.length > longName) ? "long" : "";
   const isFolded = votes.length > mostShown && !showsAll;
-  return el("div", { class: `votes ${layout} ${isFolded ? "folded" : ""}`, id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Says", ""] : ["Member", "Says", "Weight"], sorted.map((vote) => [
+  return el("div", { class: `votes ${layout} ${isFolded ? "folded" : ""}`, id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Prediction", ""] : ["Member", "Prediction", term("Weight")], sorted.map((vote) => [
     [member(vote.name), !vote.name.includes(vote.model) && (layout !== "dense" || vote.name.length <= longName) && below(vote.model)],
     says(vote),
     counted && votes.length > 1 && vote.outcome === "ok" && [
       share(vote.weight ?? 0, memberColour(vote.name)),
       vote.lacks ? below(`did not get ${vote.lacks.join(", ")}`)
-        : vote.knows >= 1.5 / votes.length && below("knows such rows"), // clearly more than the others
+        : vote.knows >= 1.5 / votes.length && below("has similar rows"), // clearly more than the others
     ],
   ])), votes.length > mostShown && foldButton(votes.length));
 }
@@ -42,10 +43,10 @@ const below = (text) => el("small", { class: "muted whole", title: text }, text)
 
 function says({ outcome, needed, down, label, prediction, probabilities }) {
   if (!outcome) return el("span", { class: "muted" }, "waiting\u2026");
-  if (needed === false) return el("span", { class: "muted", title: "It cannot change the answer." }, "not needed");
+  if (needed === false) return el("span", { class: "muted", title: "It cannot change the prediction." }, "not needed");
   if (outcome !== "ok") return el("span", { class: "bad-text" }, down ? "down" : outcome);
   if (prediction !== undefined) return grouped(label);
-  return [tag(label), probabilities && below(`${percent(probabilities[label])} sure`)];
+  return [tag(label), probabilities && below(`p=${(probabilities[label] ?? 0).toFixed(2)}`)];
 }
 
 /** silences says why members did not vote, each reason once, and only a few. */

@@ -1,0 +1,174 @@
+// The table of the tab "Team". A row opens to show the details of its member.
+import { call } from "./api.js";
+import { byId, count, el, fill, keepNames, percent, rowCount, sentence, task, timeOrDay, whole } from "./dom.js";
+import { baselineName, factLines, scoreFormat } from "./facts.js";
+import { term } from "./terms.js";
+
+/**
+ * These types are those of node/api/team.go.
+ * @typedef {object} Member
+ * @property {string} id
+ * @property {string} name
+ * @property {string} model
+ * @property {string} url
+ * @property {string} state
+ * @property {string} since
+ * @property {string} [program]
+ * @property {string} [via]
+ * @property {string} [reason]
+ * @property {string} [asks]
+ * @property {string} [copy]
+ * @property {string[]} [notes]
+ * @property {boolean} [down]
+ * @property {boolean} [from_file]
+ * @property {number} [lent_answers]
+ * @property {number} [ms]
+ * @property {number} [error]
+ * @property {number} [accuracy]
+ * @property {number} [balanced_accuracy]
+ * @property {number[]} [accuracy_range]
+ * @property {{error?: number, accuracy?: number}} [later]
+ * @property {{always?: string, fixed: number, only_rare?: boolean}} [facts]
+ *
+ * @typedef {{self: string, teacher?: string, members: Member[], absent?: Member[]}} Team
+ * @typedef {(score: number) => string} Format
+ */
+
+/** teamSize is the state of the team, for the tab "My node". */
+export const teamSize = el("p", { id: "team-size", class: "headline" });
+
+const none = "\u2013";
+
+/** @type {Team | undefined} */
+let team;
+/** @type {Map<string, number>} */
+let weights = new Map(); // by the id of the member
+/** @type {Set<string>} */
+const opened = new Set(); // ids
+
+/**
+ * canVote reports whether a member votes now, itself or by what it has lent.
+ * @param {Member} m
+ */
+export const canVote = (m) => m.state === "online" || (m.state === "offline" && Boolean(m.copy || m.from_file || m.lent_answers));
+
+/**
+ * showMembers shows the reply of GET /members.
+ * @param {Team} news
+ */
+export function showMembers(news) {
+  team = news;
+  draw();
+}
+
+/**
+ * showMemberWeights takes the members of GET /weights. Their mean shares are known only if there are rows to measure on.
+ * @param {{node: string, weight: number, counts: number}[]} members
+ */
+export function showMemberWeights(members) {
+  const hasShares = members.some(({ counts }) => counts > 0);
+  weights = new Map(members.map(({ node, weight, counts }) => [node, hasShares ? counts : weight]));
+  draw();
+}
+
+function draw() {
+  if (!team) return;
+  const all = [...team.members, ...team.absent ?? []], [self] = all;
+  const format = scoreFormat(all.map(({ error }) => error));
+  const heads = ["Name", "Model", "Status", "URL", "Latency", task.isNumber ? "MAE" : "Accuracy", "Weight"];
+  const online = `${all.filter(({ state }) => state !== "offline").length} of ${all.length} online`;
+  keepNames(all);
+  fill("members-online", online);
+  teamSize.textContent = all.length > 1 ? online : "No teammates yet";
+  fill("members", el("table", { "aria-labelledby": "members-title" },
+    el("thead", null, el("tr", null, heads.map((head) => el("th", { scope: "col" }, term(head))))),
+    el("tbody", null, all.map((m) => [drawRow(m, format), opened.has(m.id) && drawDetails(m, format, baseline(self, format))]))));
+  fill("baseline", "Each member is scored on its own data. ", baseline(self, format) && [term("Baseline"), ` on yours ${baseline(self, format)}.`]);
+}
+
+/**
+ * baseline returns a text such as "(always setosa): 33%", or none.
+ * @param {Member} m
+ * @param {Format} format
+ */
+const baseline = ({ facts }, format) => (facts ? `(${baselineName(facts)}): ${facts.always ? percent(facts.fixed) : format(facts.fixed)}` : "");
+
+/**
+ * @param {Member} m
+ * @param {Format} format
+ */
+function drawRow(m, format) {
+  const isOpen = opened.has(m.id), weight = canVote(m) ? weights.get(m.id) : undefined;
+  const isOn = (m.state === "online" && !m.down) || m.from_file;
+  const toggle = (/** @type {Event} */ { target }) => {
+    if (getSelection()?.toString() && !(target instanceof Element && target.closest("button"))) return; // somebody is selecting the URL
+    if (!opened.delete(m.id)) opened.add(m.id);
+    draw();
+  };
+  return el("tr", { class: canVote(m) ? "member" : "member muted", onclick: toggle },
+    el("th", { scope: "row" },
+      el("button", { id: `member-${m.id}`, class: "opener", "aria-expanded": String(isOpen) }, whole(m.name)),
+      m.id === team?.self && el("span", { class: "pill" }, "this node"),
+      Boolean(m.notes?.length) && el("span", { class: "pill warn" }, "note")),
+    el("td", null, whole(m.model || none)),
+    el("td", null, el("span", { class: isOn ? "state is-on" : "state" }, status(m)), m.asks && el("small", { class: "muted" }, `sends rows to ${m.asks}`)),
+    el("td", { class: "muted" }, whole(m.url || none)),
+    el("td", null, latency(m)),
+    el("td", null, m.error ? format(m.error) : m.accuracy ? percent(m.accuracy) : none),
+    el("td", null, weight === undefined ? none : percent(weight)));
+}
+
+/** @param {Member} m */
+const status = (m) => (m.from_file ? "from a file" : m.down ? "down" : m.state);
+
+/** @param {Member} m */
+const latency = ({ ms, state }) => (!ms || state !== "online" ? none : `${ms < 1 ? "<1" : count(Math.round(ms))} ms`);
+
+/**
+ * @param {Member} m
+ * @param {Format} format
+ * @param {string} ownBaseline it is below the table, so members that have the same one do not repeat it
+ */
+function drawDetails(m, format, ownBaseline) {
+  const { accuracy = 0, balanced_accuracy: balanced = accuracy, accuracy_range: range, later } = m;
+  /** @type {[string, string | false | undefined][]} */
+  const values = [
+    ["Model", m.model],
+    ["URL", m.url],
+    ["Latency", latency(m) !== none && latency(m)],
+    ["95% CI", range?.map((end) => percent(end)).join(" to ")],
+    ["Balanced accuracy", balanced < accuracy - 0.05 && percent(balanced)],
+    ["On later dates", later && (later.error ? format(later.error) : percent(later.accuracy ?? 0))],
+    ["Baseline", baseline(m, format) !== ownBaseline && baseline(m, format)],
+    ["Last seen", m.state === "offline" && !m.from_file && Date.parse(m.since) > 0 && timeOrDay(m.since)],
+    ["Relay", m.via],
+    ["Version", m.program],
+  ];
+  const notes = [
+    m.reason,
+    m.lent_answers ? `It has lent its predictions for ${rowCount(m.lent_answers)}` : m.state === "offline" && !m.from_file && m.copy && "Its lent model votes",
+    ...m.notes ?? [],
+    ...factLines(m.facts),
+  ];
+  const canRemove = m.id !== team?.self && m.id !== team?.teacher && !(m.from_file && !m.url);
+  return el("tr", { class: "member-details" }, el("td", { colspan: "7" }, el("div", { class: "stack" },
+    el("dl", null, values.map(([name, value]) => value && el("div", null, el("dt", null, term(name)), el("dd", null, value)))),
+    notes.map((note) => note && el("p", null, sentence(note))),
+    canRemove && el("button", { id: `remove-${m.id}`, class: "chip remove", "aria-label": `Remove ${m.name}`, onclick: () => remove(m) }, "Remove"))));
+}
+
+/** @param {Member} member */
+async function remove(member) {
+  if (!confirm(`Remove ${member.name}? It can come back only with a new join link.`)) return;
+  let text;
+  try {
+    const { name, unconfirmed, note } = await call(`/members/${encodeURIComponent(member.id)}/remove`, {});
+    text = `${name} is removed.`;
+    if (note) text += ` ${note}`;
+    if (unconfirmed?.length) text += ` Send the new join link to ${unconfirmed.join(", ")}: they did not get it.`;
+  } catch (problem) {
+    text = sentence(/** @type {Error} */ (problem).message);
+  }
+  byId("removed").textContent = text;
+  byId("removed").focus(); // the button is gone
+}

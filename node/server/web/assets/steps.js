@@ -1,0 +1,31 @@
+// The building blocks of the tab "My node".
+import { el } from "./dom.js";
+
+/**
+ * step makes one of the numbered cards.
+ * @param {string} id
+ * @param {number} number
+ * @param {string} title
+ * @param {...unknown} children
+ */
+export const step = (id, number, title, ...children) => el("section", { id, class: "step stack", "aria-labelledby": `${id}-title` },
+  el("h2", { id: `${id}-title` }, el("span", { class: "step-number" }, String(number)), " ", title), children);
+
+/**
+ * fold makes a part that begins closed. Its summary has the id ID-title.
+ * @param {string} id
+ * @param {string} title
+ * @param {...unknown} children
+ */
+export const fold = (id, title, ...children) => el("details", { id, class: "fold" },
+  el("summary", { id: `${id}-title` }, title), el("div", { class: "stack" }, children));
+
+/**
+ * unfold opens each closed part that contains an element, or is that element.
+ * @param {Element | null} element
+ */
+export function unfold(element) {
+  for (let part = element; part; part = part.parentElement) {
+    if (part instanceof HTMLDetailsElement) part.open = true;
+  }
+}
