@@ -5,7 +5,7 @@ MARKS_current = not pretrained
 MARKS_oldest = not current
 MARKS_pretrained = pretrained
 
-.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page joint owners contest peers peers-lock bench test-compose
+.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page images joint owners contest peers peers-lock bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -74,7 +74,7 @@ many: ## simulate 250 members, which needs 10 GB; then start 60 and 100 real nod
 lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflows
 	@out=$$(go run mvdan.cc/gofumpt@v0.12.0 -l .); test -z "$$out" || { echo "run gofumpt -w on: $$out"; exit 1; }
 	go vet ./...
-	go vet -tags full,compose,bench,simulate,nomsgpack ./...
+	go vet -tags full,compose,bench,simulate,images,nomsgpack ./...
 	go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags full,simulate,nomsgpack ./...
 	GOOS=windows CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' ./...
 	GOOS=darwin CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' ./...
@@ -86,6 +86,9 @@ lint-python: ## check Python with flake8 and mypy; needs uv
 
 lint-page: ## check the JavaScript of the page; needs eslint and tsc, as in .ci/packages
 	.ci/lint-page
+
+images: ## take the screenshots of the web UI in docs/images again; needs Chromium
+	go test -tags full,images -count=1 -run TestImages ./node/server/web
 
 joint: ## measure joint answers of people whose rows differ, with the tables of a folder: make joint TABLES=FOLDER [FOR=anyone] [LEND=1]
 	go run ./bench/joint -for=$(FOR) -lend=$(or $(LEND),0) $(TABLES)
