@@ -1,4 +1,7 @@
-"""Caucus combines the models of several people into one prediction."""
+"""Caucus is a peer-to-peer ensemble: serve a fitted model with `share`, and predict with `Classifier` or `Regressor`.
+
+The package runs the `caucus` binary, which its wheel installs. `CAUCUS_BIN` names another one.
+"""
 
 from importlib import metadata as _metadata
 

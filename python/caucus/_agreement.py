@@ -75,7 +75,7 @@ def why_too_good(voter: Any, trials: list[Trial]) -> str:
     gains = [x - loss(voter, vote, right) for x, (vote, _, right) in zip(own, trials)]
     is_better = _standard_errors(gains) > CLEARLY and sum(gains) > sum(own) / 20
     if is_better and (not _has_target_encoder(voter.model) or why_unrelated(voter, trials)):
-        return "they are better than the model is on X, which it has seen. Was it fitted with weights, or on another y?"
+        return "they beat the model's own training score. Was it fitted with sample weights, or on another y?"
     return ""
 
 
@@ -98,12 +98,12 @@ def why_unrelated(voter: Any, trials: list[Trial]) -> str:
         return ""  # one of them always says the same
     noise = CLEARLY / math.sqrt(len(trials))
     if statistics.fmean(correlations) < min(noise, 0.5 - noise) or min(correlations) < -1.5 * noise:
-        return "they have nothing to do with what the model says of X. Are their rows and columns in its order?"
+        return "they are unrelated to the model's predictions for X. Are their rows and columns in the same order?"
     if not voter.number or min(right for *_, right in trials) < 0:
         return ""
     means = [statistics.fmean(row[0] for row in side) for side in (given, own)]
     if abs(_standard_errors([a[0] - b[0] for a, b in zip(given, own)])) > CLEARLY and max(means) > 2 * min(means):
-        return "they are {:.3g} on average, and the model says {:.3g} of X. Are they logarithms?".format(*means)
+        return "their mean is {:.3g}, but the model predicts {:.3g} on average. Are they logarithms?".format(*means)
     return ""
 
 

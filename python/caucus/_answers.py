@@ -27,7 +27,7 @@ def answers_of(y: Any) -> tuple[list[Any], list[Any]]:
         labels = names or list(range(width))
         return [labels[row.index(1)] for row in rows], labels
     if width != 1 and not names:
-        raise ValueError(f"y has {width} columns, and is not one-hot. Caucus predicts one column: choose it")
+        raise ValueError(f"y has {width} columns, and is not one-hot. Caucus predicts one target: pass that column")
     return [row[0] for row in rows], []
 
 

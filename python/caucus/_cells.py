@@ -60,7 +60,7 @@ def plain(cell: Any, infinite: Callable[[float], None] = lambda x: None) -> Any:
         elif hasattr(cell, "item") and not getattr(cell, "ndim", 0):  # one of numpy's
             cell = cell.item()
     if isinstance(cell, complex):
-        raise ValueError(f"Complex data not supported: X has {cell}. Make two columns of it")
+        raise ValueError(f"Complex data not supported: X has {cell}. Split it into two features")
     if isinstance(cell, float):
         return cell if math.isfinite(cell) else None if math.isnan(cell) else infinite(cell)
     return cell if cell is None or isinstance(cell, (int, str)) else str(cell)  # a date, for instance

@@ -67,7 +67,7 @@ def program() -> str:
     path = os.pathsep.join([in_target, *own, os.environ.get("PATH", "")])
     found = os.environ.get("CAUCUS_BIN") or shutil.which("caucus", path=path)
     if not found:
-        raise RuntimeError("the program caucus is missing: install the wheel of your system, or set CAUCUS_BIN to it")
+        raise RuntimeError("the caucus binary is missing: install the wheel for your platform, or set CAUCUS_BIN")
     return found
 
 

@@ -8,37 +8,81 @@ from ._team import Team, array, weights_of
 
 
 class Classifier(Team):
-    """All models of the team together.
+    """The team's ensemble as a scikit-learn classifier.
 
-    node: what share returned, or the URL of any node. By default the node that this notebook
-    shared last, else the one that was started last on this machine.
-    for_: whose rows these are, "me" or "anyone". By default as the node was told; else a row counts
-    as mine as far as it is like mine. The own vote counts more where the team is worse for my rows.
-    here: ask only the models on the machine of the node, so that no row leaves it.
-    timeout: seconds to wait for the votes on each batch of up to 1,000 rows. Later votes are left out,
-    with a warning. By default it waits for each member that is online, and prints its progress.
+    The members are already trained, so no call to `fit` is needed.
+
+    Parameters
+    ----------
+    node : Node or str, optional
+        The node to query, or its URL. By default the one that this process shared last,
+        else the one that was started last on this machine.
+    for_ : {"me", "anyone"}, optional
+        "me": the rows are like this node's training data, so its vote gets the full self weight.
+        "anyone": no self weight. By default the node's setting, else each row's similarity decides.
+    here : bool, default=False
+        Never send the rows to peers. Only models on the node's machine vote, including lent ones.
+    timeout : float, optional
+        Seconds to wait for the votes on each batch of up to 1,000 rows. Late votes are left out, with a warning.
+        By default it waits for every online member, and prints its progress.
     """
 
     _estimator_type = "classifier"
     labels_ = ()  # those of y, after fit
 
     def fit(self, X, y):
-        """Learn nothing: the models are fitted already. It only sees how y writes the labels."""
+        """Train nothing, and return self. It only notes how `y` encodes the classes, and predicts in that form."""
         self.labels_ = sorted({value for value in self._see(X, y) if value is not None and value == value})
         node = self._find()
         self._values(node, node.ask("/card")["classes"])  # fails if they are not those of the team
         return self
 
     def predict(self, X):
-        """Return the joint label of each row; None where nobody can judge it."""
+        """Predict the class of each row.
+
+        Parameters
+        ----------
+        X : DataFrame, array or list
+            Input rows. Named columns are matched by name. For images, a list of paths or PIL images.
+
+        Returns
+        -------
+        array of shape (n_samples,)
+            The classes; None for a row on which all members abstain. If no row of a batch gets a vote,
+            it raises `RuntimeError`.
+        """
         return array(self._ask(X)[0])
 
     def predict_proba(self, X):
-        """Return the share of each label for each row, in the order of classes_."""
+        """Predict the class probabilities of each row.
+
+        Parameters
+        ----------
+        X : DataFrame, array or list
+            Input rows. Named columns are matched by name. For images, a list of paths or PIL images.
+
+        Returns
+        -------
+        array of shape (n_samples, n_classes)
+            The ensemble's probabilities, in the order of `classes_`.
+        """
         return array(self._ask(X)[1])
 
     def score(self, X, y, sample_weight=None):
-        """Return how often the joint label is right, from 0 to 1."""
+        """Return the ensemble's accuracy.
+
+        Parameters
+        ----------
+        X, y : array-like
+            Test rows and their true classes. Scoring on the members' training rows gives a warning.
+        sample_weight : array-like, optional
+            Weight of each row.
+
+        Returns
+        -------
+        float
+            The accuracy, from 0 to 1.
+        """
         labels = Classifier(self.node, for_=self.for_, here=self.here, timeout=self.timeout).fit(X, y)._ask(X)[0]
         truth = answers_of(y)[0]
         weights = weights_of(sample_weight, len(labels), len(truth))
@@ -46,6 +90,7 @@ class Classifier(Team):
 
     @property
     def classes_(self):
+        """The classes, sorted: those of `y` after `fit`, else the team's."""
         if self.labels_:
             return array(self.labels_)
         node = self._find()
@@ -68,7 +113,7 @@ class Classifier(Team):
     def _values(self, node: Any, classes: list[str]) -> list[Any]:
         """Return the labels of the team as y has them, such as the number 1 for "1"."""
         if not classes:
-            raise ValueError("the team predicts a number: use caucus.Regressor")
+            raise ValueError("the team's task is regression: use caucus.Regressor")
         return values_of(classes, self.labels_ or list(node.labels.values()), node.labels)
 
     def __sklearn_tags__(self):  # for scikit-learn's tools from version 1.6 on

@@ -20,7 +20,7 @@ PART_CELLS = 50_000  # the node gets the rows in parts of about this size
 PROGRESS_EVERY = 10.0  # seconds
 TRANSFER_TIMEOUT = 300.0
 EXIT_REFUSED = 2
-NOT_ASKED = "this node lends nothing. Start it with lend=True, or with lend=test for its answers to these rows"
+NOT_ASKED = "this node lends nothing. Share with lend=True, or with lend=test to lend its predictions for those rows"
 
 
 def is_table(lend: Any) -> bool:
@@ -36,7 +36,7 @@ class LentRows:
         self.rows = rows.tocsr() if hasattr(rows, "tocsr") else rows
         self.count: int = count_of(self.rows)
         if not self.count:
-            raise ValueError("lend has no rows. Give those that your team will ask about, such as lend=test")
+            raise ValueError("lend has no rows. Pass those that your team will predict, such as lend=test")
         wanted, names = [column["name"] for column in card["columns"]], names_of(rows)
         width = len(rows_of(self.rows[:1])[0])
         by_name = names if names and (names_of(X) or set(wanted) <= set(names)) else None
@@ -45,9 +45,9 @@ class LentRows:
         if by_name:
             missing = [name for name in wanted if name not in by_name]
             if missing:
-                raise ValueError(f"lend has no column {missing[0]}. Give rows like those of X, or drop it from X")
+                raise ValueError(f"lend has no column {missing[0]}. Pass rows like those of X, or drop it from X")
         elif width != len(wanted):
-            raise ValueError(f"lend has {width} columns, but X has {len(wanted)}. Give rows like those of X")
+            raise ValueError(f"lend has {width} columns, but X has {len(wanted)}. Pass rows like those of X")
         self.indexes = [by_name.index(name) for name in wanted] if by_name else list(range(width))
 
     def parts(self) -> Iterator[list[Any]]:
@@ -56,7 +56,7 @@ class LentRows:
         by_position = getattr(self.rows, "iloc", self.rows)
         for start in range(0, self.count, size):
             if time.monotonic() - told > PROGRESS_EVERY:
-                print(f"Your model has answered {start:,} of {self.count:,} rows ...", flush=True)
+                print(f"Your model has predicted {start:,} of {self.count:,} rows ...", flush=True)
                 told = time.monotonic()
             rows = [[row[j] for j in self.indexes] for row in rows_of(by_position[start : start + size])]
             yield rows if self.ids is None else [[*row, id] for row, id in zip(rows, self.ids[start : start + size])]
@@ -83,21 +83,21 @@ def await_copies(node: Any, with_votes: bool) -> list[str]:
         if not is_fitting and (not state["pending"] or waited > TRANSFER_TIMEOUT):
             break
         if waited > PROGRESS_EVERY and not told:
-            print("Waiting for the held-out votes ..." if is_fitting else "Copies are on their way ...", flush=True)
+            print("Waiting for cross-validation ..." if is_fitting else "Transferring lent models ...", flush=True)
             told = True
         time.sleep(0.1)
     if state["pending"]:
-        warnings.warn("A copy is still on its way. Keep this notebook open.", stacklevel=3)
+        warnings.warn("A lent model is still being transferred. Keep this notebook open.", stacklevel=3)
     return [in_python(name) for name in state["holders"]]
 
 
 def tell_holders(holders: list[str]) -> None:
     """Say whether the notebook may be closed now."""
     if holders:
-        print(f"Your answers are with {', '.join(holders)}. You can close this notebook.")
+        print(f"Your predictions are stored by {', '.join(holders)}. You can close this notebook.")
     else:
-        print("No teammate who is online has stored your answers.")
-        print('If they are new, stay until a teammate comes, or send a file: node.save("NAME.caucus")')
+        print("No online teammate has stored your predictions.")
+        print('If they are new, wait until a teammate joins, or send a file: node.save("NAME.caucus")')
 
 
 def write_export(path: Path, content: bytes, inputs: list[str]) -> None:
@@ -114,7 +114,7 @@ def save(node: Any, file: Any, is_unnamed: bool, not_lent: str, inputs: list[str
     """Write what a node lends to a file. not_lent says why lending has failed, if it has."""
     path = Path(file).expanduser()
     if path.suffix != ".caucus":
-        raise ValueError(f'the name of the file ends in .caucus, such as "{path.stem}.caucus"')
+        raise ValueError(f'the file name must end in .caucus, such as "{path.stem}.caucus"')
     if not path.parent.is_dir():
         raise FileNotFoundError(f"there is no folder {path.parent}. Create it, or choose another one")
     await_copies(node, with_votes=True)
@@ -123,7 +123,7 @@ def save(node: Any, file: Any, is_unnamed: bool, not_lent: str, inputs: list[str
     except RuntimeError as e:
         if "lends nothing" not in str(e):
             raise
-        raise RuntimeError(f"There is no copy to save: {not_lent or NOT_ASKED}") from None
+        raise RuntimeError(f"There is nothing to export: {not_lent or NOT_ASKED}") from None
     write_export(path, base64.b64decode(reply["file"]), inputs)
-    print(f'Saved {reply["name"]} as {path}. Teammates give it to share: with_=["{path.name}"]')
-    print(f'To see what is in it: !caucus privacy "{path}"')
+    print(f'Saved {reply["name"]} as {path}. Teammates pass it to share: with_=["{path.name}"]')
+    print(f'To see what it contains: !caucus privacy "{path}"')

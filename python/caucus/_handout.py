@@ -10,11 +10,17 @@ from ._child import program, sentence
 
 
 def table(link: str) -> Any:
-    """Return the table that a teammate hands out, as a DataFrame. It needs no node.
+    """Download the training table that a teammate hands out. It needs pandas, but no running node.
 
-    Numbers are read as the nodes read them: 4,9% is 4.9, and ? is NaN. Labels such as 01 stay text.
+    Parameters
+    ----------
+    link : str
+        The teammate's join link, or the line that contains it.
 
-    link: the link of a teammate, or the line that it stands in
+    Returns
+    -------
+    pandas.DataFrame
+        The table, parsed as the nodes parse it: `4,9%` is 4.9, `?` is NaN, and a class such as `01` stays a string.
     """
     done = subprocess.run(
         [program(), "table", "--plain", "--child", "--", link],

@@ -28,8 +28,8 @@ LIBRARIES = {"sklearn", "xgboost", "lightgbm", "catboost"}  # the fit of others 
 # Through these parameters, a clone would write to the files of the model itself.
 NO_FILES = {"callbacks": None, "memory": None, "train_dir": ".", "save_snapshot": False}
 ROUNDS = {"n_estimators", "iterations", "num_iterations", "num_boost_round", "num_trees"}  # of boosting
-NO_VOTE = {"abstain": "it has no held-out vote for this row"}
-ADVICE = "If you have out-of-fold predictions, give them as held_out=. To fit nothing: held_out=False"
+NO_VOTE = {"abstain": "it has no out-of-fold prediction for this row"}
+ADVICE = "If you have out-of-fold predictions, pass them as held_out=. To skip cross-validation: held_out=False"
 TRIED_ROWS = 1000  # the model answers so many of its own, to compare held-out votes with
 
 
@@ -84,7 +84,7 @@ class HeldOut:
             objection = why_too_good(self.voter, self._trials(votes))
             if not objection:
                 return {**self._message(votes), "checked": self.check.is_done and bool(probe)}
-            warnings.warn(f"The model votes, but its clones do not count: {objection} {ADVICE}")
+            warnings.warn(f"The model votes, but its out-of-fold predictions are not used: {objection} {ADVICE}")
             return {}
         except Warning as e:  # this notebook makes errors of them
             why = str(e)
@@ -156,7 +156,7 @@ def _pack(voter: Any, X: Any, y: Any, clone_any: bool) -> bytes:
     foreign = [part for part in (model, *params.values()) if _is_foreign_estimator(part)]
     if foreign and not clone_any:
         name = type(foreign[0]).__name__
-        print(f"The model votes, but is not tested on its own rows: fitting {name} again might overwrite your files.")
+        print(f"The model votes, but is not cross-validated: refitting {name} might overwrite your files.")
         print(f"If it does not, add held_out=True. {ADVICE}")
         return b""
     last_names = {name: name.rpartition("__")[2] for name, value in params.items() if value is not None}
@@ -185,7 +185,7 @@ def _dumps(task: Any) -> bytes:
 
 
 def _report_untested(why: str) -> None:
-    print(f"The model votes, but cannot be tested on its own rows: {why}. {ADVICE}")
+    print(f"The model votes, but cannot be cross-validated: {why}. {ADVICE}")
 
 
 def _in_place_of_early_stopping(part: Any) -> dict[str, Any]:
@@ -268,23 +268,23 @@ def _ways_to_read(voter: Any, held_out: Any, X: Any) -> list[Any]:
 def read_reported(voter: Any, held_out: Any) -> list[Vote]:
     """Read out-of-fold predictions: a label, a number, or probabilities for each row of X."""
     if not voter.sample_answers:
-        raise ValueError("held_out needs X and y, with one answer for each row")
+        raise ValueError("held_out needs X and y, with one target value for each row")
     if isinstance(held_out, (str, int, float)):
-        raise ValueError(f"held_out is {held_out!r}: give out-of-fold predictions, or False")
+        raise ValueError(f"held_out is {held_out!r}: pass out-of-fold predictions, or False")
     said = as_list(held_out)
     if len(said) != voter.card["rows"]:
         raise ValueError(f"held_out has {len(said)} predictions, but X has {voter.card['rows']} rows")
     said = [x[0] if isinstance(x, list) and len(x) == 1 else x for x in pick(said, voter.indexes)]
     are_labels = all(not isinstance(x, (list, tuple)) and (x != x or x in voter.meant) for x in said)
     votes = [_read(voter, x, are_labels) for x in said]
-    advice = "Each must come from a model that has not seen its row, as with cross_val_predict(method='predict_proba')"
+    advice = "Each must come from a model not trained on its row, as with cross_val_predict(method='predict_proba')"
     given = [(vote, right) for vote, right in zip(votes, voter.right) if vote is not NO_VOTE]
     alike = len({max(vote.get("probabilities") or [1]) for vote, _ in given}) == 1
     if not given or alike and all(loss(voter, vote, right) == 0 for vote, right in given):
-        raise ValueError(f"held_out has {'the right answers, y' if given else 'no prediction'}. {advice}")
+        raise ValueError(f"held_out {'equals the true targets, y' if given else 'has no predictions'}. {advice}")
     own = [_as_vote(voter, said, voter.labels) for said in voter.own_votes]
     if own and all(map(_is_same, votes[:: voter.own_step], own)):
-        raise ValueError(f"held_out has what the model itself says about X. {advice}")
+        raise ValueError(f"held_out equals the model's in-sample predictions for X. {advice}")
     return votes
 
 
@@ -302,7 +302,7 @@ def _read(voter: Any, said: Any, is_label: bool) -> Vote:
     if any(map(math.isnan, shares)):
         return NO_VOTE
     if voter.number or len(shares) != len(voter.labels) or min(shares) < 0 or abs(sum(shares) - 1) > 0.01:
-        wanted = "a number" if voter.number else f"a label, or a probability for each of {voter.labels[:20]}"
+        wanted = "a number" if voter.number else f"a class, or a probability for each of {voter.labels[:20]}"
         raise ValueError(f"held_out has {said!r:.60}. Each row needs {wanted}")
     return {"label": shares.index(max(shares)), "probabilities": shares}
 

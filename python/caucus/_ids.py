@@ -27,7 +27,7 @@ def find_ids(table: Any, name: str) -> list[str] | None:
 def require_ids(table: Any, name: Any, argument: str) -> list[str]:
     """Like find_ids, but raise if the table lacks the ids. argument is the table's name, for the message."""
     if not isinstance(name, str) or not name:
-        raise TypeError(f'id is the name of a column, such as id="Id", and not {name!r:.40}')
+        raise TypeError(f'id must be a column name, such as id="Id", not {name!r:.40}')
     ids = find_ids(table, name)
     if ids is None:
         advice = f'Keep that column in {argument}, or make it the index: read_csv(..., index_col="{name}")'

@@ -27,7 +27,7 @@ def values_of(team: list[str], y: list[Any], own: dict[str, Any]) -> list[Any]:
         return [places.index(value) for value in plain]
     if y and not any(found.values()):
         kind = "Unknown label type: " if any(isinstance(value, float) and value % 1 for value in y) else ""
-        raise ValueError(f"{kind}y has the labels {_some(y)}, but the team has {_some(team)}: use the same names")
+        raise ValueError(f"{kind}y has the classes {_some(y)}, but the team has {_some(team)}: use the same names")
     values = {label: value for value, label in found.items()}
     return [values.get(label, value) for label, value in zip(team, plain)]
 

@@ -12,13 +12,13 @@ from ._proof import is_same_vote
 
 COLUMN, FROZEN = "column", "frozen"  # as in node/team/heldout.go
 TRIED_ROWS = 300  # to see whether a model uses a column
-EFFECT = "So the model has no rank, and hardly any weight, until new rows measure it: node.evaluate(X_new, y_new)."
+EFFECT = "The model gets no rank and almost no weight until it is scored on new rows: node.evaluate(X_new, y_new)."
 USE_PIPELINE = (
-    "If it is a mean of y for each group, let a Pipeline learn it in fit, and share that: "
+    "If it is a target encoding, fit it inside a Pipeline, and share that: "
     'make_pipeline(make_column_transformer((TargetEncoder({}), ["the key"]), remainder="passthrough"), model). '
-    "TargetEncoder needs scikit-learn 1.3, and docs/contest.md shows another way. Or leave the column out."
+    "TargetEncoder needs scikit-learn 1.3; docs/guides/competition.md shows another way. Or drop the feature."
 )
-USE_PREPARE = " If you have found the rule behind the answers, make the column in prepare=. There it can be checked."
+USE_PREPARE = " If the feature is legitimate, compute it in prepare=, where Caucus can verify it."
 
 
 class LeakCheck:
@@ -45,9 +45,9 @@ class LeakCheck:
         if probe.get("frozen"):
             self.leak = FROZEN
             self.warning = (
-                f"The model is frozen: a clone says the same after it has learnt shuffled answers. {EFFECT} "
-                "Share the model that is inside, which can be fitted again. "
-                "If it is a rule that you have written by hand, add held_out=False, and its vote counts."
+                f"The model is frozen: a clone predicts the same after training on shuffled targets. {EFFECT} "
+                "Share the inner estimator, which can be refitted. "
+                "If the model is a hand-written rule, add held_out=False, and its vote counts."
             )
         for table in probe.get("tables", []):
             places = list(self.voter.indexes)  # the rows that the clones have got
@@ -71,8 +71,8 @@ class LeakCheck:
             self.leak = COLUMN
             advice = USE_PIPELINE.format('target_type="continuous"' if self.voter.number else "")
             self.warning = (
-                f'The column "{name}" of {where} gives away the answers of its own rows. '
-                f"New rows may not have that help. {EFFECT} {advice}{'' if prepare else USE_PREPARE}"
+                f'Suspected target leakage: the feature "{name}" of {where} reveals the targets of the training rows. '
+                f"{EFFECT} {advice}{'' if prepare else USE_PREPARE}"
             )
 
     def _is_used(self, name: str) -> bool:

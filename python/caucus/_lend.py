@@ -8,7 +8,7 @@ from ._onnx import import_skl2onnx, parts_of, to_onnx
 # In these, scikit-learn keeps rows that a model was fitted on: neighbours, support vectors and the like.
 ROWS = {"_fit_X", "X_fit_", "X_train_", "X_", "support_vectors_", "component_indices_"}
 
-CHOOSE = "Choose another model, such as a forest with max_depth=10, or lend its answers: lend=test"
+CHOOSE = "Choose another model, such as a forest with max_depth=10, or lend its predictions: lend=test"
 
 TESTED_SKLEARN = "scikit-learn<1.11"  # the releases with which import_skl2onnx is known to work
 
@@ -26,7 +26,7 @@ def make_copy(model: Any, example: Any, missing: list[Any]) -> bytes:
     model = getattr(model, "best_estimator_", model)
     for part in parts_of(model):
         if ROWS & vars(part).keys():
-            raise NotLentError(f"{type(part).__name__} keeps rows of X inside. {CHOOSE}")
+            raise NotLentError(f"{type(part).__name__} stores training rows. {CHOOSE}")
     if hasattr(model, "get_booster") or hasattr(model, "save_raw"):
         return _xgboost_file(model, missing)
     try:
@@ -45,7 +45,7 @@ def _xgboost_file(model: Any, missing: list[Any]) -> bytes:
     """Return the JSON file of an XGBoost estimator or Booster."""
     methods = [getattr(model, name) for name in ("predict", "predict_proba") if hasattr(model, name)]
     if not all(method.__module__.startswith("xgboost") for method in methods):
-        raise NotLentError(f"{type(model).__name__} predicts with its own Python code. Lend its answers: lend=test")
+        raise NotLentError(f"{type(model).__name__} predicts with its own Python code. Lend predictions: lend=test")
     booster = model.get_booster() if hasattr(model, "get_booster") else model
     file = json.loads(booster.save_raw("json"))
     if booster is model:  # unlike an estimator, a Booster predicts with all its trees after early stopping

@@ -14,9 +14,19 @@ from ._regressor import Regressor
 
 
 def load(path: str | os.PathLike[str]) -> Any:
-    """Return a Classifier or Regressor for a file of "caucus pack" or "caucus train", an ONNX file, or XGBoost's JSON.
+    """Load a model file or a packed team, to predict without a network or a running node.
 
-    The program caucus computes its answers. It listens only on this machine, and ends with the model or with Python.
+    It starts the `caucus` binary on a loopback port. That process ends with the estimator, or when Python exits.
+
+    Parameters
+    ----------
+    path : str or path
+        A file from `caucus pack` or `caucus train`, an ONNX file, or an XGBoost JSON file.
+
+    Returns
+    -------
+    Classifier or Regressor
+        An estimator that is ready to predict.
     """
     node = FileNode(os.path.abspath(path))
     return Classifier(node) if node.ask("/card")["classes"] else Regressor(node)

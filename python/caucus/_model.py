@@ -57,7 +57,7 @@ class Model:
         truth, one_hot = answers_of([] if y is None else y)
         right = pick(truth, self.indexes) if len(truth) == count else []  # else y only tells the labels
         if truth and not right:
-            print(f"X has {count} rows, but y has {len(truth)}. So the team is not measured on your rows.")
+            print(f"X has {count} rows, but y has {len(truth)}. So the team is not evaluated on your rows.")
         labels = [] if labels is None else as_list(labels)
         step = 1 + len(rows) // 100
         try:
@@ -72,7 +72,7 @@ class Model:
         classes = ["a number"] if self.number else classes
         self.labels = [word(label) for label in labels or classes]
         if not classes or len(self.labels) != len(classes):
-            raise ValueError(f'labels={labels} do not fit the model: name each of its labels, such as ["no", "yes"]')
+            raise ValueError(f'labels={labels} do not match the model: name each class, such as ["no", "yes"]')
         self.values = dict(zip(self.labels, classes))  # as y has them
         # A model may say the number of a label, its name, or its value in y.
         self.meant = {**dict(enumerate(self.labels)), **{x: x for x in self.labels}, **dict(zip(classes, self.labels))}
@@ -91,7 +91,7 @@ class Model:
             self.card["own_code"] = True
         if self.prepare and self.prepare.goes_row_by_row():
             self.card["patience_s"] = 60
-            print("prepare computes each row from all others, as a scaler does. So it gets one row at a time.")
+            print("The output of prepare depends on other rows, as a scaler's does, so it gets one row at a time.")
             print("That is slow for large files: move such steps into a Pipeline with your model.")
         self.right, sample = right, right and pick(right, self.sample_indexes)
         self.sample_answers = [x if math.isfinite(x) else None for x in sample] if self.number else self.named(sample)
@@ -150,15 +150,15 @@ class Model:
     def make_copy(self) -> bytes:
         """Return a file that says the same as the model, or raise NotLentError."""
         if self.prepare:
-            raise NotLentError("prepare is Python, and runs only in this notebook. Lend its answers: lend=test")
+            raise NotLentError("prepare is Python code, and runs only in this notebook. Lend predictions: lend=test")
         example = self.table([[column.typical for column in self.columns]])
         fills = self.imputer.fill_values(range(len(self.columns)))
         missing = [None if column.names else fills.get(index) for index, column in enumerate(self.columns)]
         copy = make_copy(self.model, example, missing)
         for column in self.columns:
             if column.names and all(name.encode() in copy for name in column.names):
-                advice = "Leave that column out, and fit the model again"
-                raise NotLentError(f"it keeps the texts of {column.card['name']} inside. {advice}")
+                advice = "Drop that feature, and refit the model"
+                raise NotLentError(f"it stores the strings of {column.card['name']}. {advice}")
         return copy
 
     def answers(self, table: Any) -> list[Any]:
@@ -213,7 +213,7 @@ class Model:
                 p = self.scores.probabilities(answer if isinstance(answer, list) else [answer])
                 answer = self.labels[p.index(max(p))]
             if answer not in self.meant:
-                raise ValueError(f"the model says {answer!r}, which is none of its labels: {self.labels[:20]}")
+                raise ValueError(f"the model predicts {answer!r}, which is none of its classes: {self.labels[:20]}")
             label = self.says.get(answer, self.meant[answer])
             votes.append({"label": label, "probabilities": [float(x) for x in p or []]})
         return votes

@@ -38,38 +38,63 @@ def share(
     here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None,
     id: str | None = None, **settings,
 ):
-    """Let a fitted model vote from now on, until the notebook ends.
+    """Serve a fitted model as a member of a team, until the node is closed or Python exits.
 
-    model: anything with predict, or a function that takes rows and returns labels or probabilities
-    X, y: what it was fitted on. The rows stay here; the team sees what columns and labels there are, and
-        the means of groups of rows, so that the model counts where it knows most (groups=0: no groups)
-        For pictures, model takes one PIL image, and X is a folder with one folder for each label, or is left out
-    prepare: the function that makes the model's columns of a DataFrame like X. Then X has the raw rows, as in
-        train.csv, and the team asks with such rows
-    join: the link of a teammate, or the line that it stands in. Without it, the node goes back to its team of
-        last time. The first time, a new team begins
-    name: what the others call this node; by default you and the kind of model, such as ana-SVC
-    columns, labels: their names, if X and y don't have them
-    test: (X_test, y_test), to show the others how often the model is right
-    held_out: out-of-fold predictions for X, so that the model can be measured on its own rows: labels, numbers or
-        probabilities, which a DataFrame may have in any order. By default, clones are fitted in the background if the
-        model is from scikit-learn, XGBoost, LightGBM or CatBoost. With True, any model is cloned. With False, none is
-    lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
-        package skl2onnx, but not for XGBoost. Or give rows like X, such as lend=test: then teammates get only the
-        answers to these rows, which works with any model. With here or members_only, add allow_guessing=True
-    id: the column or index of X that identifies a row, such as id="Id". Among members that set it, lent answers and
-        out-of-fold predictions are matched by id, so each may parse, fill, sort or drop rows in their own way.
-        Whoever guesses an id can read your prediction for it. With here or members_only, add allow_guessing=True
-    with_: files of teammates, from node.save or "caucus export". Each model in them votes as a member
-    here: let no question and no labelled row leave this machine. The model still votes for others
-    members_only: answer nobody without a password, also at the nodes of teammates
-    settings: other options of "caucus serve", such as public_url="https://...". Words of Python end in _:
-        for_="me" or "anyone" says whose rows this node is asked about, as_="number" or "labels" what y is
+    Parameters
+    ----------
+    model : estimator or callable
+        Anything with `predict`, or a function from rows to predictions or probabilities.
+        For images, a function that takes one PIL image.
+    X : DataFrame, array, sparse matrix, list or path, optional
+        The training rows. They stay on this machine. Teammates get the model card (features, ranges and classes)
+        and centroids of groups of rows; `groups=0` sends no centroids.
+        For images, a folder with one subfolder per class, or None.
+    y : array-like, optional
+        The training targets.
+    prepare : callable, optional
+        Computes the model's features from a DataFrame like `X`. Then `X` and all requests have the raw columns.
+    join : str, optional
+        A teammate's join link, or the line that contains it. By default the node rejoins its last team,
+        or starts a new one.
+    name : str, optional
+        The member's name. By default your user name and the model type, such as `ana-SVC`.
+    columns : list of str, optional
+        Feature names, if `X` has none.
+    labels : list of str, optional
+        Class names, if `y` has only codes.
+    test : tuple (X_test, y_test), optional
+        Held-out rows for the score on the model card.
+    lend : bool or DataFrame, default=False
+        True gives teammates a copy of the model, which votes while this node is offline. That needs `skl2onnx`,
+        except for XGBoost. Rows like `X` lend only the predictions for those rows, which works with any model.
+        Teammates can keep what you lend.
+    here : bool, optional
+        Predict locally; never send inputs or labelled rows to peers. The model still votes for others.
+    members_only : bool, optional
+        Give no vote to clients without a password, even through a teammate's node.
+    held_out : array-like or bool, optional
+        Out-of-fold predictions for `X`: classes, values or probabilities. They give the model its score and weight.
+        By default, clones of a scikit-learn, XGBoost, LightGBM or CatBoost model are cross-validated in the
+        background. True clones any model, and False none.
+    with_ : path or list of paths, optional
+        Exported model files of teammates, from `Node.save` or `caucus export`. Each model votes as a member.
+    id : str, optional
+        The column or index of `X` that identifies a row. Members that set it match lent and out-of-fold predictions
+        by id, so each may preprocess differently. Whoever guesses an id can read your prediction for it.
+    **settings
+        Other flags of `caucus serve`, such as `public_url="https://..."`. Python keywords end in an underscore:
+        `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
+        With `here` or `members_only`, `id` and lent predictions need `allow_guessing=True`.
+
+    Returns
+    -------
+    Node
+        The running node. It replaces an earlier node of this process with the same name.
     """
     if isinstance(lend, (str, os.PathLike)) and os.path.splitext(lend)[1]:
-        raise ValueError(f'lend takes the rows, and not the name of their file: lend=pandas.read_csv("{lend}")')
+        raise ValueError(f'lend takes rows, not a file name: lend=pandas.read_csv("{lend}")')
     if are_pictures(X) and is_table(lend):
-        raise ValueError("answers can be lent for the rows of a table, but not for pictures")
+        raise ValueError("predictions can be lent for the rows of a table, but not for images")
     ids = None if id is None else training_ids(X, y, id)
     if id is not None and prepare is None:
         X = without_unused_id(model, X, id)
@@ -136,15 +161,16 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     if voter.doubt:
         warnings.warn(voter.doubt, stacklevel=3)
     if voter.card["facts"]:
-        print('It finds {found} of {rows} rare cases ("{label}") in its rows.'.format(**voter.card["facts"]["rare"]))
+        rare = voter.card["facts"]["rare"]
+        print('Low recall on the rare class "{label}": {found} of {rows} training rows.'.format(**rare))
     if "left_behind" in started:
         names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
-        print(f"A new node begins, with a new team. To go back to your teammates with this model, add {names}.")
-    print("The page of your team: node.page (if you wrote node=caucus.share(...))")
-    print("Teammates join with:   caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")
-    print("Both links let people in. Keep them out of a notebook that you publish.")
-    print("To see how good it is: node.evaluate()")
-    print(f"To see what leaves this machine: !caucus privacy --node {node.url}")
+        print(f"This is a new node in a new team. To rejoin your teammates with this model, add {names}.")
+    print("Web UI:         node.page (with node = caucus.share(...))")
+    print("Teammates join: caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")
+    print("Leaderboard:    node.evaluate()")
+    print(f"Privacy report: !caucus privacy --node {node.url}")
+    print("node.page and node.join_link grant access: keep them out of a notebook that you publish.")
     if "rare_labels" in started:
         print(started["rare_labels"])
     if "not_lent" in started:
@@ -154,8 +180,8 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
         node._not_lent = not_lent
         warnings.warn(f"The model votes, but it is not lent: {not_lent}", stacklevel=3)
     elif "in_copy" in started:
-        what = "your answers" if answers else "the model"
-        print(f"Your teammates get a copy of {what}. It votes while you are away. They may keep it.")
+        what = "your predictions" if answers else "the model"
+        print(f"Your teammates get a copy of {what}. It votes while you are offline, and they can keep it.")
         print(started["in_copy"])
 
 
@@ -178,7 +204,17 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 
 class Node(contextlib.AbstractContextManager):
-    """A running node. caucus.share starts one."""
+    """A running node, as returned by `share`. As a context manager, it closes the node on exit.
+
+    Attributes
+    ----------
+    name : str
+        The member's name.
+    url : str
+        Base URL of its HTTP API.
+    password : str
+        Bearer token for that API.
+    """
 
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels
@@ -191,41 +227,58 @@ class Node(contextlib.AbstractContextManager):
 
     @property
     def join_link(self):
-        """What teammates give to share as join."""
+        """The secret link that teammates pass to `share` as `join`."""
         return self.ask("/members")["join_link"]
 
     @property
     def page(self) -> str:
-        """The link to the page of this node, with its password."""
+        """The URL of the web UI. It contains the password."""
         return f"{self.url}/#password={self.password}"
 
     @property
     def worth(self) -> dict[str, Any]:
-        """What the team is worth on the rows of this node. "text" says it in words."""
-        too_old = {"state": "not measured", "text": "This node is too old to measure its team: update caucus there."}
+        """A dict that compares the ensemble with this node's model, on this node's rows. "text" sums it up."""
+        too_old = {"state": "not measured", "text": "This node is too old to evaluate its team: update Caucus there."}
         worth = self.ask("/weights").get("worth", too_old)
         return {**worth, "text": in_python(worth["text"])}
 
     @property
     def members(self):
-        """Who is in the team."""
+        """A list with one dict per member, as in `GET /members`. A notebook shows it as a table."""
         return Members(self.ask("/members")["members"])
 
     def evaluate(self, X: Any = None, y: Any = None, *, for_: str | None = None) -> Scoreboard:
-        """Return how good each member is, and all together. A notebook shows it as a table.
+        """Return the leaderboard: the scores of each member, the ensemble and a baseline.
 
-        Without X and y, it takes the rows that this node has, and none leaves. Else the rows of X go to the members.
-        If a teammate keeps a test, it shows the board of that, which is also in ["board"].
+        Parameters
+        ----------
+        X, y : array-like, optional
+            Labelled test rows. `X` is sent to the members, and `y` stays here.
+            By default the node uses its own training and labelled rows, and sends none of them.
+        for_ : {"me", "anyone"}, optional
+            How to weight the ensemble, as in `Classifier`.
+
+        Returns
+        -------
+        dict
+            The reply of `/evaluate`, which prints as a table. "joint" has the ensemble's scores, "members" each
+            member's, and "board" the leaderboard of the team's hidden test, if there is one.
         """
         question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
         return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode({"for": for_ or ""}), question))
 
     def save(self, file: Any) -> None:
-        """Write what this node lends to a file, such as "bo.caucus". Teammates give it to share as with_."""
+        """Export the lent model or predictions, for teammates to pass to `share` as `with_`.
+
+        Parameters
+        ----------
+        file : str or path
+            A name that ends in `.caucus`. The node must have been shared with `lend`.
+        """
         save(self, file, self._unnamed, self._not_lent, self._inputs)
 
     def close(self):
-        """Leave the team."""
+        """Stop the node. Sharing under the same name again rejoins its team."""
         if self in shared:
             shared.remove(self)
             forget(self.url)
@@ -235,7 +288,20 @@ class Node(contextlib.AbstractContextManager):
             self._server.server_close()
 
     def ask(self, path, question=None):
-        """Send a question to the node, and return its answer."""
+        """Call the node's HTTP API with its password.
+
+        Parameters
+        ----------
+        path : str
+            The route, such as "/weights".
+        question : dict or list, optional
+            The JSON body of a POST. By default the request is a GET.
+
+        Returns
+        -------
+        dict or list
+            The decoded reply. An error reply raises `RuntimeError`.
+        """
         headers = {"Authorization": "Bearer " + self.password, "ngrok-skip-browser-warning": "1"}
         request = urllib.request.Request(self.url + path, question and json.dumps(question).encode(), headers)
         opener = _DIRECT if self.url.startswith(LOCAL) else urllib.request.build_opener()
@@ -244,10 +310,10 @@ class Node(contextlib.AbstractContextManager):
                 return json.load(reply)
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
-            text = json.loads(text)["error"] if text.startswith("{") else f"{self.url} is not a node: {e}"
+            text = json.loads(text)["error"] if text.startswith("{") else f"{self.url} is not a Caucus node: {e}"
             raise RuntimeError(in_python(text)) from None
         except OSError as e:
-            raise RuntimeError(f"no node answers at {self.url}: {e}") from None
+            raise RuntimeError(f"no node responds at {self.url}: {e}") from None
 
     def __exit__(self, *problem):
         self.close()
@@ -280,9 +346,9 @@ class Members(list):
         for m in self:
             accuracy = f"{m['accuracy']:.0%}" if "accuracy" in m else ""
             if "accuracy_range" in m:
-                accuracy += ", likely {:.0%} to {:.0%}".format(*m["accuracy_range"])
+                accuracy += " (95% CI {:.0%} to {:.0%})".format(*m["accuracy_range"])
             state = "from a file" if m.get("from_file") else "down" if m.get("down") else m["state"]
             if "lent_answers" in m:
-                state += f", has lent {m['lent_answers']:,} of its answers"
+                state += f", lent predictions: {m['lent_answers']:,}"
             rows.append([m["name"], m["model"], accuracy, state, in_python(m.get("reason", ""))])
         return "<table><tr>" + "<tr>".join("".join(f"<td>{escape(x)}" for x in row) for row in rows) + "</table>"

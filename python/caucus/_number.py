@@ -17,7 +17,7 @@ def is_number(model: Any, y: list[Any], said: list[tuple[Any, Any]], as_: str | 
     """
     numbers = bool(y) and all(isinstance(value, (int, float)) for value in y)
     if as_ not in (None, "labels", "number") or as_ == "number" and not numbers:
-        raise ValueError(f'as_={as_!r} does not fit: write "labels", or "number" if y has numbers')
+        raise ValueError(f'as_={as_!r} is invalid: use "labels" (classification), or "number" if y is numeric')
     if as_:
         return as_ == "number"
     values = set(y)

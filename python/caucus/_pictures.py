@@ -15,8 +15,8 @@ from ._lend import NotLentError
 MOST_SIDE, MOST_PICTURES = 1024, 16
 MOST_BYTES = 700_000  # in base64, a node takes that without its password
 BY_NAME = (
-    "The model answers with a number, and its labels are numbers, too: 1 is taken for the label 1. "
-    "If it means labels[1], return that, or give the folder of its pictures as X"
+    "The model returns a number, and its classes are numbers too, so 1 is read as the class 1. "
+    "If it means labels[1], return that, or pass the folder of its images as X"
 )
 
 
@@ -36,17 +36,17 @@ class PictureModel:
         from PIL import Image
 
         for name in (name for name, value in for_tables.items() if value is not None):
-            raise ValueError(f"{name} is for tables: leave it out, or give the rows of the model as X")
+            raise ValueError(f"{name} is for tables: leave it out, or pass the training rows as X")
         if folder is not None and not os.path.isdir(folder) and not zipfile.is_zipfile(folder):
-            raise ValueError(f"there is no folder {folder}. X is a folder or zip of pictures, or the rows of a table")
+            raise ValueError(f"there is no folder {folder}. X must be a folder or zip of images, or a table")
         self.call = getattr(model, "predict", model)
         made_up = Image.radial_gradient("L").convert("RGB")
         self.trial_rows = [["data:," + base64.b64encode(file_of(made_up, True)).decode()]]
         try:
             said = self.ask(made_up)
         except Exception as e:  # models raise what they like
-            advice = "Share a function that takes a PIL image of any size. For a table, give its rows as X"
-            raise ValueError(f"the model cannot answer a picture: {e}. {advice}") from e
+            advice = "Share a function that takes a PIL image of any size. For a table, pass its rows as X"
+            raise ValueError(f"the model fails on an image: {e}. {advice}") from e
         names = as_list(labels) if labels is not None else list(said) if isinstance(said, dict) and not folder else []
         self.labels = [str(name) for name in names]
         self.values = dict(zip(self.labels, names))
@@ -105,7 +105,7 @@ class PictureModel:
         return {"label": self.labels[said] if is_place and not self.node_numbers else str(said)}
 
     def make_copy(self) -> bytes:
-        raise NotLentError("Caucus runs no networks, so it votes only from this notebook. Leave that open")
+        raise NotLentError("Caucus cannot run an image model without Python. Keep this notebook open")
 
 
 def _plain(said: Any) -> Any:
@@ -158,11 +158,11 @@ def file_of(picture: Any, has_password: bool) -> bytes:
     """Return a picture as a file that a node takes."""
     is_path = isinstance(picture, (str, os.PathLike))
     if is_path and os.path.isdir(picture):
-        raise ValueError(f'{picture} is a folder. Give its files: sorted(glob.glob("{os.path.join(picture, "*")}"))')
+        raise ValueError(f'{picture} is a folder. Pass its files: sorted(glob.glob("{os.path.join(picture, "*")}"))')
     if is_path and (has_password or os.path.getsize(picture) <= MOST_BYTES):
         return pathlib.Path(picture).read_bytes()
     if not is_path and not hasattr(picture, "getbands"):
-        raise ValueError(f"the team predicts from pictures: give paths or PIL images, not {type(picture).__name__}")
+        raise ValueError(f"the team classifies images: pass paths or PIL images, not {type(picture).__name__}")
     from PIL import Image, ImageOps
 
     image, file = ImageOps.exif_transpose(Image.open(picture) if is_path else picture), io.BytesIO()  # a copy

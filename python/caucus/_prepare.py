@@ -22,9 +22,9 @@ class Prepare:
 
     def __init__(self, function: Callable[[Any], Any], train: Any, y: Any) -> None:
         if not callable(function):
-            raise ValueError("prepare is the function that makes the model's columns: write its name, without (...)")
+            raise ValueError("prepare must be the function that computes the features: pass its name, without (...)")
         if not frames.is_frame(train):
-            raise ValueError(f"with prepare, X is the DataFrame of the raw rows, not a {type(train).__name__}")
+            raise ValueError(f"with prepare, X must be a DataFrame of the raw rows, not a {type(train).__name__}")
         self.function = function
         right = [] if y is None else answers_of(y)[0]
         # train.csv has the column with the answers, and no question does.
@@ -126,17 +126,17 @@ class Prepare:
             return frames.select(made, wanted)
         if len(names) == len(wanted):  # such as the names of pandas.qcut, which have its limits
             return frames.frame_like(made, wanted, frames.series_of(made))
-        raise ValueError(f"prepare makes no column {min(absent, key=str)} for these rows")
+        raise ValueError(f"prepare returns no column {min(absent, key=str)} for these rows")
 
     def _call(self, table: Any) -> Any:
         copy = table.clone() if frames.library_of(table) == "polars" else frames.reset_index(table)
         made = self.function(copy)  # it may change what it gets
         if made is None:
-            raise ValueError("prepare returns nothing: end it with return, and the table that the model takes")
+            raise ValueError("prepare returns None: it must return the table of features")
         made = made.tocsr() if hasattr(made, "tocsr") else made
         count = made.shape[0] if hasattr(made, "shape") else len(made)
         if count != len(table):
-            raise ValueError(f"prepare makes {count} rows of {len(table)}. It must keep each: fill gaps, drop no rows")
+            raise ValueError(f"prepare returns {count} rows for {len(table)}. Impute missing values, and drop no rows")
         if hasattr(made, "iloc") and made.index.name is None and set(made.index) == set(range(count)):
             return made.sort_index()  # it may have sorted them
         return made

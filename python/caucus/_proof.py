@@ -7,7 +7,7 @@ from typing import Any
 from ._cells import as_asked, cells_of, rows_of
 from ._table import Tables
 
-ADVICE = "Give that column plain numbers or texts, and fit the model again"
+ADVICE = "Convert that column to plain numbers or strings, and refit the model"
 
 
 def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) -> str:
@@ -26,7 +26,7 @@ def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) 
     try:
         asked = votes(tables(rows))
         wrong = [place for place, pair in enumerate(zip(direct, asked)) if not is_same_vote(*pair)]
-        problem = f"The model votes differently than it predicts for {len(wrong)} of {len(rows)} rows of X."
+        problem = f"The model's votes differ from its predictions for {len(wrong)} of {len(rows)} rows of X."
     except Exception as e:  # models raise what they like
         wrong, problem = list(range(len(rows))), f"The model predicts rows of X, but cannot vote on them ({e})."
     if not wrong:
@@ -43,7 +43,7 @@ def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) 
         return f"{problem} {said} {ADVICE}"
     if not all(map(is_same_vote, direct, votes(X))):
         return ""  # it answers by chance
-    return f"{problem} All cells arrive as they are. Does it use the index of X? Make a column of that"
+    return f"{problem} All values arrive unchanged. Does it use the index of X? Make that a column"
 
 
 def is_same_vote(a: dict[str, Any], b: dict[str, Any]) -> bool:

@@ -9,35 +9,68 @@ from ._team import Team, array, weights_of
 
 
 class Regressor(Team):
-    """All models of a team that predicts a number.
+    """The team's ensemble as a scikit-learn regressor.
 
-    node: what share returned, or the URL of any node. By default the node that this notebook
-    shared last, else the one that was started last on this machine.
-    for_: whose rows these are, "me" or "anyone". By default as the node was told; else a row counts
-    as mine as far as it is like mine. The own vote counts more where the team is worse for my rows.
-    here: ask only the models on the machine of the node, so that no row leaves it.
-    timeout: seconds to wait for the votes on each batch of up to 1,000 rows. Later votes are left out,
-    with a warning. By default it waits for each member that is online, and prints its progress.
+    The members are already trained, so no call to `fit` is needed.
+
+    Parameters
+    ----------
+    node : Node or str, optional
+        The node to query, or its URL. By default the one that this process shared last,
+        else the one that was started last on this machine.
+    for_ : {"me", "anyone"}, optional
+        "me": the rows are like this node's training data, so its vote gets the full self weight.
+        "anyone": no self weight. By default the node's setting, else each row's similarity decides.
+    here : bool, default=False
+        Never send the rows to peers. Only models on the node's machine vote, including lent ones.
+    timeout : float, optional
+        Seconds to wait for the votes on each batch of up to 1,000 rows. Late votes are left out, with a warning.
+        By default it waits for every online member, and prints its progress.
     """
 
     _estimator_type = "regressor"
 
     def fit(self, X: Any, y: Any) -> Any:
-        """Learn nothing: the models are fitted already."""
+        """Train nothing, and return self. It exists for scikit-learn's tools."""
         self._see(X, y)
         return self
 
     def predict(self, X: Any) -> Any:
-        """Return the joint number of each row; nan where nobody can judge it."""
+        """Predict the target value of each row.
+
+        Parameters
+        ----------
+        X : DataFrame, array or list
+            Input rows. Named columns are matched by name.
+
+        Returns
+        -------
+        array of shape (n_samples,)
+            The values; NaN for a row on which all members abstain. If no row of a batch gets a vote,
+            it raises `RuntimeError`.
+        """
         numbers = []
         for _, reply in self._replies(X):
             if reply["classes"]:
-                raise ValueError("the team predicts labels: use caucus.Classifier")
+                raise ValueError("the team's task is classification: use caucus.Classifier")
             numbers += [math.nan if row["prediction"] is None else row["prediction"] for row in reply["results"]]
         return array(numbers)
 
     def score(self, X: Any, y: Any, sample_weight: Any = None) -> float:
-        """Return R²: 1 if all numbers are right, 0 if they are as good as always saying the mean."""
+        """Return the ensemble's coefficient of determination, R².
+
+        Parameters
+        ----------
+        X, y : array-like
+            Test rows and their true target values. Scoring on the members' training rows gives a warning.
+        sample_weight : array-like, optional
+            Weight of each row.
+
+        Returns
+        -------
+        float
+            1 is perfect, and 0 is as good as predicting the mean.
+        """
         truth: list[float] = answers_of(y)[0]
         said = as_list(copy.copy(self).fit(X, y).predict(X))
         weights = weights_of(sample_weight, len(said), len(truth))

@@ -12,14 +12,18 @@ from ._ids import ids_in_index
 
 # codes of findings
 NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}
-NEW_ROWS = "To measure with new rows here: node.evaluate(X_new, y_new)"
-ANSWER = "the right answer"
-# A notebook shows the columns of the terminal, and these optional ones: their titles in the reply, and on the screen.
-TITLES = {"right, with decimal": "right", "AUC": "AUC", "weight": "weight", "for anyone": "for anyone"}
+NEW_ROWS = "To evaluate on new rows: node.evaluate(X_new, y_new)"
+ANSWER = "true target value"
+# A notebook shows the columns of the terminal, and these optional ones, by their titles in the reply.
+TITLES = {"right, with decimal", "AUC", "weight", "for anyone"}
+# Nodes before 0.8.0 send no display labels.
+LABELS = {"right, with decimal": "accuracy", "usually off by": "MAE", "likely": "95% CI"}
+LABELS["for anyone"] = "weight (for anyone)"
+LINE_LABELS = {"joint": "ensemble", "anyone": "ensemble (for anyone)", "mean": "unweighted mean"}
 
 
 class Scoreboard(dict[str, Any]):
-    """The reply of /evaluate. A notebook shows a table, and pandas.DataFrame(board["members"]) has all figures."""
+    """The reply of /evaluate. It prints as a leaderboard; pandas.DataFrame(result["members"]) has all scores."""
 
     def _shows_board(self) -> bool:
         """Return whether the team has a test, and that is not just the file of some teammate."""
@@ -35,12 +39,13 @@ class Scoreboard(dict[str, Any]):
         cells = self["cells"]
         shown = [c["title"] for c in cells["columns"] if c["title"] in TITLES or not c.get("optional")]
         titles = [title for title in shown if title != "right" and any(title in x["text"] for x in cells["lines"])]
-        lines = [[line["name"], *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
-        return [["name", *(TITLES.get(title, title) for title in titles)], *lines]
+        labels = LABELS | {c["title"]: c["label"] for c in cells["columns"] if c.get("label")}
+        lines = [[_line_label(line), *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
+        return [["name", *(labels.get(title, title) for title in titles)], *lines]
 
     def _sentences(self) -> list[str]:
         if self._shows_board():
-            title = "{target} on the {rows:,} rows that {keeper} keeps as a test.".format(**self["board"])
+            title = "Scores for {target} on the hidden test set of {keeper} ({rows:,} rows).".format(**self["board"])
             note = self["board"].get("note")
             return [in_python(title)] + ([in_python(f"Note: {note}.")] if note else [])
         notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
@@ -63,14 +68,22 @@ class Scoreboard(dict[str, Any]):
         return f"<table>{''.join(rows)}</table>" + "".join(f"<p>{escape(text)}</p>" for text in self._sentences())
 
 
+def _line_label(line: dict[str, Any]) -> str:
+    """Return the name to display for a line of the cells."""
+    kind = "mean" if line["kind"] == "baseline" and not line["name"].startswith("always") else line["kind"]
+    name = f"baseline ({line['name']})" if kind == "baseline" else line["name"]
+    return str(line.get("label") or LINE_LABELS.get(kind, name))
+
+
 def _entries(board: dict[str, Any]) -> list[list[str]]:
-    table = [["rank", "name", "model", "usually off by" if board["is_number"] else "right", "tries", ""]]
+    table = [["rank", "name", "model", "MAE" if board["is_number"] else "accuracy", "submissions", ""]]
     for e in board["entries"]:
-        note = in_python(e.get("reason") or e.get("note") or ("away" if e.get("away") else ""))
+        note = in_python(e.get("reason") or e.get("note") or ("offline" if e.get("away") else ""))
         table.append([str(e.get("rank", "-")), e["name"], e["model"], e["text"] or "-", str(e["tries"]), note])
-    for line in [board[key] for key in ("together", "always") if board.get(key)]:
-        models = f"{line['models']} models" if "models" in line else "no model"
-        table.append(["", line["name"], models, line["text"], "", ""])
+    if line := board.get("together"):
+        table.append(["", LINE_LABELS["joint"], f"{line['models']} models", line["text"], "", ""])
+    if line := board.get("always"):
+        table.append(["", f"baseline ({line['name']})", "", line["text"], "", ""])
     return table
 
 
@@ -78,15 +91,17 @@ def _table_of_old_node(reply: dict[str, Any]) -> list[list[str]]:
     """Nodes before 0.7.0 send no cells. Their replies never change, so new columns don't belong here."""
     members = sorted(reply["members"] or [], key=lambda member: member.get("rank", len(reply["members"]) + 1))
     measured = sum(member["counted"] > 0 for member in members)
-    joint = [reply["joint"]] * (measured > 1)
+    joint = [{**reply["joint"], "name": LINE_LABELS["joint"]}] * (measured > 1)
     if joint and "anyone" in reply:
-        joint.append({**reply["anyone"], "name": "together, for anyone"})
+        joint.append({**reply["anyone"], "name": LINE_LABELS["anyone"]})
     mean = [reply["mean"]] if "mean" in reply and _figures(reply["mean"])[0] != _figures(reply["joint"])[0] else []
+    baselines = [{**line, "name": LINE_LABELS["mean"]} for line in mean]
+    baselines.append({**reply["always"], "name": f"baseline ({reply['always']['name']})"})
     shares = {"counts": "weight"} if len(members) > 1 else {}
     if shares and "counts_anyone" in members[0]:
-        shares["counts_anyone"] = "for anyone"
-    table = [["name", "usually off by" if "number" in reply["joint"] else "right", "likely", *shares.values()]]
-    for line in joint + members + mean + [reply["always"]]:
+        shares["counts_anyone"] = LABELS["for anyone"]
+    table = [["name", "MAE" if "number" in reply["joint"] else "accuracy", "95% CI", *shares.values()]]
+    for line in joint + members + baselines:
         is_member = any(line is member for member in members)
         table.append([line["name"], *_figures(line), *(f"{line.get(key, 0):.0%}" * is_member for key in shares)])
     return table
@@ -104,9 +119,9 @@ def _figures(score: dict[str, Any]) -> list[str]:
 def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:
     """Return the body of POST /evaluate for some rows and their answers."""
     if X is None or y is None:
-        raise ValueError("give rows and their right answers, or nothing: node.evaluate(X_new, y_new)")
+        raise ValueError("pass both X and y, or neither: node.evaluate(X_new, y_new)")
     if any(column.get("picture") for column in card["columns"]):
-        raise ValueError("for pictures, name a folder in a terminal: !caucus evaluate FOLDER")
+        raise ValueError("to evaluate on images, pass their folder to the command: !caucus evaluate FOLDER")
     rows, answers = rows_of(X), answers_of(y)[0]
     if len(rows) != len(answers):
         raise ValueError(f"X has {len(rows)} rows, but y has {len(answers)}")

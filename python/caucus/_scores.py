@@ -21,7 +21,7 @@ class Scores:
     def probabilities(self, answer: list[float]) -> list[float]:
         """Return the probability of each label."""
         if any(math.isnan(x) for x in answer):
-            raise ValueError("the model says nan, which is no number")
+            raise ValueError("the model predicts NaN")
         if len(answer) == 1:
             x = answer[0] if self.raw else min(max(answer[0], 0), 1)
             answer = [0, x] if self.raw else [1 - x, x]

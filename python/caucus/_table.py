@@ -27,8 +27,8 @@ def step_of(X: Any) -> int:
     if not hasattr(X, "toarray"):
         return 1 + len(X) // 100_000
     if X.shape[1] > SPARSE_COLUMNS:
-        advice = "Put the step that makes them into a Pipeline with your model, and share that with the raw rows"
-        raise ValueError(f"X has {X.shape[1]} columns, and a question can have {SPARSE_COLUMNS}. {advice}")
+        advice = "Put the step that computes them into a Pipeline with your model, and share that with the raw rows"
+        raise ValueError(f"X has {X.shape[1]} features, but a request can have at most {SPARSE_COLUMNS}. {advice}")
     return 1 + max(count_of(X) // 100_000, count_of(X) * int(X.shape[1]) // SPARSE_CELLS)
 
 

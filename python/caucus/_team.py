@@ -21,8 +21,8 @@ from ._progress import Progress
 
 SETTINGS = ["node", "for_", "here", "timeout"]
 TOO_GOOD = (
-    "The members have learnt from these rows, and fit does not change that. So a score on them is too good. "
-    "For a true one: !caucus evaluate"
+    "The members were trained on these rows, and fit does not retrain them, so this score is optimistic. "
+    "For out-of-fold scores: !caucus evaluate"
 )
 
 
@@ -44,7 +44,7 @@ class Team:
         if X is not None:
             rows = rows_of(X)
             if not rows and not answers:
-                raise ValueError("X and y have 0 rows: give some rows with their answers")
+                raise ValueError("X and y have 0 rows: pass some labelled rows")
             if rows and not rows[0]:
                 raise ValueError(f"X has 0 feature(s) (shape=({len(rows)}, 0)) while a minimum of 1 is required.")
             if rows:
@@ -54,14 +54,14 @@ class Team:
     def _options(self, card: dict[str, Any]) -> dict[str, Any]:
         """Return the settings of a question. An old node would ignore them without a word."""
         if self.for_ not in (None, "me", "anyone"):
-            raise ValueError(f'for_ is "me" or "anyone", not {self.for_!r}')
+            raise ValueError(f'for_ must be "me" or "anyone", not {self.for_!r}')
         number = re.match(r"v?(\d+)\.(\d+)", card.get("version", ""))
         version = (int(number[1]), int(number[2])) if number else (0, 1)  # the first release did not know its number
         too_old = f"the node {card['name']} is too old for"
         if self.here and version < (0, 2):
-            raise RuntimeError(f"{too_old} here=True: it would send your rows to all members. Update caucus there")
+            raise RuntimeError(f"{too_old} here=True: it would send your rows to all members. Update Caucus there")
         if self.for_ == "me" and version < (0, 3):
-            raise RuntimeError(f'{too_old} for_="me": it always answers for anyone. Update caucus there')
+            raise RuntimeError(f'{too_old} for_="me": it always predicts for anyone. Update Caucus there')
         return {name: value for name, value in [("for", self.for_), ("here", bool(self.here))] if value}
 
     def _wait_options(self) -> dict[str, Any]:
@@ -121,7 +121,7 @@ class Team:
 
     def set_params(self, **params: Any) -> Any:
         for name in params.keys() - {*SETTINGS, *self.get_params()}:
-            raise ValueError(f"there is no parameter {name}, only {', '.join(self.get_params())}")
+            raise ValueError(f"invalid parameter {name}: use {', '.join(self.get_params())}")
         vars(self).update(params)
         return self
 
@@ -157,7 +157,7 @@ def _questions_of_table(X: Any, card: dict[str, Any]) -> list[list[Any]]:
 
 
 def _infinite(value: float) -> None:
-    warnings.warn(f"X has the value {value}, which counts as unknown")
+    warnings.warn(f"X has the value {value}, which is treated as missing")
 
 
 def weights_of(sample_weight: Any, predictions: int, targets: int) -> list[float]:

@@ -7,7 +7,7 @@ from typing import Any
 
 from ._proof import is_same_vote
 
-ADVICE = "Does it need a setting or a connection that holds for one thread? Make that inside the shared function"
+ADVICE = "Does it need a thread-local setting or connection? Create that inside the shared function"
 
 
 def copy_settings() -> Callable[[], None]:
@@ -47,10 +47,10 @@ def doubt_in_thread(voter: Any, apply_settings: Callable[[], None]) -> str:
     if _agree(here, there):
         return ""
     if all("error" in vote for vote in there):
-        problem = "the model predicts in this cell, but fails in the thread that gives its votes"
+        problem = "the model predicts in this cell, but fails in the thread that serves it"
         raise ValueError(f"{problem} ({there[0]['error']}). {ADVICE}")
     if all(_agree(here, voter.predict(voter.trial_rows)) and _agree(there, in_new_thread()) for _ in range(3)):
-        return f"The model answers differently in the thread that gives its votes than in this cell. {ADVICE}"
+        return f"The model predicts differently in the thread that serves it than in this cell. {ADVICE}"
     return ""  # it answers by chance
 
 

@@ -124,11 +124,11 @@ class Clones(unittest.TestCase):
     def test_other_settings_of_one_thread_are_noticed(self) -> None:
         own = threading.local()
         own.label = "ill"
-        with self.assertRaisesRegex(ValueError, "fails in the thread that gives its votes .*no attribute 'label'"):
+        with self.assertRaisesRegex(ValueError, "fails in the thread that serves it .*no attribute 'label'"):
             self.share(lambda rows: [own.label] * len(rows))
-        with self.assertRaisesRegex(ValueError, "fails in the thread that gives its votes"):
+        with self.assertRaisesRegex(ValueError, "fails in the thread that serves it"):
             caucus.share(lambda image: own.label, labels=["ill", "well"])
-        with self.assertWarnsRegex(UserWarning, "answers differently in the thread"):
+        with self.assertWarnsRegex(UserWarning, "predicts differently in the thread"):
             self.share(lambda rows: [getattr(own, "label", "well")] * len(rows))
         with warnings.catch_warnings():
             warnings.filterwarnings("error", ".*in the thread")

@@ -145,9 +145,9 @@ class Contest(unittest.TestCase):
 
     def test_a_wrong_prepare_says_what_to_do(self) -> None:
         for rows, prepare, advice in [
-            (TRAIN, TRAIN, "write its name"),
-            (TRAIN.values, title, "the DataFrame of the raw rows"),
-            (TRAIN, lambda x: None, "end it with return"),
+            (TRAIN, TRAIN, "pass its name"),
+            (TRAIN.values, title, "a DataFrame of the raw rows"),
+            (TRAIN, lambda x: None, "prepare returns None"),
             (TRAIN, lambda x: x.dropna(), "drop no rows"),
         ]:
             self.assertRaisesRegex(ValueError, advice, caucus.share, len, rows, Y, prepare=prepare)
@@ -210,9 +210,9 @@ class Contest(unittest.TestCase):
         for model, before in [(linear, old), (tree, new)]:
             with contextlib.redirect_stdout(io.StringIO()) as shown, caucus.share(model, X, Y) as node:
                 self.assertEqual((node.name, node.password), (before.name, before.password))
-                self.assertNotIn("A new node", shown.getvalue())
+                self.assertNotIn("a new node", shown.getvalue())
         with contextlib.redirect_stdout(io.StringIO()) as shown, caucus.share(linear.predict, X, Y):
-            self.assertRegex(shown.getvalue(), 'A new node begins.* name="DecisionTreeClassifier"')
+            self.assertRegex(shown.getvalue(), 'This is a new node.* name="DecisionTreeClassifier"')
         with caucus.share(linear.predict, X, Y, name="DecisionTreeClassifier") as node:
             self.assertEqual((node.name, node.password), (new.name, new.password))
 

@@ -43,7 +43,7 @@ class Estimators(unittest.TestCase):
             stack = StackingRegressor([("team", caucus.Regressor())], cv="prefit")
             self.assertGreater(stack.fit(X, NUMBERS).score(X, NUMBERS), 0.99)
             self.assertGreater(caucus.Regressor().score(X, NUMBERS.reshape(-1, 1)), 0.99)
-            with self.assertWarnsRegex(UserWarning, "inf, which counts as unknown"):
+            with self.assertWarnsRegex(UserWarning, "inf, which is treated as missing"):
                 caucus.Regressor().predict([[1], [numpy.inf]])
         with caucus.share(LogisticRegression().fit(X, LABELS), X, LABELS):
             stack = StackingClassifier([("team", caucus.Classifier())], cv="prefit")
@@ -162,7 +162,7 @@ class Estimators(unittest.TestCase):
             self.assertRaisesRegex(RuntimeError, "not a model file", caucus.load, "table.csv")
             self.assertRaises(FileNotFoundError, caucus.load, "missing.caucus")
             gc.collect()
-            self.assertRaisesRegex(RuntimeError, "no node answers", node.ask, "/card")
+            self.assertRaisesRegex(RuntimeError, "no node responds", node.ask, "/card")
             self.assertEqual(os.listdir(folder), [])
 
 

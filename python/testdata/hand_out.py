@@ -48,11 +48,11 @@ class Lesson(unittest.TestCase):
                 board = node.evaluate()
                 for entry in board.get("board", {}).get("entries", []):
                     if entry.get("own") and entry["tries"]:  # without a try, it has not answered yet
-                        self.assertRegex(repr(board), rf"rank +name +model +right +tries\n(.*\n)*.* {name} ")
+                        self.assertRegex(repr(board), rf"rank +name +model +accuracy +submissions\n(.*\n)*.* {name} ")
                         if entry.get("rank") and "together" not in board["board"]:
                             continue  # it follows the entry
                         if entry.get("rank"):
-                            self.assertRegex(repr(board), r"together +\d models +\d+%\n +always .* no model +\d+%")
+                            self.assertRegex(repr(board), r"ensemble +\d models +\d+%\n +baseline \(always .*\) +\d+%")
                         return dict(entry)
                 time.sleep(0.1)
         self.fail(f"{name} is not on the board")

@@ -82,7 +82,7 @@ class HeldOut(unittest.TestCase):
         mean = sum(model.predict(NEW_X) for model in models) / 2
         together = caucus.Regressor(node, for_="anyone").predict(NEW_X)
         self.assertLess(((together - new_y) ** 2).mean(), 0.9 * ((mean - new_y) ** 2).mean())
-        self.assertRegex(repr(node.evaluate()), "usually off by +likely +RMSE +R²")
+        self.assertRegex(repr(node.evaluate()), "MAE +95% CI +RMSE +R²")
 
     def test_given_votes_are_marked(self) -> None:
         shares = cross_val_predict(TREE, X, Y, method="predict_proba")
@@ -94,13 +94,13 @@ class HeldOut(unittest.TestCase):
 
     def test_what_is_not_held_out_is_refused(self) -> None:
         for given, why in [
-            (Y, "the right answers"),
-            ((Y == "well") * 0.8 + 0.1, "the right answers"),
-            (LINEAR.predict(X), "the model itself"),
-            (LINEAR.predict_proba(X).round(4), "the model itself"),
-            (LINEAR.predict_proba(X)[:, 1], "the model itself"),
+            (Y, "the true targets"),
+            ((Y == "well") * 0.8 + 0.1, "the true targets"),
+            (LINEAR.predict(X), "in-sample"),
+            (LINEAR.predict_proba(X).round(4), "in-sample"),
+            (LINEAR.predict_proba(X)[:, 1], "in-sample"),
             (LINEAR.predict(X)[:10], "10 predictions, but X has 500"),
-            (LINEAR.decision_function(X), "Each row needs a label, or a probability"),
+            (LINEAR.decision_function(X), "Each row needs a class, or a probability"),
         ]:
             with self.assertRaisesRegex(ValueError, why):
                 self.share(LINEAR, held_out=given)
@@ -124,7 +124,7 @@ class HeldOut(unittest.TestCase):
         y = pandas.Series(numpy.exp(3 + X.a / 5), name="price")
         weighted = LogisticRegression().fit(X, Y, sample_weight=numpy.where(Y == "ill", 20, 1))
         for model, answers in (LinearRegression().fit(X, numpy.log(y)), y), (weighted, Y):
-            with self.assertWarnsRegex(UserWarning, "better than the model is on X"):
+            with self.assertWarnsRegex(UserWarning, "beat the model's own training score"):
                 (own,) = scores(self.share(model, X, answers, name=answers.name)).values()
             self.assertEqual(own["counted"], 0)
 
@@ -158,7 +158,7 @@ class HeldOut(unittest.TestCase):
         with_gaps = table["well"].astype("Float64").mask(rows.index < 50)
         (own,) = scores(self.share(LINEAR, rows, y, held_out=with_gaps)).values()
         self.assertEqual(own["counted"], 450)
-        with self.assertWarnsRegex(UserWarning, "nothing to do with"):
+        with self.assertWarnsRegex(UserWarning, "unrelated to"):
             self.share(LINEAR, rows, y, held_out=table.set_axis(table.index + 1000).sort_index())
 
     def test_votes_of_other_rows_or_in_logarithms_are_not_used(self) -> None:
@@ -166,8 +166,8 @@ class HeldOut(unittest.TestCase):
         cost = pandas.Series(numpy.exp(5 + X.a / 2 + X.b * X.c / 9), name="cost")
         linear = LinearRegression().fit(X, cost)
         for model, y, given, why in [
-            (TREE, Y, shares[::-1], "nothing to do with"),
-            (TREE, Y, shares[:, ::-1], "nothing to do with"),
+            (TREE, Y, shares[::-1], "unrelated to"),
+            (TREE, Y, shares[:, ::-1], "unrelated to"),
             (linear, cost, cross_val_predict(linear, X, numpy.log(cost)), "logarithms"),
         ]:
             with self.assertWarnsRegex(UserWarning, why):
@@ -181,11 +181,11 @@ class HeldOut(unittest.TestCase):
         while len((board := node.evaluate())["members"]) < 2:
             time.sleep(0.1)
         self.assertRegex(repr(board), r"(?s)ana +\d\d\.\d%.*bo +- .*bo: too good.*node.evaluate\(X_new")
-        self.assertNotIn("together", board._repr_html_())
+        self.assertNotIn("<td>ensemble", board._repr_html_())
         board = node.evaluate(NEW_X, NEW_Y)
         self.assertEqual(board["members"][1]["accuracy"], TREE.score(NEW_X, NEW_Y))
-        self.assertIn("<td>together</td>", board._repr_html_())
-        self.assertRegex(repr(board), r"name +right +likely +AUC +weight")
+        self.assertIn("<td>ensemble</td>", board._repr_html_())
+        self.assertRegex(repr(board), r"name +accuracy +95% CI +AUC +weight")
         board["cells"]["columns"] = [column for column in board["cells"]["columns"] if column["title"] != "AUC"]
         shown = repr(board)
         del board["cells"]  # nodes before 0.7.0 send none
@@ -194,10 +194,10 @@ class HeldOut(unittest.TestCase):
 
     def test_cross_validation_on_own_rows_warns(self) -> None:
         team = caucus.Classifier(self.share(TREE))
-        with self.assertWarnsRegex(UserWarning, "too good"):
+        with self.assertWarnsRegex(UserWarning, "score is optimistic"):
             cross_val_score(team, X, Y)
         with warnings.catch_warnings():
-            warnings.filterwarnings("error", ".*too good")
+            warnings.filterwarnings("error", ".*score is optimistic")
             cross_val_score(team, NEW_X, NEW_Y, error_score="raise")
             team.predict(X)
 

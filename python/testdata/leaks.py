@@ -212,7 +212,7 @@ class Teams(unittest.TestCase):
 
     def test_the_warning_fits_a_raw_column_and_a_number(self) -> None:
         rows = plain(X).assign(tax=NUMBER / 5)
-        with self.assertWarnsRegex(UserWarning, '"tax" of X gives away .* may not .*target_type="continuous"'):
+        with self.assertWarnsRegex(UserWarning, '"tax" of X reveals .* no rank .*target_type="continuous"'):
             caucus.share(Ridge().fit(rows, NUMBER), rows, NUMBER, name="tax").close()
 
     def test_honest_models_keep_their_rank(self) -> None:

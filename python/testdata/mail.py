@@ -60,7 +60,7 @@ class Mail(unittest.TestCase):
             bo.save("bo, dates.caucus")
         with caucus.share(strong, X, Y, prepare=prepare, name="ana", held_out=False, with_="bo, dates.caucus") as ana:
             joint = caucus.Classifier(ana, for_="anyone").predict_proba(test)
-            self.assertIn(f"from a file, has lent {len(test)} of its answers", ana.members._repr_html_())
+            self.assertIn(f"from a file, lent predictions: {len(test)}", ana.members._repr_html_())
         own, lent = (model.predict_proba(prepare(test)) for model in (strong, weak))
         self.assertGreater(((joint - own) / (lent - own)).min(), 0.1)
 
@@ -92,7 +92,7 @@ class Mail(unittest.TestCase):
             self.assertRaisesRegex(ValueError, '"bo.caucus"', bo.save, "bo.csv")
             self.assertRaisesRegex(FileNotFoundError, "no folder lost", bo.save, "lost/bo.caucus")
             bo.save(path)
-        self.assertRaisesRegex(RuntimeError, "no node answers", bo.save, path)
+        self.assertRaisesRegex(RuntimeError, "no node responds", bo.save, path)
         sheet = subprocess.check_output([program(), "privacy", path], text=True)
         self.assertIn(f"its answers to {len(TEST)} rows", sheet)
         for files, names in ([path, path], ["ana", "bo"]), (None, ["ana"]):

@@ -31,7 +31,7 @@ def teammate(*flags):
 
 children = []
 warnings.filterwarnings("ignore", ".*not measured")  # a question may come before the node has measured its team
-warnings.filterwarnings("ignore", ".*too good")  # it asks about the rows of its models
+warnings.filterwarnings("ignore", ".*score is optimistic")  # it asks about the rows of its models
 
 # scikit-learn's flowers have no column names here, and the labels 0, 1 and 2.
 X, y = load_iris(return_X_y=True)
@@ -54,7 +54,7 @@ with caucus.share(KNeighborsClassifier().fit(X, y), X, y, join=teammate().join_l
     try:
         team.fit(X, y % 2 + 7)
     except ValueError as e:
-        assert "y has the labels 7, 8, but the team has setosa, versicolor, virginica" in str(e), e
+        assert "y has the classes 7, 8, but the team has setosa, versicolor, virginica" in str(e), e
     else:
         raise AssertionError("two labels are not three")
 

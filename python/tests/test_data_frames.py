@@ -68,7 +68,7 @@ def test_a_lookup_of_the_target_in_prepare_is_found(share: Any, library: str) ->
         return np.c_[np.asarray(rows["age"]), [CHURN.get(key, 0) for key in np.asarray(rows["key"])]]
 
     train = convert(X.assign(key=X.index), library)
-    with pytest.warns(UserWarning, match='"feature1" of prepare gives away'):
+    with pytest.warns(UserWarning, match='"feature1" of prepare reveals'):
         share(LogisticRegression().fit(prepare(train), CHURN), train, CHURN, prepare=prepare)
 
 

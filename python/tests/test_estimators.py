@@ -111,4 +111,4 @@ def test_a_closed_node_displays_without_an_error(share: Any) -> None:
     node = share(lambda rows: rows.age, X, PRICE)
     node.close()
     assert "is closed" in node._repr_html_()
-    assert "no node answers" in caucus.Node(node.url)._repr_html_()
+    assert "no node responds" in caucus.Node(node.url)._repr_html_()

@@ -216,13 +216,13 @@ def test_export_is_repeatable_and_leaves_the_model_alone() -> None:
 @pytest.mark.parametrize(
     "steps, X, reason",
     [
-        ([StandardScaler(), KNeighborsClassifier()], COMPLETE[NUMERIC], "KNeighborsClassifier keeps rows"),
+        ([StandardScaler(), KNeighborsClassifier()], COMPLETE[NUMERIC], "KNeighborsClassifier stores training rows"),
         ([FunctionTransformer(numpy.sin), LogisticRegression()], COMPLETE[NUMERIC], "skl2onnx cannot convert it"),
         ([StandardScaler(), LogisticRegression()], COMPLETE[NUMERIC] + 1e9, "would say something else"),  # in float32
         (
             [OneHotEncoder(), LogisticRegression()],
             pandas.DataFrame({"name": [f"Ana {i}" for i in range(300)]}),
-            "keeps the texts of name",
+            "stores the strings of name",
         ),
     ],
 )
