@@ -1,4 +1,4 @@
-"""The competition team with Caucus, as in docs/guides/competition.md: two members send a file, and the third submits."""
+"""The competition team with Caucus, as in docs/guides/competition.md: two members send a file, one submits."""
 import contextlib
 import io
 import os
