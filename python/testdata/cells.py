@@ -152,7 +152,7 @@ class Cells(unittest.TestCase):
             with self.subTest(kind.__name__), caucus.share(LogisticRegression().fit(X, Y), X, Y, test=(X, Y)):
                 self.assertEqual(caucus.Classifier().score(X, Y), 1)
         self.assertTrue(scipy.sparse.issparse(given(X, X)))
-        with self.assertRaisesRegex(ValueError, "50000 columns.*Pipeline"):
+        with self.assertRaisesRegex(ValueError, "50000 features.*Pipeline"):
             caucus.share(Spy(), scipy.sparse.csr_matrix((120, 50_000)), Y)
 
     def test_share_names_the_column_that_does_not_arrive(self) -> None:
