@@ -43,7 +43,8 @@ type Setup struct {
 
 	LendsAnswers bool `json:"lends_answers,omitempty" description:"the setting lend shares predictions (--answers), not the model (since 0.7.0)"`
 
-	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in about and notes, for clients that word it themselves."`
+	Advice     []advice.Advice `json:"advice,omitempty" description:"The advice in about and notes, for clients that word it themselves."`
+	TableEdits string          `json:"table_edits,omitempty" description:"What the last change did to the handed-out table and its hidden test."`
 }
 
 // A ModelKind is a model type that Caucus can train.

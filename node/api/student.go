@@ -29,7 +29,7 @@ type Try struct {
 	IsCurrent  bool `json:"is_current" description:"the node serves this model now"`
 	IsOnBoard  bool `json:"is_on_board" description:"the leaderboard shows this submission, since it was the last one scored"`
 	IsOutdated bool `json:"is_outdated" description:"the table or the test set has changed since"`
-	IsBest     bool `json:"is_best" description:"it has the best test score and, among equal ones, the best cross-validated score"`
+	IsBest     bool `json:"is_best" description:"best test score among those that are not outdated; false if all others are outdated"`
 }
 
 // A Mark is one model's result on a hidden test, rounded as on the leaderboard.
@@ -38,4 +38,6 @@ type Mark struct {
 	Text   string  `json:"text" description:"the score formatted for display"`
 	Reason string  `json:"reason,omitempty" description:"why there is no score"`
 	Test   string  `json:"test" description:"identifies the version of the test set"`
+
+	IsOutdated bool `json:"is_outdated,omitempty" description:"the score is from an earlier version of the test set (since 0.8.0)"`
 }

@@ -1,6 +1,7 @@
 package host_test
 
 import (
+	"fmt"
 	"io"
 	"regexp"
 	"slices"
@@ -109,7 +110,7 @@ func TestWhoMissesACorrectionOfHiddenCellsHasANote(t *testing.T) {
 		}
 		hidden = 1 + slices.IndexFunc(lines[1:], isHidden)
 		lines[hidden] = replaced(lines[hidden:hidden+1], `(grower \d+,\d+)`, "${1}.5")[0]
-		teacher.has(noteAfter(lines), "measured before the test was corrected")
+		teacher.has(noteAfter(lines), "outdated score")
 		ana.serve()
 		if note := noteAfter(lines); note != "" {
 			t.Errorf("after ana came back: %s", note)
@@ -218,16 +219,85 @@ func TestAStudentKeepsHerTableWhileTheTeacherPauses(t *testing.T) {
 	})
 }
 
-func TestATryIsNotBestForBeingMeasuredAlone(t *testing.T) {
+// editRows returns plants(1) with a replacement in the rows that the teacher hands out, or in the hidden ones.
+func editRows(teacher *person, hidden bool, pattern, with string) []string {
+	lines, table := plants(1), teacher.handsOut()
+	for i, line := range lines {
+		if id, _, _ := strings.Cut(line, ","); i > 0 && strings.Contains(table, "\n"+id+",") != hidden {
+			lines[i] = replaced(lines[i:i+1], pattern, with)[0]
+		}
+	}
+	return lines
+}
+
+func TestOnlyFreshScoresCompeteForBest(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		handOut := func(lines []string) {
+			teacher.write("plants.csv", lines)
+			teacher.serve("--hand-out")
+			time.Sleep(time.Minute)
+		}
+		handOut(editRows(teacher, true, `([0-4],\d+),(yes|no)$`, "${1},yes")) // wrong labels, so that their correction raises all scores
+		ana.markedTry()
+		ana.train(`{"model": "tree"}`)
+		for _, lines := range [][]string{plants(1), plants(1)[:90]} {
+			handOut(lines)
+			if all := ana.tries(); !all[0].IsOutdated || all[1].IsOutdated || all[0].IsBest || all[1].IsBest {
+				t.Errorf("only the second is scored again, so none is the best: %+v, %+v", all, all[1].Mark)
+			}
+		}
+		ana.serve().markedTry()
+		ana.train(`{"ignore": ["height"]}`)
+		if all := ana.tries(); !all[0].IsOutdated || !all[1].IsBest {
+			t.Errorf("of two fresh scores, one is the best: %+v", all)
+		}
+	})
+}
+
+func TestAScoreOnOldFeaturesIsFlaggedEverywhere(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.markedTry()
-		ana.train(`{"ignore": ["height"]}`)
-		teacher.write("plants.csv", plants(1)[:90])
-		teacher.serve()
+		teacher.write("plants.csv", replaced(plants(1), `(grower \d+,\d+)`, "${1}0")) // handed-out and hidden rows alike
+		teacher.serve("--hand-out")
 		ana.until("an outdated try", func() bool { return ana.tries()[0].IsOutdated })
-		if ana.markedTry().IsBest {
-			t.Errorf("got %+v", ana.tries())
+		for _, request := range []string{"GET /board", "GET /evaluate", "GET /marks", "GET /marks/1.csv", "GET /marks/1.html"} {
+			teacher.want(200, "outdated score", request, "")
 		}
+		ana.want(200, "outdated score", "GET /board", "")
+		if ana.serve().markedTry(); teacher.markOf(1, "ana").Note != "" {
+			t.Errorf("with the new table: %+v", teacher.markOf(1, "ana"))
+		}
+	})
+}
+
+func TestTeacherAndStudentsSeeWhatHasChanged(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "bayes")
+		time.Sleep(10 * time.Second)
+		bo.Stop()
+		lines := editRows(teacher, true, ",(yes|no)$", ",yes")
+		relabelled := strings.Count(strings.Join(lines, "\n"), "yes") - strings.Count(strings.Join(plants(1), "\n"), "yes")
+		teacher.write("plants.csv", append(lines, plants(500)[1:3]...))
+		teacher.serve("--hand-out").shows(fmt.Sprintf("Training table: 2 rows added. Hidden test: %d labels changed. Scores", relabelled))
+		ana.eventually("GET /members", `teacher has changed the table: 2 rows added\. `) // and nothing about the hidden rows
+		bo.serve().shows("teacher has changed the table: 2 rows added")
+		if edits := replyOf[api.Setup](teacher.serve(), "GET /settings", "").TableEdits; edits != "" {
+			t.Errorf("after a restart with the same file: %s", edits)
+		}
+		teacher.serve("--drop", "+water").shows("Training table: column water removed. Hidden test: column water removed.")
+		ana.eventually("GET /members", `changed the table: 2 rows added, column water removed\. `)
+	})
+}
+
+func TestEditsOfATestFileAreSummarised(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, test := newPerson(t, "teacher"), plants(500)
+		teacher.serve(teacher.garden(1), "--model=bayes", "--test", teacher.write("test.csv", test))
+		test[1] = strings.NewReplacer("yes", "no", "no", "yes").Replace(test[1])
+		teacher.write("test.csv", test[:98])
+		teacher.serve().shows("the test file has changed: 3 rows removed, 1 label changed")
 	})
 }

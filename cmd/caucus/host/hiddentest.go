@@ -79,6 +79,9 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	if offer.Digest != "" && !keepsTable && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
 		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
 		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
+			if edits := t.EditsSince(c.Taken); edits != "" {
+				h.Terminal.Say("Note: %s has changed the table: %s", t.KeeperName, edits)
+			}
 			c.Taken = t
 		} else {
 			h.Terminal.Say("Note: the table has not come: %v. Your node tries again when it runs", err)
@@ -288,7 +291,7 @@ func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings,
 		h.Terminal.Say("Note: you have agreed to this: %s", question.Text)
 	}
 	h.Terminal.Notes(outcome.News.Notes())
-	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}, nil
+	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden, Edits: outcome.News.Edits}, nil
 }
 
 // isAgreed reports whether the value of --yes confirms the question.

@@ -175,6 +175,7 @@ func (h *runner) setPlan(p *plan) {
 		}
 	}
 	shown.Unnamed = p.next.Name != p.next.Settings["name"] && h.isDefaultName(p.next.Name)
+	shown.TableEdits = c.HiddenTest.Edits
 	if t := c.HiddenTest.Taken; t != nil {
 		shown.Taken = t.KeeperName
 	}

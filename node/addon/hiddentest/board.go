@@ -127,8 +127,8 @@ func (r result) note() string {
 	if r.ByCopy {
 		notes = append(notes, "its copy has answered, which cannot tell whether it has learnt from the test")
 	}
-	if r.IsOutdated || r.HadOtherCells {
-		notes = append(notes, "it was measured before the test was corrected")
+	if r.isStale() {
+		notes = append(notes, "outdated score from before the test was corrected: its rank is not comparable")
 	}
 	if r.HadOtherAnswers {
 		notes = append(notes, "most test rows of a class were relabelled after it voted")

@@ -75,6 +75,7 @@ func Change(old State, w Settings) (Outcome, error) {
 	c.listRows()
 	c.listColumns()
 	c.listAnswers()
+	c.News.Edits = c.summariseEdits()
 	c.makeOffer()
 	return o, nil
 }
@@ -280,7 +281,7 @@ func (c *change) makeOffer() {
 		s.Digest = t.Digest
 		s.Offers++
 	}
-	t.number = s.Offers
+	t.number, s.Columns = s.Offers, shared.names
 	t.isLearnt = slices.ContainsFunc(table.Pick(c.table.Rows, append(withheldRows, hiddenRows...)), func(r row) bool { return r.IsLearnt })
 	s.Tables = append(s.Tables, c.table)
 	for i, table := range s.Tables {

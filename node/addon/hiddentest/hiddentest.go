@@ -49,6 +49,7 @@ type Config struct {
 	Taken   *HandOut // the contest's training table, if this node received it and trained on it
 	State   State    // the contest state that Test and Offered belong to
 	Gate    *Gate    // holds back the table and the test's rows until State is saved to disk
+	Edits   string   // see News.Edits
 }
 
 // A Contest runs this node's part in a Kaggle-style contest, as the hidden test's owner (the keeper) or as a participant.
@@ -65,6 +66,7 @@ type Contest struct {
 
 	mu          sync.Mutex
 	next        Offer       // describes the table that this node will train on at its next start
+	nextEdits   string      // how that table differs from Taken; see HandOut.EditsSince
 	firstKeeper identity.ID // the first member seen to own a hidden test; preferred if several do
 }
 
@@ -248,9 +250,10 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	if err := t.saveAsTaken(c.dir); err != nil {
 		return err
 	}
+	edits := t.EditsSince(c.Taken)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.next = t.Offer
+	c.next, c.nextEdits = t.Offer, edits
 	return nil
 }
 
@@ -275,15 +278,18 @@ func (c *Contest) keeperName(o Offer) string {
 
 // NewTableNotice returns a message for the user if a new table is waiting for the next start, and "" otherwise.
 func (c *Contest) NewTableNotice() string {
+	const next = "Your node trains on it at its next start."
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case !c.Takes || c.next.Digest == "" || c.Taken != nil && c.Taken.Digest == c.next.Digest:
 		return ""
 	case c.Taken == nil:
-		return fmt.Sprintf("%s hands out a table. Your node takes it at its next start.", c.keeperName(c.next))
+		return fmt.Sprintf("%s hands out a table. %s", c.keeperName(c.next), next)
+	case c.nextEdits != "":
+		return fmt.Sprintf("%s has changed the table: %s. %s", c.keeperName(c.next), c.nextEdits, next)
 	}
-	return fmt.Sprintf("%s hands out another table now. Your node takes it at its next start.", c.keeperName(c.next))
+	return fmt.Sprintf("%s hands out another table now. %s", c.keeperName(c.next), next)
 }
 
 // IsHandedOut reports whether the team has a contest that supplies a training table, so that a new member need not bring

@@ -23,7 +23,10 @@ import (
 // rows, t continues its leaderboard, unless isNew is set.
 func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 	s.Tests = slices.Clone(s.Tests)
-	i := s.findTest(t)
+	i, edits := s.findTest(t)
+	if len(edits) > 0 && !isNew {
+		t.Notes = append(t.Notes, fmt.Sprintf("the test file has changed: %s. %s", strings.Join(edits, ", "), scoresAfterEdit))
+	}
 	if i < 0 || isNew {
 		kept := keptTest{Board: t.board, Began: now.UTC()}
 		if slices.ContainsFunc(s.Tests, func(other keptTest) bool { return other.Board == t.board }) {
@@ -49,8 +52,9 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 
 // findTest returns the index of the saved test with the same rows as t, or -1. A test file still matches after sorting,
 // corrections or losing up to half of its rows; t's rows then get the ids that they had in the saved test. If several tests
-// match, an exact match wins, then the one from which t lacks the fewest rows, and then the latest.
-func (s State) findTest(t *Test) int {
+// match, an exact match wins, then the one from which t lacks the fewest rows, and then the latest. edits lists how the
+// test file differs from the saved one.
+func (s State) findTest(t *Test) (index int, edits []string) {
 	keyBeforeRenaming := t.keyFor(cmp.Or(t.formerTarget, t.target))
 	found := -1
 	var closest *matching
@@ -66,6 +70,7 @@ func (s State) findTest(t *Test) int {
 		}
 	}
 	if closest != nil {
+		edits = closest.countAllEdits(t.answer).phrases(t.isNumber)
 		t.cells, t.key = closest.merged(), s.Tests[found].Key
 		t.columns = question.NewNames(t.cells.Names)
 		for k, row := range t.inFile {
@@ -73,7 +78,7 @@ func (s State) findTest(t *Test) int {
 		}
 		t.setVersion()
 	}
-	return found
+	return found, edits
 }
 
 // match pairs each row of the test file t with a row of the saved test. It returns nil unless t is an edited version of it.
@@ -153,7 +158,10 @@ type result struct {
 	NotNow          string `json:"not_now,omitempty"`       // why the member's current model has no score
 }
 
-// A sitting identifies one run of a model on the test: what the model was asked, and what it answered.
+// isStale reports whether r's score is from an earlier version of the test, and so is not comparable with newer scores.
+func (r result) isStale() bool { return r.Reason == "" && (r.IsOutdated || r.HadOtherCells) }
+
+// A scoringRun identifies one run of a model on the test: what the model was asked, and what it answered.
 type scoringRun struct {
 	Test    uint64 `json:"test"`    // hash of the questions, their answers and the handed-out table
 	Model   uint32 `json:"model"`   // the member's Version

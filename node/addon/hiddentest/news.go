@@ -32,6 +32,7 @@ type News struct {
 	KnownInTest int  // rows of the test file that members already got as training data
 	IsLearnt    bool // this node's own model may have been trained on rows of the hidden test
 	EndsHandOut bool
+	Edits       string // summary of what has changed in the training table and the hidden test; may be empty
 
 	// Hashed into Question.Code, so that a confirmation is valid for only one change.
 	tests   int    // number of tests so far, so that each new contest needs a different confirmation code
@@ -127,8 +128,8 @@ func (n News) Notes() (notes []string) {
 	if n.AreNewest {
 		notes = append(notes, "the newest rows are hidden, since later dates are harder to predict")
 	}
-	if n.Deleted > 0 {
-		notes = append(notes, fmt.Sprintf("the file lacks %d of the hidden rows, so the board goes on without them", n.Deleted))
+	if n.Edits != "" {
+		notes = append(notes, "the table has changed. "+n.Edits)
 	}
 	if n.KnownInTest > 0 {
 		notes = append(notes, knownNote(n.KnownInTest))

@@ -61,7 +61,8 @@ func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
 	// The test's version is a hash of its answers. The node's password is hashed in too, or a member could guess the answers
 	// and check each guess against the digest.
 	test := digest(fmt.Appendln(nil, k.team.Folder.Key().HashKey(), k.test.board, k.test.version, k.test.order))
-	return &api.Mark{Figure: board.Entries[0].Figure, Text: board.Entries[0].Text, Reason: r.Reason, Test: test}
+	entry := board.Entries[0]
+	return &api.Mark{Figure: entry.Figure, Text: entry.Text, Reason: r.Reason, Test: test, IsOutdated: r.isStale()}
 }
 
 // MaxTries is how many of a member's models are remembered, by its own node and by the test's owner.

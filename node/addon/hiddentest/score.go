@@ -146,11 +146,11 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 	return r
 }
 
-// hadOtherCells reports whether r is from before a correction of the test's features. Members who are online are asked again
-// after such a correction, so r cannot be compared with theirs. If the handed-out table has changed too, nobody is asked again.
+// hadOtherCells reports whether r is from before a correction of the test's features. Its predictions are for the old values,
+// so r cannot be compared with the score of a model that was asked afterwards.
 func (k *keeper) hadOtherCells(id identity.ID, r result) bool {
 	var p predictionSet
-	if r.Order == k.test.order || r.Table != k.test.table || !collect.Load(k.team.Folder, k.test.predictionFile(id), &p) {
+	if r.Order == k.test.order || !collect.Load(k.team.Folder, k.test.predictionFile(id), &p) {
 		return false
 	}
 	for i, row := range distinct(k.test.ids) {

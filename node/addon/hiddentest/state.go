@@ -35,7 +35,8 @@ type State struct {
 	Tests   []keptTest
 	Copies  []string // the code of each CopyQuestion that the user has agreed to
 
-	File, Sheet string // where the table is that was last handed out
+	File, Sheet string   // where the table is that was last handed out
+	Columns     []string // the columns that members got of it; nil if a release before 0.8.0 saved the state
 
 	HandsOut bool
 	Digest   string // hash of the training table that was last offered to members

@@ -45,7 +45,7 @@ func (h *history) use(try api.Try) {
 	h.Tries = append(h.Tries, try)
 	for len(h.Tries) > hiddentest.MaxTries {
 		oldest := 0
-		if h.Tries[0].Number == h.best(false) {
+		if h.Tries[0].Number == h.best() {
 			oldest = 1
 		}
 		h.Tries = slices.Delete(h.Tries, oldest, oldest+1)
@@ -57,15 +57,28 @@ func isSame(a, b api.Recipe) bool {
 }
 
 func (h *history) isOutdated(try api.Try) bool {
-	return try.Table != h.current().Table || try.Mark != nil && try.Mark.Test != h.Test
+	return try.Table != h.current().Table || try.Mark != nil && (try.Mark.Test != h.Test || try.Mark.IsOutdated)
 }
 
-// best returns the number of the try with the best mark, or 0. Outdated tries count only if withOutdated is set.
-// Marks are rounded, so cross-validation breaks their ties.
-func (h *history) best(withOutdated bool) int {
-	marked := slices.DeleteFunc(slices.Clone(h.Tries), func(try api.Try) bool {
-		return try.Mark == nil || try.Mark.Reason != "" || h.isOutdated(try) && !withOutdated
-	})
+// comparable returns the tries that have a score on the present table and test. hasOthers reports whether any has an outdated
+// score.
+func (h *history) comparable() (fresh []api.Try, hasOthers bool) {
+	for _, try := range h.Tries {
+		switch {
+		case try.Mark == nil || try.Mark.Reason != "":
+		case h.isOutdated(try):
+			hasOthers = true
+		default:
+			fresh = append(fresh, try)
+		}
+	}
+	return fresh, hasOthers
+}
+
+// best returns the number of the comparable try with the best score, or 0. Scores are rounded, so cross-validation breaks
+// their ties.
+func (h *history) best() int {
+	marked, _ := h.comparable()
 	if len(marked) == 0 {
 		return 0
 	}
@@ -78,11 +91,14 @@ func (h *history) best(withOutdated bool) int {
 	}).Number
 }
 
-// list returns the tries sorted by number, with their flags set. If an outdated try has the best mark, no try gets IsBest.
+// list returns the tries sorted by number, with their flags set. No try is the best just because it alone was scored again.
 func (h *history) list() []api.Try {
-	all, best := []api.Try{}, h.best(true)
+	all, best := []api.Try{}, h.best()
+	if fresh, hasOthers := h.comparable(); hasOthers && len(fresh) == 1 {
+		best = 0
+	}
 	for i, try := range h.Tries {
-		try.IsCurrent, try.IsOutdated, try.IsBest = i == len(h.Tries)-1, h.isOutdated(try), try.Number == best && !h.isOutdated(try)
+		try.IsCurrent, try.IsOutdated, try.IsBest = i == len(h.Tries)-1, h.isOutdated(try), try.Number == best
 		try.IsOnBoard = try.Number == h.OnBoard && try.Mark != nil
 		all = append(all, try)
 	}

@@ -52,7 +52,7 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	ana.see("#model-place", "Rank 2 of 2")
 	ana.press("#param-max_iter", "3"+kb.Enter)
 	ana.see("#try-3", "max_iter=3 · only Sex, Age")
-	ana.see("#tries-hint", "Try 1 was better")
+	ana.see("#tries-hint", "Submission 1 scored better")
 	ana.look("tries-3-worse")
 
 	nextDay(t, ana)

@@ -127,7 +127,7 @@ function showPlace(board) {
   const equals = entries.filter(({ rank }) => rank === own.rank).length - 1;
   const place = own.rank
     ? [el("p", { class: "headline" }, `Rank ${own.rank} of ${ranked}`, equals > 0 && el("small", { class: "muted" }, ` tied with ${equals} more`)),
-      el("p", { class: "small" }, `${own.model}: ${board.is_number ? "MAE" : "accuracy"} ${own.text} on the hidden test`)]
+      el("p", { class: "small" }, `${own.model}: ${board.is_number ? "MAE" : "accuracy"} ${own.text} on the hidden test`, own.note && `. ${sentence(own.note)}`)]
     : [el("p", { class: "headline" }, "No rank yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
   const canTake = !own.rank && board.is_main && !setup.taken && !setup.settings["hand-out"];
   const offer = `${board.keeper} hands out a table for this test. Your own file is not deleted.`;

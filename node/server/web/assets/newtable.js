@@ -6,14 +6,14 @@ import { showTab } from "./tabs.js";
 
 const text = el("p", { role: "status" });
 const offer = el("section", { id: "new-table", class: "stack", hidden: true },
-  el("div", { class: "actions" }, text, el("button", { id: "take-table", class: "primary", onclick: take }, "Take it now")),
+  el("div", { class: "actions" }, text, el("button", { id: "take-table", class: "primary", onclick: take }, "Train on it now")),
   outcome("new-table-outcome"));
 
 let news = "";
 let hasFlowers = false;
 let hasTried = false;
 
-/** offerNewTables offers each table that waits. A node with only the flowers has nothing to lose, and takes it at once. */
+/** offerNewTables offers each table that waits. A node with only the Iris example has nothing to lose, and takes it at once. */
 export function offerNewTables() {
   byId("welcome").before(offer);
   watchSetup(({ flowers }) => {
@@ -23,11 +23,11 @@ export function offerNewTables() {
 }
 
 /**
- * tellOfTable takes what the node says about a table that waits.
- * @param {string} [said]
+ * tellOfTable takes the node's notice of a table that waits, with its summary of the changes.
+ * @param {string} [notice]
  */
-export function tellOfTable(said = "") {
-  news = said;
+export function tellOfTable(notice = "") {
+  news = notice;
   show();
 }
 
@@ -41,6 +41,6 @@ function take() {
   hasTried = true;
   change({}, "new-table-outcome", ({ taken }) => {
     showTab(byId("to-setup"));
-    return { outcome: "data-outcome", focus: "data-outcome", text: `The table of ${taken} has arrived, and your model has learnt from it.` };
+    return { outcome: "data-outcome", focus: "data-outcome", text: `The table of ${taken} has arrived, and your model is trained on it.` };
   });
 }

@@ -1,6 +1,7 @@
 // An upload as Caucus reads it. Here people choose the target, and the columns to use.
 import { call } from "./api.js";
 import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
+import { columns as features } from "./form.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
 import { change } from "./settings.js";
 import { term } from "./terms.js";
@@ -85,15 +86,19 @@ export async function openPreview(name, settings) {
   if (byId("preview").hidden && document.activeElement instanceof HTMLElement) opener = document.activeElement;
   byId("preview").hidden = true;
   showProgress("data-outcome", `Reading ${name}`);
-  const named = reading.label;
+  const named = reading.label, replaces = reading["hand-out"] === false;
   if (!await read({}, "data-outcome")) return;
+  // A file with most of the model's features is a corrected table, so its hidden test goes on by default.
+  const isCorrection = replaces && 2 * features.filter((feature) => shownColumns.includes(feature.name)).length > features.length;
+  if (isCorrection) reading["hand-out"] = true;
+  if (isCorrection && shownColumns.includes(settings.label ?? "")) Object.assign(reading, { label: settings.label, as: settings.as ?? "" });
   const drop = (settings.drop ?? []).filter((column) => shownColumns.includes(column) && column !== reading.label); // ticks stay in a new file
   const isNew = reading.label !== named || drop.length > reading.drop.length; // the notes of a guess tell how to name a column in a terminal
   if (isNew && !await read({ drop }, "data-outcome")) return;
   clearOutcome("data-outcome");
   fill("preview-title", name);
-  goesOn.checked = false;
-  goesOnLabel.hidden = reading["hand-out"] !== false;
+  goesOn.checked = isCorrection;
+  goesOnLabel.hidden = !replaces;
   showWhereItStays({ ...settings, ...reading });
   byId("preview").hidden = false;
   byId("preview-title").focus({ preventScroll: true });
@@ -103,7 +108,8 @@ export async function openPreview(name, settings) {
 /** @param {import("./settings.js").Settings} settings as they would be */
 function showWhereItStays(settings) {
   fill("preview-stays", whereItStays(settings));
-  fill("learn", reading["hand-out"] === false ? "Train, and stop the hidden test" : "Train");
+  const ifReplacing = goesOn.checked ? "Hand out, and keep the hidden test" : "Train, and stop the hidden test";
+  fill("learn", goesOnLabel.hidden ? "Train" : ifReplacing);
 }
 
 /**
@@ -220,9 +226,10 @@ function markColumns(columns, unused) {
 function learn(event) {
   event.preventDefault();
   const { data } = reading;
-  change(reading, "preview-outcome", ({ about }) => {
+  change(reading, "preview-outcome", ({ about, table_edits: edits }) => {
     byId("preview").hidden = true;
-    return { outcome: "data-outcome", text: `Your model is trained on ${data}.`, spoken: about?.[0], focus: "data-outcome" };
+    const text = edits ? `You now hand out ${data}.\n${edits}` : `Your model is trained on ${data}.`;
+    return { outcome: "data-outcome", text, spoken: about?.[0], focus: "data-outcome" };
   });
 }
 

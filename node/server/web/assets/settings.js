@@ -26,6 +26,7 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  * @property {string} fixed why the node cannot be changed from here; then there is nothing else
  * @property {boolean} flowers
  * @property {boolean} [lends_answers] the switch "lend" is about answers, and not the model
+ * @property {string} [table_edits] what the last change did to the handed-out table and its hidden test
  * @property {boolean} unnamed Caucus has made up its name
  * @property {string} taken the member whose handed-out table it uses
  * @property {string} command

@@ -1,4 +1,4 @@
-// The models that a student has tried, with their figures, and the way back to each.
+// A student's submissions with their scores, and a button that restores each.
 import { call } from "./api.js";
 import { watchBoard } from "./board.js";
 import { bar, el, fill, percent, sentence, task } from "./dom.js";
@@ -13,7 +13,7 @@ import { change, watchSetup } from "./settings.js";
  * @property {number} number
  * @property {{model: string, params: Record<string, string>, ignore: string[], drop: string[]}} settings
  * @property {string[]} [only] the model's columns, if it ignores most
- * @property {number} figure on the student's own rows
+ * @property {number} figure the cross-validated score on the training table
  * @property {{figure: number, text: string, reason?: string}} [mark] on the hidden test
  * @property {boolean} is_current
  * @property {boolean} is_on_board
@@ -28,10 +28,10 @@ let shown = ""; // the tries, as JSON
 
 export function triesPart() {
   const section = el("section", { id: "my-tries", class: "stack", hidden: true },
-    el("h2", null, "Your tries"),
+    el("h2", null, "Your submissions"),
     el("p", { id: "tries-hint", role: "status" }),
     el("div", { id: "tries" }),
-    el("p", { class: "muted small" }, "The board has the model that was measured last. If you go back to an earlier one, you get its figure again, unless the table or test has changed."),
+    el("p", { class: "muted small" }, "The leaderboard shows your latest submission, not your best."),
     outcome("tries-outcome"));
   const update = () => section.hidden || load().catch(console.error);
   watchSetup(({ taken }) => {
@@ -51,54 +51,58 @@ async function load() {
   if (mine !== requests || JSON.stringify(tries) === shown) return;
   shown = JSON.stringify(tries);
   const fullBar = task.isNumber ? Math.max(...tries.map(({ mark }) => mark?.figure ?? 0)) || 1 : 1;
-  const figure = task.isNumber ? "Error" : "Right";
-  const heads = ["Try", "Model", `${figure} on your\u00a0rows`, `${figure} on the\u00a0test`, el("span", { class: "visually-hidden" }, "Use")];
-  fill("tries-hint", hint(tries));
-  fill("tries", el("table", { "aria-label": "Your tries" },
+  const figure = task.isNumber ? "MAE" : "accuracy";
+  const heads = ["No.", "Model", el("span", { title: "Cross-validated on the training table" }, `CV ${figure}`), `Test ${figure}`, el("span", { class: "visually-hidden" }, "Action")];
+  const hasOutdated = tries.some((one) => one.is_outdated && one.mark?.text);
+  fill("tries-hint", hint(tries, hasOutdated));
+  fill("tries", el("table", { "aria-label": "Your submissions" },
     el("thead", null, el("tr", null, heads.map((head) => el("th", { scope: "col" }, head)))),
-    el("tbody", null, tries.reverse().map((one) => drawTry(one, fullBar)))));
+    el("tbody", null, tries.reverse().map((one) => drawTry(one, fullBar, hasOutdated)))));
 }
 
 /**
- * hint compares the current try with the best one.
+ * hint compares the current submission with the best one.
  * @param {Try[]} tries
+ * @param {boolean} hasOutdated some scores are from an earlier table or test
  */
-function hint(tries) {
+function hint(tries, hasOutdated) {
   const now = tries.find((one) => one.is_current), best = tries.find((one) => one.is_best);
-  if (tries.length === 1) return "This is your start. Can another kind beat it? How few columns are enough? You can always come back.";
+  if (tries.length === 1 && !hasOutdated) return "This is your first submission. Can another model type, or fewer features, beat it?";
   const onBoard = tries.find((one) => one.is_on_board);
-  if (onBoard && onBoard !== now) return `The board still has try ${onBoard.number}. It gets this model when your node and your teacher\u2019s both run.`;
-  if (now?.mark && (!best || now === best) && tries.some((one) => one.is_outdated)) return "The table or test has changed. Go back to an older try to measure it again.";
-  if (!now?.mark || !best?.mark) return "The test has given no figure for this model yet.";
-  if (now === best) return "You use your best model so far.";
-  if (now.mark.text === best.mark.text) return `On the test, this model is about as good as try ${best.number}.`;
-  return `Try ${best.number} was better. Try something else, or go back to it before you leave.`;
+  if (onBoard && onBoard !== now) return `The leaderboard still shows submission ${onBoard.number}. This model is scored when your teacher\u2019s node is online.`;
+  if (now?.is_outdated) return "The hidden test has changed, so your scores are outdated. Train again to get a new one.";
+  if (now?.mark && hasOutdated) return "The table or hidden test has changed. Outdated scores are not comparable: restore a submission to score it again.";
+  if (!now?.mark || !best?.mark) return "This model has no test score yet.";
+  if (now === best) return "This is your best submission so far.";
+  if (now.mark.text === best.mark.text) return `This model scores about the same as submission ${best.number}.`;
+  return `Submission ${best.number} scored better. Try something else, or restore it before you leave.`;
 }
 
 /**
  * @param {Try} one
  * @param {number} fullBar the figure that fills a bar
+ * @param {boolean} hasOutdated some scores are from an earlier table or test
  */
-function drawTry(one, fullBar) {
+function drawTry(one, fullBar, hasOutdated) {
   const { number, settings: { model, params, ignore, drop }, only, figure, mark } = one;
   const columns = only ?? [...ignore, ...drop];
   const details = [
     ...Object.entries(params).map(([name, value]) => `${name}=${value}`),
-    columns.length > 0 && `${only ? "only" : "without"} ${columns.length > mostNames ? `${columns.length} columns` : columns.join(", ")}`,
-    one.is_outdated && "before the table or test changed",
+    columns.length > 0 && `${only ? "only" : "without"} ${columns.length > mostNames ? `${columns.length} features` : columns.join(", ")}`,
     mark?.reason && sentence(mark.reason),
   ];
   return el("tr", { id: `try-${number}`, "aria-current": one.is_current && "true", class: one.is_outdated && "muted" },
     el("th", { scope: "row" }, String(number)),
-    el("td", null, el("strong", null, model), one.is_best && el("span", { class: "pill good" }, "best"),
+    el("td", null, el("strong", null, model), one.is_best && el("span", { class: "pill good" }, hasOutdated ? "best since change" : "best"),
+      one.is_outdated && el("span", { class: "pill", title: "From before the table or hidden test changed" }, "outdated"),
       el("small", { class: "muted", title: columns.join(", ") }, details.filter(Boolean).join(" \u00b7 "))),
     el("td", null, task.isNumber ? rounded(figure, figure) : percent(figure)),
     el("td", null, mark?.text ? [el("strong", null, mark.text), bar([[mark.figure / fullBar, one.is_outdated ? "grey" : "accent"]])] : "\u2013"),
     el("td", null, one.is_current ? el("small", null, "In use")
-      : el("button", { id: `back-${number}`, class: "chip", "aria-label": `Go back to try ${number}`, onclick: () => goBack(one) }, "Go back")));
+      : el("button", { id: `back-${number}`, class: "chip", "aria-label": `Restore submission ${number}`, onclick: () => goBack(one) }, "Restore")));
 }
 
 /** @param {Try} one */
 const goBack = ({ number, settings, is_outdated: isOutdated }) => change(settings, "tries-outcome", () =>
   ({ outcome: "tries-outcome", focus: "tries-outcome", text: isOutdated
-    ? `Your model has the settings of try ${number}, as far as the table still has its columns.` : `You are back at try ${number}.` }));
+    ? `Retrained with the settings of submission ${number}, except for features that the table no longer has.` : `Restored submission ${number}.` }));
