@@ -234,7 +234,7 @@ func testWhoseCopyIsDamagedIsAskedItself(t *simulation.T) {
 	}
 	ana := run(t, root, node.Config{Name: "ana", Model: model, Log: slog.New(slog.NewTextHandler(log, nil))})
 	run(t, root, node.Config{Name: "bo", Model: model, LentCopy: []byte("no model")}, ana)
-	for line := ""; !strings.Contains(line, "It is asked itself"); {
+	for line := ""; !strings.Contains(line, "querying the member instead"); {
 		select {
 		case line = <-log:
 		case <-time.After(time.Minute):

@@ -103,9 +103,9 @@ func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
 	for _, c := range []struct{ flag, sheet, stranger, never string }{
 		{"--drop", "--drop doctor,ward,", `"age"`, "oncology"},
 		{"--groups", "--groups 0", `"age"`, "oncology"},
-		{"--here", "They get no question", `"here":true`, "oncology"},
-		{"--lend", "Nobody gets one", `"here":true`, "oncology"},
-		{"--members-only", "It answers nobody without its password", "for members only", `"age"`},
+		{"--here", "They get no input", `"here":true`, "oncology"},
+		{"--lend", "gives nobody a copy", `"here":true`, "oncology"},
+		{"--members-only", "It serves nobody without its password", "for members only", `"age"`},
 	} {
 		i := slices.IndexFunc(commands, func(line string) bool { return strings.Contains(line, c.flag) })
 		if i < 0 {

@@ -19,17 +19,17 @@ func exportCommand() *cobra.Command {
 	var save string
 	cmd := &cobra.Command{
 		Use:   "export FILE --save NAME.caucus",
-		Short: "Save your model as a file for your teammates",
-		Long: `Save your model as a file that you can send by mail. It needs no node and no network.
+		Short: "Export your model as a file for your teammates",
+		Long: `Export your model as a file that you can send by email. This needs no node and no network.
 
-The file has what a lent copy has, and no row. Whoever starts a node with it has you as a member.`,
+The file has the same content as a lent model, and no training rows. A teammate adds it to their ensemble with --with.`,
 		Example: `  caucus export site.csv --label diagnosis --save north.caucus
   caucus privacy north.caucus
   caucus serve mine.csv --with north.caucus,south.caucus --here`,
 		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if filepath.Ext(save) != ".caucus" {
-				return usageError("name the file to write, with the ending .caucus: --save north.caucus")
+				return usageError("give a file to write, with the extension .caucus: --save north.caucus")
 			}
 			out := outputFile(save, output.Export, configs.Files(cmd.Flags())...)
 			if err := out.Check(); err != nil {
@@ -49,6 +49,6 @@ The file has what a lent copy has, and no row. Whoever starts a node with it has
 		},
 	}
 	s.ExportFlags(cmd.Flags())
-	cmd.Flags().StringVar(&save, "save", "", "write the copy to this `FILE.caucus`")
+	cmd.Flags().StringVar(&save, "save", "", "write the model to this `FILE.caucus`")
 	return cmd
 }

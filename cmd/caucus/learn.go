@@ -23,9 +23,9 @@ type labelledFile struct {
 }
 
 func (a *labelledFile) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&a.file, "data", "", "`FILE.csv` with rows and their right answers")
+	cmd.Flags().StringVar(&a.file, "data", "", "`FILE.csv` with labelled rows")
 	cmd.Flags().StringVar(&a.sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
-	cmd.Flags().StringVar(&a.column, "label", "", "`COLUMN` with the right answers (default: the one that the node predicts)")
+	cmd.Flags().StringVar(&a.column, "label", "", "target `COLUMN` (default: the node's target)")
 }
 
 // table reads the file, and matches its columns to those of the node's model.
@@ -46,17 +46,16 @@ func labelCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "label [FILE.csv | VALUES...]",
 		Aliases: []string{"feedback"},
-		Short:   "Tell the node the right answers of some rows",
-		Long: `Tell the node the right answers of some rows. It learns from them which votes should
-get more weight. The rows go to the members. A model answers a row that it has learnt from as it
-did while that row was held out.`,
+		Short:   "Add labelled rows, to fit the voting weights",
+		Long: `Add labelled rows, on which the node fits the voting weights. The rows are sent to the members.
+For a row that it was trained on, a model gives its out-of-fold prediction.`,
 		Example: `  caucus label labelled.csv
   caucus label 5.1 3.5 1.4 0.2 --answer setosa
   caucus label --undo`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if undo || all {
 				if undo == all || len(args) > 0 || data.file+answer != "" {
-					return usageError("type --undo or --clear alone, without rows")
+					return usageError("use --undo or --clear alone, without rows")
 				}
 				return deleteLabels(cmd, a, all)
 			}
@@ -64,7 +63,7 @@ did while that row was held out.`,
 				data.file = args[0]
 			}
 			if (data.file == "") == (answer == "") {
-				return usageError("name a file with --data, or type one row and its --answer")
+				return usageError("pass a file with --data, or one row with its true label in --answer")
 			}
 			var url string
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
@@ -85,13 +84,13 @@ did while that row was held out.`,
 				return c.AddLabels(ctx, []api.Labelled{{Features: &row, Label: strings.TrimSpace(answer)}})
 			}, func(l api.Labels) {
 				kept := cmp.Or(l.Given[l.Node], l.Used)
-				fmt.Printf("Saved. %s has %s with their right answers now.", clean(cmp.Or(l.Node, "The node")), countRows(kept))
+				fmt.Printf("Saved. %s now has %s.", clean(cmp.Or(l.Node, "The node")), countLabelled(kept))
 				if l.Used != kept {
-					fmt.Printf(" It learns from %s.", countRows(l.Used))
+					fmt.Printf(" It fits its weights on %s.", countRows(l.Used))
 				}
 				if fmt.Println(); !l.Here {
 					leaves := cmp.Or(l.Leaves, "Members can read these rows.")
-					fmt.Printf("%s To take them back: %s label --undo%s\n", clean(leaves), programName(), describe.NodeFlag(url))
+					fmt.Printf("%s To undo: %s label --undo%s\n", clean(leaves), programName(), describe.NodeFlag(url))
 				}
 				if l.Note != "" {
 					say("Note: %s", l.Note)
@@ -100,11 +99,14 @@ did while that row was held out.`,
 		},
 	}
 	data.flags(cmd)
-	cmd.Flags().StringVar(&answer, "answer", "", "right `ANSWER` of the row that you type")
-	cmd.Flags().BoolVar(&undo, "undo", false, "take back the rows that were labelled last")
-	cmd.Flags().BoolVar(&all, "clear", false, "delete all labelled rows; it asks first")
+	cmd.Flags().StringVar(&answer, "answer", "", "true `LABEL` or target value of the row that you type")
+	cmd.Flags().BoolVar(&undo, "undo", false, "undo the last addition of labelled rows")
+	cmd.Flags().BoolVar(&all, "clear", false, "delete all labelled rows, after a confirmation")
 	return cmd
 }
+
+// countLabelled returns a phrase such as "3 labelled rows".
+func countLabelled(n int) string { return strings.Replace(countRows(n), " ", " labelled ", 1) }
 
 // deleteLabels deletes the most recently labelled rows or, after a confirmation, all of them.
 func deleteLabels(cmd *cobra.Command, a *asker, all bool) error {
@@ -113,13 +115,13 @@ func deleteLabels(cmd *cobra.Command, a *asker, all bool) error {
 			return c.UndoLabels(ctx)
 		}
 		defer exitOnInterrupt(cmd.Context())()
-		fmt.Fprintf(os.Stderr, "Delete all labelled rows of the node at %s, for good? Type yes or no: ", c.URL)
+		fmt.Fprintf(os.Stderr, "Permanently delete all labelled rows of the node at %s? Type yes or no: ", c.URL)
 		typed, _ := bufio.NewReader(os.Stdin).ReadString('\n')
 		if typed = strings.ToLower(strings.TrimSpace(typed)); typed != "yes" && typed != "y" {
 			return api.Labels{}, errors.New("nothing was deleted")
 		}
 		return c.ClearLabels(ctx)
 	}, func(l api.Labels) {
-		fmt.Printf("%s has %s with their right answers now. Teammates forget the others.\n", clean(l.Node), countRows(l.Given[l.Node]))
+		fmt.Printf("%s now has %s. Teammates delete the others too.\n", clean(l.Node), countLabelled(l.Given[l.Node]))
 	})
 }

@@ -17,14 +17,14 @@ func packCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "pack FILE",
 		Short: "Save the whole team as one model file",
-		Long: `Save the whole team as one model file, which answers without any network.
+		Long: `Save the whole team as one model file, which predicts offline.
 
-It has your own model and those that teammates lend (--lend). Your node must run; theirs need not.`,
+The file has your model and those that teammates lend (--lend). Your node must be running; theirs need not be.`,
 		Example: `  caucus pack titanic.caucus
   caucus serve --model-file titanic.caucus`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return usageError("name one file to write, such as: caucus pack team.caucus")
+				return usageError("give one file to write, for example: caucus pack team.caucus")
 			}
 			out := outputFile(args[0], output.Pack)
 			if err := out.Check(); err != nil {
@@ -52,22 +52,22 @@ It has your own model and those that teammates lend (--lend). Your node must run
 // showPack lists the content of a packed team, so that the user can decide whether to share the file.
 func showPack(path string, p api.Pack) {
 	size := func(bytes int) string { return ml.Thousands(strconv.Itoa(bytes)) + " bytes" }
-	fmt.Printf("%s has %s. It is compressed, and holds:\n", path, size(len(p.File)))
+	fmt.Printf("Saved %s (%s, compressed). It contains:\n", path, size(len(p.File)))
 	var rows [][]string
 	rare := 0
 	for _, m := range p.Members {
 		rare += m.Rare
-		content := fmt.Sprintf("a summary of its table, and the means of %d groups of its rows", m.Groups)
+		content := fmt.Sprintf("its model card, and %d centroids of its rows", m.Groups)
 		rows = append(rows, []string{m.Name, m.Model + ", " + size(m.Bytes), content})
 	}
 	printTable(os.Stdout, rows)
 	if p.Learnt {
-		fmt.Println("  and the weights that were learnt from labels")
+		fmt.Println("  and the learned weights")
 	}
 	for _, missing := range p.Missing {
-		fmt.Println("Not in it is", clean(missing))
+		fmt.Println("Not included:", clean(missing))
 	}
-	fmt.Printf("\nThe models can hold exact ranges of their tables. The number of rare words that they hold is %d.\n", rare)
-	fmt.Println("It has no key, no link, no address and no labelled row. Ask the lenders before you give it to others.")
-	fmt.Printf("It answers for anyone's rows: no vote has more weight for being your own.\nTo use it: %s serve --model-file %s\n", programName(), quote(path))
+	fmt.Printf("\nThe models can reveal exact ranges of their tables. Rare categories in them: %d.\n", rare)
+	fmt.Println("The file has no key, join link, address or labelled row. Ask the lenders before you share it.")
+	fmt.Printf("It predicts for anyone's rows: your model gets no self weight.\nTo use it: %s serve --model-file %s\n", programName(), quote(path))
 }

@@ -23,18 +23,19 @@ func privacyCommand() *cobra.Command {
 	var save string
 	cmd := &cobra.Command{
 		Use:   "privacy [FILE]",
-		Short: "See what leaves your machine, and how to stop it",
-		Long: `See what leaves your machine, with the real values, what has left so far, and how to stop it.
+		Short: "Report what data leaves your machine, and how to stop it",
+		Long: `Print the privacy report: what data leaves your machine, with the actual values, how much has left so far,
+and how to stop it.
 
-With a table or a model file, it shows what would leave, and starts no node. Then it takes the
-settings of "caucus serve". With a .caucus file, it shows what is in that file.`,
+Given a table or a model file, report what would leave, without starting a node. This takes the
+flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 		Example: `  caucus privacy
   caucus privacy north.caucus
-  caucus privacy lab.csv --label diagnosis --groups 20 --save sheet.html`,
+  caucus privacy lab.csv --label diagnosis --groups 20 --save privacy.html`,
 		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
-				return usageError("--save %s: the sheet is a web page. Name a file such as sheet.html", save)
+				return usageError("--save %s: the privacy report is HTML. Use a file name such as privacy.html", save)
 			}
 			get, given := a.sheet, configs.Given(cmd.Flags())
 			delete(given, "json")
@@ -42,7 +43,7 @@ settings of "caucus serve". With a .caucus file, it shows what is in that file.`
 			if given["data"]+given["model-file"]+given["config"] != "" {
 				get = func(ctx context.Context) (api.Sheet, error) { return thisHost.Preview(ctx, &s, cmd.Flags()) }
 			} else if len(given) > 0 {
-				return usageError(`these settings need a table, such as lab.csv. To change your node, type them behind "caucus serve"`)
+				return usageError(`these flags need a table, such as lab.csv. To change your node, pass them to "caucus serve"`)
 			}
 			sheet, err := get(cmd.Context())
 			switch {
@@ -57,7 +58,7 @@ settings of "caucus serve". With a .caucus file, it shows what is in that file.`
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&save, "save", "", "write the sheet to this `FILE.html`, to print it")
+	cmd.Flags().StringVar(&save, "save", "", "write a printable report to this `FILE.html`")
 	a.flags(cmd)
 	s.SettingFlags(cmd.Flags())
 	return cmd
@@ -66,7 +67,7 @@ settings of "caucus serve". With a .caucus file, it shows what is in that file.`
 func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
 	c, err := a.client()
 	if err != nil {
-		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, name your table: caucus privacy lab.csv", err)
+		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, pass your table: caucus privacy lab.csv", err)
 	}
 	return c.Privacy(ctx)
 }
@@ -91,7 +92,7 @@ func showSheet(sheet api.Sheet) {
 		for _, line := range section.Lines {
 			fmt.Println("-", clean(line.Text))
 			if more := len(line.Table) - shown; line.Long && more > 0 {
-				line.Table = append(line.Table[:shown], []string{"...", fmt.Sprint(more, " more with --save sheet.html")})
+				line.Table = append(line.Table[:shown], []string{"...", fmt.Sprint(more, " more with --save privacy.html")})
 			}
 			printTable(os.Stdout, line.Table)
 			if line.Stop != "" {

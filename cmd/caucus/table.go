@@ -21,10 +21,10 @@ func tableCommand() *cobra.Command {
 	var plain, child bool
 	cmd := &cobra.Command{
 		Use:   "table LINK",
-		Short: "Get the table that a teammate hands out",
-		Long: `Get the table that a teammate hands out, as CSV. Paste the link, or the whole line that they sent.
+		Short: "Download the training table that a teammate hands out",
+		Long: `Download the training table that a teammate hands out, as CSV. Paste the join link, or the whole line that they sent.
 
-It needs no node. A node that joins without a table of its own gets it by itself.`,
+This needs no node. A node that joins without its own table downloads it automatically.`,
 		Example: `  caucus table "https://ab12.ngrok-free.app/#join=..." --save credit.csv`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -33,11 +33,11 @@ It needs no node. A node that joins without a table of its own gets it by itself
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
 			if save != "" && !strings.EqualFold(filepath.Ext(save), ".csv") {
-				return usageError("--save %s: the table is CSV. Name a file such as table.csv", save)
+				return usageError("--save %s: the table is CSV. Use a file name such as table.csv", save)
 			}
 			link, _, err := thisHost.AskTeam(cmd.Context(), links)
 			if link == nil {
-				return cmp.Or(err, usageError("there is no link in it"))
+				return cmp.Or(err, usageError("the arguments contain no join link"))
 			}
 			t, err := hiddentest.Take(cmd.Context(), thisHost.Machine, *link)
 			if err == nil && plain {
@@ -52,13 +52,13 @@ It needs no node. A node that joins without a table of its own gets it by itself
 				say("Saved %s.", save)
 			}
 			if err == nil {
-				say("This is the table of %s. The column to predict is %s.", t.KeeperName, t.Target)
+				say("This is the table of %s. The target is %s.", t.KeeperName, t.Target)
 			}
 			return err
 		},
 	}
 	cmd.Flags().StringVar(&save, "save", "", "write it to this `FILE.csv`, which must be new (default: print it)")
-	cmd.Flags().BoolVar(&plain, "plain", false, "write numbers without units, and unknown values as empty cells")
+	cmd.Flags().BoolVar(&plain, "plain", false, "write numbers without units, and missing values as empty cells")
 	cmd.Flags().BoolVar(&child, "child", false, "with --plain, for programs: a first line has the indices of the text columns, as JSON")
 	_ = cmd.Flags().MarkHidden("child") // cannot fail: the flag is declared above
 	return cmd
@@ -83,7 +83,7 @@ func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 		return err
 	}
 	if escaped != "" {
-		say("Note: a spreadsheet would run cells such as %.40q, so they begin with ' in this file. Caucus reads them without it. For another program, leave out --save", escaped)
+		say("Note: a spreadsheet would execute cells such as %.40q, so this file escapes them with '. Caucus ignores that. For unescaped CSV, omit --save", escaped)
 	}
 	if plain {
 		text = bytes.TrimPrefix(text, []byte("\ufeff"))

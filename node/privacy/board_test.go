@@ -55,13 +55,13 @@ func testAMarkOutlastsWhatTheKeeperChanges(t *simulation.T) {
 	here := keeper
 	here.Here = true
 	ana = start(t, here, bo)
-	eventually(t, "its last try, since now it has lent no copy", func() any { return markOfBo(ana) })
+	eventually(t, "its last submission, because now it has lent no copy", func() any { return markOfBo(ana) })
 	has(t, markOfBo(ana), mark)
 	check(t, bo.Close())
 	check(t, ana.Close())
 
 	ana = start(t, keeping(t, keeper, test, "weight"))
-	has(t, markOfBo(ana), ",1,it was measured while the test still had the column weight")
+	has(t, markOfBo(ana), ",1,it was scored while the test still had the column weight")
 	check(t, ana.Close())
 
 	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", hiddentest.Dir, "board-*.json"))
@@ -167,8 +167,8 @@ func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *simulation.T) {
 	copyOnly.Here, copyOnly.HiddenTest.Offered, copyOnly.StateRoot = true, nil, t.TempDir()
 	for _, keeper := range []node.Config{keeper, copyOnly} {
 		ana, bo := measured(t, keeper, lending(t, cheat))
-		has(t, markOfBo(ana), "may have seen the answers")
-		lacks(t, ana.asOwner("GET /report.csv"), ",ana,.*seen")
+		has(t, markOfBo(ana), "suspected leakage")
+		lacks(t, ana.asOwner("GET /report.csv"), ",ana,.*leakage")
 		ana.waitUntilMeasured()
 		lacks(t, ana.asOwner("GET /weights"), `"weight":0\.[6-9]`)
 		check(t, bo.Close())

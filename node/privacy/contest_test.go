@@ -114,7 +114,7 @@ func testOnlyMembersGetTheTable(t *simulation.T) {
 			}
 			return reply
 		}), string(config.HiddenTest.Offered.CSV))
-		has(t, take(from, func(reply []byte) []byte { return reply[:len(reply)/2] }), "the table broke off")
+		has(t, take(from, func(reply []byte) []byte { return reply[:len(reply)/2] }), "was interrupted")
 		has(t, from.stranger("GET /hand-out"), "403")
 		has(t, from.asOwner("GET /hand-out"), "403")
 	}

@@ -41,7 +41,7 @@ func testOfVeryManyLabelledPicturesASampleIsRead(t *simulation.T) {
 	}
 	labels, err := ana.owner.AddTable(t.Context(), test)
 	check(t, err)
-	has(t, labels.Note, "no room for 500 of 3500 rows")
+	has(t, labels.Note, "500 of 3500 rows exceed")
 }
 
 // A few bytes can be a large picture, so small questions of strangers take turns, too.

@@ -24,7 +24,7 @@ type ExportPolicy struct {
 // CheckModel returns an error if this node's model must not leave. A column cannot be removed from a trained model.
 func (p ExportPolicy) CheckModel() error {
 	if len(p.Dropped) > 0 {
-		const text = "the model is trained on dropped columns (%s), so no copy of it leaves. Train it again without them"
+		const text = "the model is trained on dropped columns (%s), so it cannot be lent or exported. Retrain it without them"
 		return fmt.Errorf(text, question.ListNames(p.Dropped))
 	}
 	return p.CheckAnswers()
@@ -33,7 +33,7 @@ func (p ExportPolicy) CheckModel() error {
 // CheckAnswers returns an error if the model's stored predictions must not leave. Of a dropped feature, they hold the name.
 func (p ExportPolicy) CheckAnswers() error {
 	if len(p.OneHot) > 0 {
-		const text = "feature names reveal categories of a dropped column (%s), so no copy leaves. Train the model again without them"
+		const text = "feature names reveal categories of a dropped column (%s), so nothing is lent or exported. Retrain the model without them"
 		return fmt.Errorf(text, question.ListNames(p.OneHot))
 	}
 	if p.CheckRows == nil {
@@ -46,7 +46,7 @@ func (p ExportPolicy) CheckAnswers() error {
 func (p ExportPolicy) CheckBorrowed(card ml.Card) error {
 	for _, name := range p.Withdrawn {
 		if card.Find(name) >= 0 {
-			return fmt.Errorf("its copy has the column %s, which you have dropped", name)
+			return fmt.Errorf("its lent model uses the column %s, which you have dropped", name)
 		}
 	}
 	return nil

@@ -69,5 +69,5 @@ func (f File) RareWords() (rows [][]string) {
 	if rows == nil {
 		return nil
 	}
-	return slices.Insert(rows, 0, []string{"model of", "column", "rare words"})
+	return slices.Insert(rows, 0, []string{"model of", "feature", "rare categories"})
 }

@@ -63,7 +63,7 @@ func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 		}
 		r, known := rules[m.What]
 		if !known {
-			return nil, fmt.Errorf("the topic %q carries %q, and no rule lets that leave", m.Topic, m.What)
+			return nil, fmt.Errorf("the topic %q carries %q, which no privacy rule allows", m.Topic, m.What)
 		}
 		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.Answer && t.Now().HasMembersOnly
 		outdated := guarded && !team.HonoursMembersOnly(c.cluster.Program(m.To))

@@ -22,9 +22,9 @@ func testTheGateRefusesWhatItDoesNotKnow(t *simulation.T) {
 	for _, content := range []cluster.Content{nil, cluster.One("secrets")} {
 		topic := cluster.Topic{Name: "labels", Question: content}
 		_, err := c.Ask(t.Context(), ana, topic, nil)
-		has(t, fmt.Sprint(err), "no rule lets that leave")
+		has(t, fmt.Sprint(err), "no privacy rule allows")
 		_, err = c.Fetch(t.Context(), ana, topic, nil)
-		has(t, fmt.Sprint(err), "no rule lets that leave")
+		has(t, fmt.Sprint(err), "no privacy rule allows")
 	}
 	_, err := c.Ask(t.Context(), ana, cluster.Topic{Name: "labels", Question: cluster.One(api.SentNothing)}, nil)
 	check(t, err)

@@ -162,7 +162,7 @@ func testOnlyThePixelsOfAPhotoLeave(t *simulation.T) {
 		t.Errorf("the app got %d pictures, and not 5. The sheet has %v for it, and %v for bo", len(got), ana.sent("cy"), ana.sent("bo"))
 	}
 	lacks(t, fmt.Sprint(got), `52\.5163|Exif|at home`)
-	has(t, ana.asOwner("GET /privacy"), "cy gets these pictures themselves")
+	has(t, ana.asOwner("GET /privacy"), "cy gets the images themselves")
 	lacks(t, ana.asOwner("GET /privacy")+ana.asOwner("GET /compare")+ana.asOwner("GET /card")+ana.asOwner("GET /rounds")+
 		ana.asOwner("GET /weights")+ana.stranger("GET /openapi.json")+bo.asOwner("GET /members"), `\(look`)
 

@@ -264,7 +264,7 @@ func TestTheSheetNamesRareCasesBeforeTheyLeave(t *testing.T) {
 	} {
 		c.card.Columns = []ml.Column{{Name: "weight"}}
 		facts := privacy.Facts{Card: c.card, Whole: c.card.Card, HasTable: true, Again: func(_, _ string) string { return "" }}
-		if sheet := fmt.Sprint(facts.Sheet()); strings.Contains(sheet, "miss most rows of a rare label") != c.isNamed {
+		if sheet := fmt.Sprint(facts.Sheet()); strings.Contains(sheet, "miss most rows of a rare class") != c.isNamed {
 			t.Errorf("%s: %s", name, sheet)
 		}
 	}

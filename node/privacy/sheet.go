@@ -1,6 +1,7 @@
 package privacy
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	html "html/template"
@@ -138,6 +139,23 @@ func render(name string, facts any, table func(name string) [][]string) (section
 	return sections
 }
 
+// sentTerms has the report's term for each kind of data whose name in api.Sent differs from it. Those names are stored, and
+// part of the API.
+var sentTerms = map[string]string{
+	api.SentCards:     "model cards",
+	api.SentCopies:    "lent models or predictions",
+	api.SentPassedOn:  "models or predictions lent by others",
+	api.SentSealed:    "sets of encrypted out-of-fold predictions",
+	api.SentQuestions: "input rows",
+	api.SentMadeUp:    "synthetic rows",
+	api.SentPictures:  "images",
+	api.SentHeldOut:   "out-of-fold predictions",
+	api.SentToModel:   "rows for your model server",
+	api.SentTestRows:  "hidden test rows",
+	api.SentBoards:    "leaderboards",
+	api.SentAnswers:   "ensemble predictions",
+}
+
 func (f Facts) table(name string) [][]string {
 	switch name {
 	case "columns":
@@ -149,7 +167,8 @@ func (f Facts) table(name string) [][]string {
 	}
 	rows := [][]string{{"to", "what", "how many", "last"}}
 	for _, sent := range f.Left.Sent {
-		rows = append(rows, []string{sent.Name, sent.What, strconv.Itoa(sent.Count), sent.Last.Format("2006-01-02 15:04")})
+		what := cmp.Or(sentTerms[sent.What], sent.What)
+		rows = append(rows, []string{sent.Name, what, strconv.Itoa(sent.Count), sent.Last.Format("2006-01-02 15:04")})
 	}
 	return rows
 }

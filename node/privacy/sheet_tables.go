@@ -12,7 +12,7 @@ import (
 )
 
 func columnsTable(list []ml.Column) [][]string {
-	rows := [][]string{{"column", "rare words", "predicts alone", "values"}}
+	rows := [][]string{{"feature", "rare categories", "predictive power", "values"}}
 	isMeasured := slices.ContainsFunc(list, func(c ml.Column) bool { return c.Tells > 0 }) // Tells is 0 for all external models
 	for _, c := range list {
 		rare, tells := strconv.Itoa(c.Hidden), "-"
@@ -38,7 +38,7 @@ func formatRange(c ml.Column) string {
 	if c.Min == c.Max {
 		return number(c, c.Min)
 	}
-	return fmt.Sprintf("%s to %s, middle %s", number(c, c.Min), number(c, c.Max), number(c, c.Typical))
+	return fmt.Sprintf("%s to %s, median %s", number(c, c.Min), number(c, c.Max), number(c, c.Typical))
 }
 
 func number(c ml.Column, x float64) string {
@@ -50,7 +50,7 @@ func number(c ml.Column, x float64) string {
 
 // groupsTable lists, for the privacy report, what members see of each cluster of training rows: its size and column means.
 func groupsTable(g *groups.Set, card ml.Card) [][]string {
-	rows := [][]string{{"rows", "means"}}
+	rows := [][]string{{"rows", "centroid"}}
 	for i, means := range g.Means {
 		var parts []string
 		for _, c := range g.ColumnsOf(card) {
@@ -72,7 +72,7 @@ func groupsTable(g *groups.Set, card ml.Card) [][]string {
 	return rows
 }
 
-// RareLabels returns a warning that names the labels with fewer than minRows rows, or "" if there are none.
+// RareLabels returns a warning that names the classes with fewer than minRows rows, or "" if there are none.
 func RareLabels(t *dataset.Dataset, minRows int) string {
 	if t == nil {
 		return ""
@@ -90,17 +90,17 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 	if rare == nil {
 		return ""
 	}
-	return fmt.Sprintf("Others see all labels, also those that fewer than %d rows have: %s", minRows, strings.Join(rare, ", "))
+	return fmt.Sprintf("Others see all class names, including those with fewer than %d rows: %s", minRows, strings.Join(rare, ", "))
 }
 
 // InCopy tells the user what a copy of their model reveals to teammates, beyond the published model card.
 func InCopy(whole ml.Card, minRows int) string {
-	return fmt.Sprintf("The copy can show exact ranges and words of free texts. It also shows the words "+
-		"that fewer than %d rows have (your table has %d).", max(minRows, ml.MinRows), len(whole.RareCategories(minRows)))
+	return fmt.Sprintf("The copy can reveal exact ranges, and words from free-text columns. It also reveals the categories "+
+		"that occur in fewer than %d rows (your table has %d).", max(minRows, ml.MinRows), len(whole.RareCategories(minRows)))
 }
 
 // InAnswers tells the user what teammates can learn from stored predictions for this many rows (--answers).
 func InAnswers(rows int) string {
-	return fmt.Sprintf("The copy has your answers to %s, but neither these rows nor your model. "+
-		"Whoever guesses one of the rows can confirm it, and read its answer.", ml.CountRows(rows))
+	return fmt.Sprintf("The lent predictions cover %s, and include neither the rows nor your model. "+
+		"Whoever guesses one of the rows can confirm it, and read its prediction.", ml.CountRows(rows))
 }

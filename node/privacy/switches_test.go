@@ -117,8 +117,8 @@ func testEachSentenceOfTheSheet(t *simulation.T) {
 	relay := team.NewProfile(team.Card{Card: ml.Card{Asks: "models.example"}}, 0, nil)
 	f.Members = []*team.Member{{Member: cluster.Member{Name: "bo", Program: "0.3.0"}}, {Profile: relay}}
 	f.Left = &privacy.Counts{}
-	has(t, fmt.Sprint(f.Sheet()), "1 to 9, middle 4", "through srv.us", "[site 0 - 3]", "(your table has 0)",
-		"Your model at this machine", "on to models.example", "bo has Caucus 0.3.0", "Nothing.", "number of a single row")
+	has(t, fmt.Sprint(f.Sheet()), "1 to 9, median 4", "through srv.us", "[site 0 - 3]", "(your table has 0)",
+		"Your model at this machine", "that it gets to models.example", "bo has Caucus 0.3.0", "Nothing.", "target value of a single row")
 	f.Card.Kind, f.Card.Asks = "llm", "api.example"
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
 }
@@ -138,15 +138,15 @@ func testTheSheetBeginsWithFiveLines(t *simulation.T) {
 		return fmt.Sprint(first)
 	}
 	whole := func() string { return fmt.Sprint(config.PrivacyFacts().Sheet()) }
-	has(t, short(), "No row of your table does, unless you send it", "members get what you ask about", "Does your model leave? No", "Everybody who reaches the address")
+	has(t, short(), "No row of your table does, unless you send it", "members get each input", "Does your model leave? No", "Everybody who reaches the address")
 	lacks(t, short(), "--")
 	has(t, whole(), "TLS 1.3", "--drop name, --groups 5. Off: --members-only and --here.")
 	config = keeping(t, lending(t, config), header+patients(5, 30))
 	config.Tunnel = "srv.us"
-	has(t, short(), "The 30 rows of your test go", "members get a copy", "Everybody on the Internet", "sees the board")
+	has(t, short(), "The 30 rows of your hidden test go", "members get a copy", "Everybody on the Internet", "sees the leaderboard")
 	config.Here, config.MembersOnly, config.Model = true, true, elsewhere{config.Model, t}
-	has(t, short(), "Members get no question", "votes on goes to models.example", "Nobody else gets anything")
-	lacks(t, short(), "your test|board")
+	has(t, short(), "Members get no input", "votes on goes to models.example", "Nobody else gets anything")
+	lacks(t, short(), "hidden test|board")
 	has(t, whole(), "? --members-only, --here, --lend")
 	lacks(t, whole(), "Off:")
 }

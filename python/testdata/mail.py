@@ -94,7 +94,7 @@ class Mail(unittest.TestCase):
             bo.save(path)
         self.assertRaisesRegex(RuntimeError, "no node responds", bo.save, path)
         sheet = subprocess.check_output([program(), "privacy", path], text=True)
-        self.assertIn(f"its answers to {len(TEST)} rows", sheet)
+        self.assertIn(f"its predictions for {len(TEST)} rows", sheet)
         for files, names in ([path, path], ["ana", "bo"]), (None, ["ana"]):
             self.assertEqual([m["name"] for m in self.share("ana", with_=files).members], names)
 
@@ -134,7 +134,7 @@ class Mail(unittest.TestCase):
         ]:
             self.assertRaisesRegex(ValueError, words, self.share, "bo", lend=lend)
         TEST.to_csv("table.caucus")
-        for file, words in ("lost.caucus", "no file .*lost.caucus.*with_="), ("table.caucus", "no file of Caucus"):
+        for file, words in ("lost.caucus", "no file .*lost.caucus.*with_="), ("table.caucus", "not a Caucus model file"):
             self.assertRaisesRegex(RuntimeError, words, self.share, "ana", with_=[file])
 
 

@@ -74,7 +74,7 @@ with caucus.share(by_doctor, lab, by_doctor(lab), name="lab") as node:
     assert node.ask("/predict", {"features": [90, "Quill"]})["label"] == "ill"
 with caucus.share(by_doctor, lab, by_doctor(lab), name="lab", here=True, members_only=True) as node:
     sheet = subprocess.run(["caucus", "privacy", "--node", node.url], capture_output=True, text=True).stdout
-    assert "answers nobody without its password" in sheet and "no question and no labelled row" in sheet, sheet
+    assert "serves nobody without its password" in sheet and "no input and no labelled row" in sheet, sheet
 
 # Three people have one kind of flower each. Together they tell all three apart.
 table, kinds = load_iris(return_X_y=True, as_frame=True)

@@ -218,7 +218,7 @@ def test_export_is_repeatable_and_leaves_the_model_alone() -> None:
     [
         ([StandardScaler(), KNeighborsClassifier()], COMPLETE[NUMERIC], "KNeighborsClassifier stores training rows"),
         ([FunctionTransformer(numpy.sin), LogisticRegression()], COMPLETE[NUMERIC], "skl2onnx cannot convert it"),
-        ([StandardScaler(), LogisticRegression()], COMPLETE[NUMERIC] + 1e9, "would say something else"),  # in float32
+        ([StandardScaler(), LogisticRegression()], COMPLETE[NUMERIC] + 1e9, "predicts differently"),  # in float32
         (
             [OneHotEncoder(), LogisticRegression()],
             pandas.DataFrame({"name": [f"Ana {i}" for i in range(300)]}),

@@ -24,13 +24,13 @@ func (h *Host) copyAnswers(ctx context.Context, d *draft, settings configs.Model
 	if d.parent.lentRows > 0 {
 		file, err := h.predictRows(ctx, d, d.parent.lentRows, parentID, d.parent.lentBatches(d.Model.Card()))
 		if err != nil {
-			return nil, fmt.Errorf("cannot lend your answers: %w", err)
+			return nil, fmt.Errorf("cannot lend your predictions: %w", err)
 		}
 		return file, nil
 	}
 	file, err := h.predictFile(ctx, d, settings.Answers, settings.ID)
 	if err != nil {
-		return nil, fmt.Errorf("cannot lend your answers to %s: %w", filepath.Base(settings.Answers), err)
+		return nil, fmt.Errorf("cannot lend your predictions for %s: %w", filepath.Base(settings.Answers), err)
 	}
 	return file, nil
 }
@@ -64,7 +64,7 @@ func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, n
 	if d.RowIDs != nil {
 		d.RowIDs.Lent = w.Association()
 		if unusable := w.CountWithoutID(); unusable > 0 {
-			h.note(d, fmt.Sprintf("%s is missing or repeated in %d of the lent rows. They are matched only by their cells", d.RowIDs.Column, unusable))
+			h.note(d, fmt.Sprintf("%s is missing or repeated in %d of the lent rows. They are matched only by their feature values", d.RowIDs.Column, unusable))
 		}
 	}
 	w.AddMeans(ctx, d.groups(d.MinRows))

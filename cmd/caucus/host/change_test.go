@@ -140,7 +140,7 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 		`{"label":"Nothing"}`:                   `"error":"ship.csv: `,
 		`{"model":"magic"}`:                     "there is no model of the kind",
 		`{"params":{"max_depth":"deep"}}`:       "must be a number",
-		`{"test":"other.csv"}`:                  "the test cannot be used",
+		`{"test":"other.csv"}`:                  "the test set cannot be used",
 		`{"hand-out":true,"here":true}`:         `"advice":[{"code":"hand_out_or_here"`,
 		`{"name":"../bo"}`:                      "cannot be the name",
 		`{"join":" "}`:                          "no link",

@@ -164,7 +164,7 @@ func TestATableThatLeavesDuringAChangeCounts(t *testing.T) {
 		teacher.want(200, "", "PUT /files/test.csv", strings.Join(plants(1)[:31], "\n"))
 		const change = `{"test":"test.csv","hand-out":true}`
 		teacher.want(409, "", "PATCH /settings", change)
-		teacher.want(400, "members have their answers", "PATCH /settings?confirm=true", change)
+		teacher.want(400, "members have their labels", "PATCH /settings?confirm=true", change)
 	})
 }
 

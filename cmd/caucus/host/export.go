@@ -24,13 +24,13 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 		return nil, terminal.WithCode(terminal.ExitUsage, err)
 	}
 	if s.model.Data.File+s.model.File+s.model.Upstream == "" {
-		return nil, terminal.UsageError("name your table, such as: caucus export site.csv --save north.caucus")
+		return nil, terminal.UsageError("pass your table, for example: caucus export site.csv --save north.caucus")
 	}
 	if !flags.Changed("model") {
 		s.model.Kind = train.Auto
 	}
 	if taken := new(configs.Last).Inherit(flags, configs.Given(flags), h.savedNodes()); len(taken) > 0 {
-		h.Terminal.Say("As your node with this table:%s", resume.AsTyped(taken))
+		h.Terminal.Say("Using the settings of your node with this table:%s", resume.AsTyped(taken))
 	}
 	config, err := h.configure(&s.node)
 	if err != nil {

@@ -77,14 +77,14 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	isChosen := len(config.Join) > 0 && !offer.IsRelayed
 	keepsTable := c.Taken != nil && offer.Keeper != c.Taken.Keeper && !isChosen && teammateName(c.Taken.Keeper, config.Folder) != ""
 	if offer.Digest != "" && !keepsTable && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
-		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
+		fmt.Fprintf(h.Terminal.Err, "Downloading the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
 		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
 			if edits := t.EditsSince(c.Taken); edits != "" {
 				h.Terminal.Say("Note: %s has changed the table: %s", t.KeeperName, edits)
 			}
 			c.Taken = t
 		} else {
-			h.Terminal.Say("Note: the table has not come: %v. Your node tries again when it runs", err)
+			h.Terminal.Say("Note: downloading the table failed: %v. Your node retries once it runs", err)
 		}
 	}
 	if c.Taken == nil {
@@ -93,7 +93,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	if model.DefaultKind && len(model.Params) == 0 {
 		model.Kind = train.Auto
 	}
-	h.Terminal.Say("It learns from the table that %s has handed out.", c.Taken.KeeperName)
+	h.Terminal.Say("Training on the table that %s has handed out.", c.Taken.KeeperName)
 	return c, learnFrom(c.Taken, dir, model)
 }
 
@@ -197,7 +197,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 	if d.Table != nil {
 		d.Table.Dropped = append(d.Table.Dropped, dropped...)
 		if model.Drop = d.Table.Dropped; hasUnits && d.Table.Units == nil {
-			h.Terminal.Say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
+			h.Terminal.Say("Note: without the dropped columns, cross-validation cannot keep related rows together, so its scores are too optimistic. Trust only the leaderboard")
 		}
 	}
 	h.addParentTable(&d, model.Drop)
@@ -310,10 +310,10 @@ func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own
 		return nil, nil
 	}
 	if minRows := max(hiddentest.MinRows, model.Groups); err == nil && test.Len() < minRows {
-		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", ml.CountRows(test.Len()), minRows)
+		err = fmt.Errorf("it has only %s, so the leaderboard would reveal their labels. It needs at least %d", ml.CountRows(test.Len()), minRows)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the test cannot be used: %w", err)
+		return nil, fmt.Errorf("the test set cannot be used: %w", err)
 	}
 	return test, nil
 }
@@ -324,25 +324,25 @@ func (h *Host) showContest(c hiddentest.Config, here bool) {
 		return
 	}
 	if h.Terminal.Notes(c.Test.Notes); c.Offered != nil {
-		h.Terminal.Say("Note: rows leave this machine. Everybody who has your link gets %s of your table, with their answers", ml.CountRows(c.Offered.Rows))
+		h.Terminal.Say("Note: rows leave this machine. Anyone with your join link gets %s of your table, with their labels", ml.CountRows(c.Offered.Rows))
 		h.Terminal.Say("Note: they get these columns, including any that your model does not use: %s. %s",
 			strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "), advice.WithholdColumn)
 	}
 	switch n := ml.CountRows(c.Test.Len()); {
 	case c.Test.IsHidden:
-		h.Terminal.Say("Note: the other %s are the hidden test. Members get them with the same columns, but their answers stay here", n)
+		h.Terminal.Say("Note: the other %s are the hidden test. Members get them with the same columns, but without their labels", n)
 	case here:
-		h.Terminal.Say("Note: the %s of your test stay here, so only your model and lent copies are measured", n)
+		h.Terminal.Say("Note: the %s of your test set stay here, so only your model and lent models are scored", n)
 	default:
-		h.Terminal.Say("Note: each member is asked about the %s of your test, and their answers stay here", n)
+		h.Terminal.Say("Note: each member gets the %s of your test set, without their labels", n)
 	}
 	switch t := c.Offered; {
 	case t == nil || c.Test.IsHidden && t.Withheld == 0:
 	case c.Test.IsHidden:
-		h.Terminal.Say("Note: your table has %s more that members don't get: rows of an earlier test, or rows that belong to a hidden one", ml.CountRows(t.Withheld))
+		h.Terminal.Say("Note: members also don't get %s from an earlier test, or in the same group as a hidden row", ml.CountRows(t.Withheld))
 	case t.Withheld == 0:
-		h.Terminal.Say("Note: no row of your test was found in your table. If it has some, take them out: members would get their answers")
+		h.Terminal.Say("Note: no test row was found in your table. If it has any, remove them: members would get their labels")
 	default:
-		h.Terminal.Say("Note: %s of your table look like rows of your test, and are not handed out now. Edited rows can be missed", ml.CountRows(t.Withheld))
+		h.Terminal.Say("Note: %s of your table match test rows, and are withheld. Edited rows may go undetected", ml.CountRows(t.Withheld))
 	}
 }

@@ -126,14 +126,14 @@ func testANewContestNeedsAYesAndKeepsTheMarks(t *simulation.T) {
 	if board := teacher.send("GET /board", ""); strings.Contains(board, "ana") {
 		t.Errorf("the new board is %s", board)
 	}
-	teacher.has(fmt.Sprint(teacher.try("--new-contest", "--yes", yes)), "A new contest would begin") // the user repeats the command
+	teacher.has(fmt.Sprint(teacher.try("--new-contest", "--yes", yes)), "A new competition would begin") // the user repeats the command
 
 	teacher.serve("--hand-out=false")
 	teacher.has(teacher.send("GET /marks/1.csv", ""), regexp.QuoteMeta(marks))
 	teacher.has(teacher.send("GET /marks/3.csv", ""), "^404")
 	teacher.has(teacher.send("PATCH /settings", `{"hand-out":true}`), "^200")
-	teacher.has(teacher.send("GET /board", ""), `"note":"handing out was off.*may have learnt`)
-	teacher.has(teacher.send("GET /marks/2.html", ""), "may have learnt")
+	teacher.has(teacher.send("GET /board", ""), `"note":"handing out was off.*may have been trained on`)
+	teacher.has(teacher.send("GET /marks/2.html", ""), "may have been trained on")
 }
 
 func TestARemovalTakesOnlyOneMarkOffTheBoard(t *testing.T) {
@@ -337,7 +337,7 @@ func testATestFileKeepsItsBoardAndItsRows(t *simulation.T) {
 		t.Errorf("first %+v, and with the other answers %+v", first, now)
 	}
 	teacher.write("a.csv", append(plants(1), test[1:]...))
-	teacher.has(fmt.Sprint(teacher.try("--hand-out", "--test", teacher.write("next.csv", plants(900)))), "100 rows that you have kept back for an earlier test")
+	teacher.has(fmt.Sprint(teacher.try("--hand-out", "--test", teacher.write("next.csv", plants(900)))), "100 rows withheld for an earlier test")
 }
 
 func TestTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *testing.T) {
@@ -353,7 +353,7 @@ func testTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *simulation.T) {
 		}
 		teacher := newPerson(t, "teacher")
 		out := teacher.serve("--data", teacher.write("a.csv", lines), "--model", "tree", "--hand-out").handsOut()
-		if isOldest := out == strings.Join(lines[:141], "\n")+"\n"; isOldest != want || strings.Contains(teacher.Terminal(), "the newest rows are hidden") != want {
+		if isOldest := out == strings.Join(lines[:141], "\n")+"\n"; isOldest != want || strings.Contains(teacher.Terminal(), "has the newest rows") != want {
 			t.Errorf("with a trend of %d: %s", trend, teacher.Terminal())
 		}
 	}

@@ -19,11 +19,11 @@ func TestTheAnswersOfATestFileWaitForAYes(t *testing.T) {
 				teacher := newPerson(t, "teacher")
 				teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--test", teacher.write("a.csv", plants(601)), handOut)
 				question := fmt.Sprint(teacher.try("--label", "height"))
-				teacher.has(question, "the column blooms, which has the answers", `--drop "\+blooms"`)
+				teacher.has(question, "the column blooms, which has been your test's target", `--drop "\+blooms"`)
 				teacher.serve("--label", "height", "--test", teacher.write("b.csv", plants(801))) // other rows give nothing away
 				teacher.serve("--test", teacher.path("a.csv"), "--drop", "blooms")
 				question = fmt.Sprint(teacher.try("--drop="))
-				teacher.has(question, "the column blooms, which has the answers")
+				teacher.has(question, "the column blooms, which has been your test's target")
 				teacher.serve("--drop=", "--yes", lastWord(question))
 				teacher.serve() // the yes is remembered
 			})
@@ -41,7 +41,7 @@ func TestTheOldAnswersWaitForAYesAfterTheFileHasLackedThem(t *testing.T) {
 		teacher.write("plants.csv", short)
 		teacher.serve("--hand-out", "--label", "height")
 		teacher.write("plants.csv", plants(1))
-		teacher.has(fmt.Sprint(teacher.try("--hand-out")), "the column blooms, which has the answers")
+		teacher.has(fmt.Sprint(teacher.try("--hand-out")), "the column blooms, which has been your test's target")
 	})
 }
 
@@ -55,7 +55,7 @@ func TestTheRowsOfAnEarlierTestWaitForAYesAfterAnEditOfAColumn(t *testing.T) {
 			all[i+1] = strings.Replace(all[i+1], "grower ", "farm ", 1)
 		}
 		teacher.write("plants.csv", all)
-		teacher.has(fmt.Sprint(teacher.try("--hand-out", "--test=")), "40 rows that you have kept back for an earlier test")
+		teacher.has(fmt.Sprint(teacher.try("--hand-out", "--test=")), "40 rows withheld for an earlier test")
 	})
 }
 

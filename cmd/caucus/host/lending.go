@@ -26,20 +26,20 @@ func (h *Host) openMailed(ctx context.Context, d *draft, settings configs.Model)
 		}
 		d.Mailed = append(d.Mailed, file.Members...)
 		if err := lend.CheckRoom(d.Mailed); err != nil {
-			return fmt.Errorf("%w. Leave out %s", err, filepath.Base(path))
+			return fmt.Errorf("%w. Omit %s", err, filepath.Base(path))
 		}
 		if note := file.Note(); note != "" {
 			d.notes = append(d.notes, note)
 		}
 	}
 	if h.mayLeaveCopy(ctx, d.Folder, d.Join) {
-		d.notes = append(d.notes, "this link may lead to another team. "+copyStays)
+		d.notes = append(d.notes, "this join link may lead to another team. "+copyStays)
 	}
 	h.Terminal.Notes(d.notes)
 	return nil
 }
 
-const copyStays = "If your old team still has your copy, that keeps voting there until a member removes you"
+const copyStays = "If your old team still has your lent model, it keeps voting there until a member removes you"
 
 // mayLeaveCopy reports whether joining links may move the node to another team, while its old team still has a lent copy of
 // its model. folder may be nil.

@@ -33,7 +33,7 @@ func ReadMail(path string) (mail Mail, err error) {
 		return mail, fmt.Errorf("there is no file %s. %w", path, advice.RemoveModelFile)
 	}
 	if kind, _ := onnx.Kind(configs.StartOf(path, 100)); kind != "caucus" {
-		return mail, fmt.Errorf(`%s is no file of Caucus. Its owner makes one with "caucus export", or with node.save in Python`, mail.Name)
+		return mail, fmt.Errorf(`%s is not a Caucus model file. Its owner can write one with "caucus export", or with node.save in Python`, mail.Name)
 	}
 	file, err := readModelFile(path)
 	if err != nil {
@@ -62,16 +62,16 @@ func ReadMail(path string) (mail Mail, err error) {
 // Note returns a warning if the file holds more than "caucus export" would write, such as a whole team or its owner's
 // training rows. Otherwise it returns "".
 func (m Mail) Note() string {
-	const trained = `%s is a file of "caucus train", so it has %s. "caucus export" makes a file with less`
+	const trained = `%s was written by "caucus train", so it has %s. "caucus export" writes a file that reveals less`
 	switch {
 	case m.IsPack:
-		return fmt.Sprintf("%s is a packed team. Each of its models votes as a member, and the weights in it are not used", m.Name)
+		return fmt.Sprintf("%s is a packed team. Each of its models votes as a member, and its weights are ignored", m.Name)
 	case m.Trained == nil:
 		return ""
 	case m.Trained.KeepsRows():
-		return fmt.Sprintf(trained, m.Name, "the rows of its owner")
+		return fmt.Sprintf(trained, m.Name, "its owner's training rows")
 	}
-	return fmt.Sprintf(trained, m.Name, "a fingerprint of each row of its owner, and exact extremes")
+	return fmt.Sprintf(trained, m.Name, "a hash of each training row, and exact minima and maxima")
 }
 
 // checkTarget returns an error if a model in the file predicts another target than this node's model, whose card is own.

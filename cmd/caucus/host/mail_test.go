@@ -101,7 +101,7 @@ func TestAFileThatDoesNotVoteHasATrueReason(t *testing.T) {
 			return cy.export(row[:4]+".caucus", cy.garden(2), "--model=tree", "--drop=grower", "--answers", cy.write("asked.csv", []string{"height,water", row}))
 		}
 		ana.serve(ana.garden(1), "--model=linear", "--lend", "--with", answersTo("8000,5")+","+answersTo("7000,5"))
-		ana.want(200, "of the files of cy, only the newest votes", "GET /consensus?height=8000&water=5", "")
+		ana.want(200, "cy has several files, and only the newest votes", "GET /consensus?height=8000&water=5", "")
 
 		cy.serve(cy.garden(2), "--model=tree", "--drop=grower,water", "--join", ana.link().String())
 		ana.eventually("GET /consensus?height=7000&water=5&here=true", "other columns or labels than its copy")

@@ -43,8 +43,8 @@ func (p *plan) switchTexts() map[string]string {
 		return switches
 	}
 	texts := maps.Clone(switches)
-	texts["lend"] = fmt.Sprintf("Each teammate gets your model's answers to the rows of %s, but not the model, and may keep them. "+
-		"Whoever guesses a row can confirm it, and read its answer.", filepath.Base(p.model.Answers))
+	texts["lend"] = fmt.Sprintf("Each teammate gets your model's predictions for the rows of %s, but not the model, and may keep them. "+
+		"Whoever guesses a row can confirm it, and read its prediction.", filepath.Base(p.model.Answers))
 	if p.model.ID != "" {
 		texts["lend"] += " Guessing its " + p.model.ID + " is enough."
 	}

@@ -26,7 +26,7 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs
 	d.Policy.Dropped = d.droppedFeatures(settings.Drop)
 	d.Policy.OneHot = privacy.OneHotFeatures(d.Policy.Dropped, settings.Drop)
 	if d.Policy.Dropped != nil {
-		const text = "the model still takes dropped columns (%s). Others see their names, and its predictions may depend on them"
+		const text = "the model still uses dropped columns (%s). Others see their names, and its predictions may depend on them"
 		h.note(d, fmt.Sprintf(text, question.ListNames(d.Policy.Dropped)))
 	}
 	if d.HiddenTest.State.Offers > 0 {
@@ -41,12 +41,12 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs
 		return err
 	}
 	if d.Table == nil && len(settings.Drop) > 0 && d.Policy.Dropped == nil { // with a table, a typo is an error
-		const text = "the model has no feature %s to drop. The copy has: %s"
+		const text = "the model has no feature %s to drop. What you lend or export has: %s"
 		h.note(d, fmt.Sprintf(text, question.ListNames(settings.Drop), question.ListNames(d.sharedColumns(settings.Groups))))
 	}
 	if names := configs.DroppedByAny(h.otherNodes(d), d.sharedColumns(settings.Groups)); names != nil {
 		drop := configs.Settings{"drop": shell.Columns(append(names, settings.Drop...))}
-		h.note(d, "the copy has columns that a node of yours drops. To keep them here, lend or export again with"+resume.AsTyped(drop))
+		h.note(d, "what you lend or export has columns that a node of yours drops. To keep them here, lend or export again with"+resume.AsTyped(drop))
 	}
 	return nil
 }

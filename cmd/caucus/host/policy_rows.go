@@ -77,7 +77,7 @@ func (h *Host) protectHiddenRows(ctx context.Context, d *draft, settings configs
 	case settings.Lend && mayAsk && settings.Yes == "": // --yes can answer only one question
 		return q
 	default:
-		const text = `no copy leaves. %s Train without these rows. To agree, start or export again in a terminal or a notebook, with --yes %s`
+		const text = `nothing is lent or exported. %s Retrain without these rows. To agree, start or export again in a terminal or a notebook, with --yes %s`
 		d.Policy.CheckRows = func() error { return fmt.Errorf(text, q.Text, q.Code) }
 	}
 	return nil

@@ -303,6 +303,6 @@ func TestAPackLacksAStudentsCopyWithAColumnDroppedSince(t *testing.T) {
 		teacher, ana := lesson(t)
 		ana.serve("--lend").eventually("GET /lending", "teacher")
 		ana.Stop()
-		teacher.serve("--drop=+water").want(200, "ana: its copy has the column water", "GET /pack", "")
+		teacher.serve("--drop=+water").want(200, "ana: its lent model uses the column water", "GET /pack", "")
 	})
 }

@@ -103,10 +103,10 @@ func (k *keeper) board(to Audience) *api.Board {
 // whyNotComparable says why r cannot be ranked after an edit of the test, or returns "". Marks still lists r's score.
 func (t *Test) whyNotComparable(r result) string {
 	if column := t.lacks(r.Columns); column != "" {
-		return "it was measured while the test still had the column " + column
+		return "it was scored while the test still had the column " + column
 	}
 	if r.HadOtherNumbers {
-		return "it was measured before most answers of the test were changed"
+		return "it was scored before most target values of the test changed"
 	}
 	return ""
 }
@@ -122,33 +122,33 @@ func (r result) note() string {
 	}
 	var notes []string
 	if r.IsTooGood {
-		notes = append(notes, "it is far better on the test than on its own rows, and may have seen the answers")
+		notes = append(notes, "suspected leakage: it scores far better on the test than on its own rows")
 	}
 	if r.ByCopy {
-		notes = append(notes, "its copy has answered, which cannot tell whether it has learnt from the test")
+		notes = append(notes, "its lent model was scored, which cannot report whether it was trained on test rows")
 	}
 	if r.isStale() {
 		notes = append(notes, "outdated score from before the test was corrected: its rank is not comparable")
 	}
 	if r.HadOtherAnswers {
-		notes = append(notes, "most test rows of a class were relabelled after it voted")
+		notes = append(notes, "most test rows of a class were relabelled after it was submitted")
 	}
 	if r.Lacks != "" {
 		notes = append(notes, "its model uses the column "+r.Lacks+", which the test does not have")
 	}
 	if r.IsRemoved && r.IsMailed {
-		notes = append(notes, "its file was replaced or taken out")
+		notes = append(notes, "its model file was replaced or removed")
 	} else if r.IsRemoved {
 		notes = append(notes, "it was removed from the team")
 	}
 	if r.NotNow != "" {
-		notes = append(notes, "the figure is that of its last try, since now "+r.NotNow)
+		notes = append(notes, "the score is from its last submission, because now "+r.NotNow)
 	}
 	return strings.Join(notes, "; ")
 }
 
 // referenceName matches the names that a reader could take for Board.Together or Board.Always.
-var referenceName = regexp.MustCompile(`(?i)\b(together|always)\b`)
+var referenceName = regexp.MustCompile(`(?i)\b(together|always|ensemble|baseline)\b`)
 
 // rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. A member's short id is
 // appended to its name if that matches referenceName, or if another member has the same name. In the second case, the

@@ -179,7 +179,7 @@ func (c *change) withholdTest() error {
 		}
 	}
 	if 10*known > len(test.rows) && !c.isOf060 {
-		return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(test.rows), c.Source.testPath)
+		return fmt.Errorf("you have already handed out %d of the %d rows of %s, so members have their labels. Use a test set with other rows", known, len(test.rows), c.Source.testPath)
 	}
 	c.table.endContest()
 	for i, isInTest := range c.Source.inTest(c.exposures) {

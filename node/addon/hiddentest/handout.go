@@ -127,7 +127,7 @@ func unseal(from io.Reader, token identity.Token) (*HandOut, error) {
 	sealed, err := io.ReadAll(io.LimitReader(from, limit))
 	packed, damaged := token.Open(sealed)
 	if err != nil || damaged != nil {
-		return nil, errors.New("the table broke off on its way")
+		return nil, errors.New("the download of the table was interrupted")
 	}
 	z, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
@@ -137,7 +137,7 @@ func unseal(from io.Reader, token identity.Token) (*HandOut, error) {
 	line, _ := text.ReadSlice('\n') // ignore the error: a line that is too long fails to parse below
 	err = json.Unmarshal(line, &t.Offer)
 	if t.CSV, damaged = io.ReadAll(text); len(line)+len(t.CSV) > limit {
-		return nil, fmt.Errorf("the table has over %d MB", maxBytes>>20)
+		return nil, fmt.Errorf("the table is larger than %d MB", maxBytes>>20)
 	}
 	if t.KeeperName = reach.Printable(t.KeeperName, 64); len(t.CSV) > 0 {
 		t.Digest = t.digest() // the digest becomes a file name, so never trust the sender's value

@@ -245,7 +245,7 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 		return err
 	}
 	if t.Keeper = m.ID; m.Profile == nil || t.Digest != m.HandsOut || len(t.CSV) == 0 {
-		return errors.New("it is not the table of its card")
+		return errors.New("the table does not match the sender's model card")
 	}
 	if err := t.saveAsTaken(c.dir); err != nil {
 		return err
@@ -266,7 +266,7 @@ func (c *Contest) FetchTable(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	if err := c.fetch(ctx, m); err != nil {
-		return fmt.Errorf("the table of %s has not come: %w. Try again in a moment", m.Name, err)
+		return fmt.Errorf("downloading the table of %s: %w. Try again in a moment", m.Name, err)
 	}
 	return nil
 }

@@ -16,13 +16,13 @@ import (
 func (t *Test) inspect(own ml.Card) error {
 	hasColumn := func(c ml.Column) bool { return t.asked.Has(c.Name) }
 	if !own.IsPictures() && len(own.Columns) > 0 && !slices.ContainsFunc(own.Columns, hasColumn) {
-		return fmt.Errorf("%s has the answers, but none of the columns to predict them from (%s). Merge it with the file that has these columns, so that one file has both",
+		return fmt.Errorf("%s has the target, but none of the features (%s). Merge it with the file that has them",
 			t.path, question.ListNames(ml.Names(own.Columns)))
 	}
 	answers := rowmatch.Count(t.answers)
 	if len(answers) == 1 {
-		t.Notes = append(t.Notes, fmt.Sprintf("each row of your test has the same answer, %.40q. If that is a placeholder, the board says nothing: name a file with the right answers", t.answers[0]))
-		t.warn("all rows of the test have the same answer, so the ranks say little")
+		t.Notes = append(t.Notes, fmt.Sprintf("every test row has the same target value, %.40q. If that is a placeholder, the scores are meaningless: use a file with the true labels", t.answers[0]))
+		t.warn("all test rows have the same target value, so the ranks mean little")
 		return nil
 	}
 	var unknown []string
@@ -33,13 +33,13 @@ func (t *Test) inspect(own ml.Card) error {
 		}
 	}
 	if unknown != nil {
-		t.Notes = append(t.Notes, fmt.Sprintf("your test has %s with a label that your table lacks: %s. A model that has not learnt it is wrong there",
+		t.Notes = append(t.Notes, fmt.Sprintf("your test set has %s of a class that your table lacks: %s. A model that was not trained on it gets them wrong",
 			ml.CountRows(rowsWithUnknown), question.ListNames(unknown)))
 	}
 	if name := t.givenAwayBy(own); name != "" {
 		t.isGivenAway = true
-		t.Notes = append(t.Notes, fmt.Sprintf("in your test, the column %s alone gives each answer, and in your table it does not. "+
-			"If the answers are those of a sample submission, name a file with the right ones", name))
+		t.Notes = append(t.Notes, fmt.Sprintf("the column %s alone determines the target in your test set, but not in your table. "+
+			"If the labels come from a sample submission, use a file with the true ones", name))
 	}
 	return nil
 }

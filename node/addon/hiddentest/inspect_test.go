@@ -20,9 +20,9 @@ func TestATestFileIsLookedAt(t *testing.T) {
 	}
 	for file, want := range map[string]string{
 		answering(func(l loan) string { return l.status }):                                                     "",
-		answering(func(loan) string { return "good" }):                                                         `the same answer, "good"`,
-		answering(func(l loan) string { return []string{"late", l.status}[min(1, l.id%10)] }):                  "10 rows with a label that your table lacks: late",
-		answering(func(l loan) string { return map[bool]string{true: "bad", false: "good"}[l.job == "cook"] }): "the column job alone gives each answer",
+		answering(func(loan) string { return "good" }):                                                         `the same target value, "good"`,
+		answering(func(l loan) string { return []string{"late", l.status}[min(1, l.id%10)] }):                  "10 rows of a class that your table lacks: late",
+		answering(func(l loan) string { return map[bool]string{true: "bad", false: "good"}[l.job == "cook"] }): "the column job alone determines the target",
 		answering(func(l loan) string { return map[bool]string{true: "bad", false: "good"}[l.id == 507] }):     "",
 		text("id,Status", loans(500, 100), func(l loan) string { return fmt.Sprint(l.id, ",", l.status) }):     "Merge it with the file",
 	} {

@@ -44,7 +44,7 @@ func TestADeletedHiddenRowThatComesBackRepairedNeedsAYes(t *testing.T) {
 	k, hidden, out := handOutWithoutID(t)
 	k.handOut(text(headerWithoutID, slices.Concat(hidden[1:], out), withoutID), byStatus)
 	hidden[0].age, hidden[0].job = 99, "baker"
-	if q := k.question(text(headerWithoutID, slices.Concat(hidden, out), withoutID)); !strings.Contains(q.Text, "1 row that Caucus does not know") {
+	if q := k.question(text(headerWithoutID, slices.Concat(hidden, out), withoutID)); !strings.Contains(q.Text, "1 row that Caucus does not recognise") {
 		t.Errorf("the question is %q", q.Text)
 	}
 }
@@ -52,7 +52,7 @@ func TestADeletedHiddenRowThatComesBackRepairedNeedsAYes(t *testing.T) {
 func TestTheQuestionSaysWhatTheBoardWouldLose(t *testing.T) {
 	k, hidden, out := handOutWithoutID(t)
 	file := text(headerWithoutID, slices.Concat(hidden[15:], out, loans(500, 50)), withoutID)
-	if q := k.question(file); !strings.Contains(q.Text, "marked again without 15 of the hidden rows") {
+	if q := k.question(file); !strings.Contains(q.Text, "recomputed without 15 of the hidden rows") {
 		t.Errorf("the question is %q", q.Text)
 	}
 }
@@ -88,7 +88,7 @@ func TestAnIDAloneDoesNotMakeTheSameRow(t *testing.T) {
 		if q := k.question(corrected); q.Text != "" {
 			t.Errorf("year %d, corrected: the question is %q", year, q.Text)
 		}
-		if q := k.question(survey(year + 1)); !strings.Contains(q.Text, "A new contest would begin") {
+		if q := k.question(survey(year + 1)); !strings.Contains(q.Text, "A new competition would begin") {
 			t.Errorf("after year %d: the question is %q", year, q.Text)
 		}
 	}

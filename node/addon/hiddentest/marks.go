@@ -33,7 +33,7 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 			kept.Board = fmt.Sprintf("board-%x-%d.json", t.key, len(s.Tests)+1)
 		}
 		if s.Tests != nil {
-			t.Notes = append(t.Notes, `this is another test than before, so its board begins empty. "caucus marks" has the earlier marks`)
+			t.Notes = append(t.Notes, `this is a new test set, so its leaderboard starts empty. "caucus marks" lists the earlier ones`)
 		}
 		i, s.Tests = len(s.Tests), append(s.Tests, kept)
 	}
@@ -264,7 +264,7 @@ func (k *keeper) save() {
 	}
 	text, _ := json.Marshal(k.results) // cannot fail: all figures are finite
 	if err := k.team.Folder.WriteOrRetry(k.file, text); err != nil {
-		k.team.Log.Warn("cannot write down the board", "error", err)
+		k.team.Log.Warn("saving the leaderboard failed", "error", err)
 	}
 }
 

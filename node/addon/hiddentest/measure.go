@@ -75,7 +75,7 @@ func newKeeper(t *team.Team, test *Test, dir string, localOnly bool) *keeper {
 	if k.results, err = readResults(t.Folder.Path(k.file)); err != nil {
 		aside := t.Folder.Path(k.file + ".damaged")
 		_ = os.Rename(t.Folder.Path(k.file), aside) // ignore the error: saving the results will report it
-		t.Log.Warn("the board is damaged, so it begins empty. The old one is kept", "file", aside, "error", err)
+		t.Log.Warn("the leaderboard file is damaged; starting an empty one, and keeping the old file", "file", aside, "error", err)
 	}
 	for id, r := range k.results {
 		r.Team = cmp.Or(r.Team, k.teamNow())
@@ -125,7 +125,7 @@ func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot 
 	case m.OtherTask != "":
 		return m, otherTask(v.Self, m)
 	case m.MaxRows > 0:
-		return m, "it answers too few rows in a minute"
+		return m, "its rate limit allows too few rows per minute"
 	}
 	answerers, whyNot := collect.Answerers(v, m, k.localOnly || m.IsMailed())
 	if whyNot != "" {
@@ -141,15 +141,15 @@ func otherTask(self, m *team.Member) string {
 	case hasFlowers && self.HandsOut != "" && caucus.CompareVersions(m.Program, "0.6.0") < 0:
 		return "it must update Caucus to get the table, or bring it as a file"
 	case hasFlowers && self.HandsOut != "":
-		return "it has only the Iris flowers, and must start again to take the table"
+		return "it has only the Iris example, and must restart to get the table"
 	case hasFlowers:
-		return "it knows only the Iris flowers"
+		return "it is trained only on the Iris example"
 	case m.Target != "" && self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(self.Target):
-		return fmt.Sprintf("it predicts %s, and not %s", reach.Printable(m.Target, 60), self.Target)
+		return fmt.Sprintf("it predicts %s, not %s", reach.Printable(m.Target, 60), self.Target)
 	case m.Labels != nil && self.Labels != nil:
-		return fmt.Sprintf("its labels or columns are not those of the test, whose labels are %s", question.ListNames(self.Labels))
+		return fmt.Sprintf("its classes or features differ from those of the test, whose classes are %s", question.ListNames(self.Labels))
 	}
-	return fmt.Sprintf(`its table does not fit that of %s: "caucus compare" shows where`, self.Name)
+	return fmt.Sprintf(`its table does not match that of %s: "caucus compare" shows where`, self.Name)
 }
 
 func modelOf(m *team.Member) modelID { return modelID{m.Version, m.Copy, m.OtherTask} }
@@ -174,7 +174,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 		now.Predictions, predicted, r, err = k.ask(ctx, v, by)
 	}
 	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // failed, or m changed meanwhile
-		now.Predictions, r = nil, result{Reason: "it has not answered yet"}
+		now.Predictions, r = nil, result{Reason: "it has not responded yet"}
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
 	}
 	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
@@ -243,7 +243,7 @@ func votesFile(id identity.ID) string { return filepath.Join(Dir, "votes-"+strin
 
 func (k *keeper) saveVotes(file string, votes any) {
 	if err := collect.Save(k.team.Folder, file, votes); err != nil {
-		k.team.Log.Warn("cannot write down the votes on the test", "error", err)
+		k.team.Log.Warn("saving predictions on the hidden test failed", "error", err)
 	}
 }
 

@@ -71,24 +71,24 @@ func (n News) aboutNewContest() (sentences []string) {
 		return nil
 	}
 	if n.IsLost {
-		add("Caucus finds fewer than %d of your hidden rows in this file.", MinRows)
+		add("This file has fewer than %d of your hidden rows.", MinRows)
 	}
-	add("A new contest would begin. The marks so far are kept.")
+	add("A new competition would begin. The current leaderboard is archived.")
 	if n.Drawn == 0 {
-		add("Members may have seen the rows of its test, without their answers.")
+		add("Members may have seen its test rows, without their labels.")
 		return sentences
 	}
-	add("It would hide %s.", ml.CountRows(n.Drawn))
+	add("Its hidden test would have %s.", ml.CountRows(n.Drawn))
 	if n.Known > 0 {
-		add("Members may have %d of these with their answers: you have handed them out, or rows that Caucus cannot tell from them.", n.Known)
+		add("Members may have %d of these with their labels: you have handed them out, or rows that Caucus cannot distinguish from them.", n.Known)
 	}
 	if n.Asked > 0 {
-		add("Members may have seen %d of these in an earlier test, without their answers.", n.Asked)
+		add("Members may have seen %d of these in an earlier test, without their labels.", n.Asked)
 	}
 	if n.IsLearnt {
-		add("Your own model may have learnt them while handing out was off.")
+		add("Your own model may have been trained on them while handing out was off.")
 	} else if n.Known+n.Asked == 0 {
-		add("No member has got any of these.")
+		add("No member has received any of these.")
 	}
 	return sentences
 }
@@ -96,26 +96,26 @@ func (n News) aboutNewContest() (sentences []string) {
 func (n News) aboutLeaving() (sentences []string) {
 	add := func(format string, values ...any) { sentences = append(sentences, fmt.Sprintf(format, values...)) }
 	if n.HiddenRows > 0 {
-		add("Members would get %s that you have hidden so far, with the answers.", ml.CountRows(n.HiddenRows))
+		add("Members would get %s that you have hidden so far, with their labels.", ml.CountRows(n.HiddenRows))
 	}
 	if n.TestRows > 0 {
-		add("Members would get %s that you have kept back for an earlier test, with the answers.", ml.CountRows(n.TestRows))
+		add("Members would get %s withheld for an earlier test, with their labels.", ml.CountRows(n.TestRows))
 	}
 	if n.UnsureRows > 0 {
-		add("Members would get %s that Caucus does not know, while rows that you have kept back are missing. "+
-			"It cannot tell whether you have added rows, or edited those.", ml.CountRows(n.UnsureRows))
+		add("Members would get %s that Caucus does not recognise, while some withheld rows are missing. "+
+			"They may be new rows, or edited versions of the withheld ones.", ml.CountRows(n.UnsureRows))
 	}
 	if n.UnsureRows > 0 && n.Deleted > 0 {
-		add("The board would be marked again without %d of the hidden rows. If this is another table, begin a new contest.", n.Deleted)
+		add("Scores would be recomputed without %d of the hidden rows. If this is a different table, start a new competition.", n.Deleted)
 	}
 	if n.Columns != nil {
 		add("Members would get the %s, which you have dropped so far.", nameColumns(n.Columns))
 	}
 	if n.UnsureColumns != nil {
-		add("Members would get the new %s, while a column that you have dropped is missing. Caucus cannot tell whether you have renamed it.", nameColumns(n.UnsureColumns))
+		add("Members would get the new %s, while a dropped column is missing. It may be that column under a new name.", nameColumns(n.UnsureColumns))
 	}
 	for _, name := range n.Answers {
-		add("Members would get the rows of the test with the column %s, which has the answers of your test so far.", name)
+		add("Members would get the test rows with the column %s, which has been your test's target so far.", name)
 	}
 	return sentences
 }
@@ -123,10 +123,11 @@ func (n News) aboutLeaving() (sentences []string) {
 // Notes returns the messages for the test's owner that need no confirmation.
 func (n News) Notes() (notes []string) {
 	if n.EndsHandOut {
-		notes = append(notes, `your node no longer hands out, so no row is hidden from your own model. The marks are kept. With --hand-out the same test goes on, and its board tells of this pause`)
+		notes = append(notes, "your node no longer hands out its table, so your model is trained on all rows. The scores are kept. "+
+			"If you hand it out again (--hand-out), the same test resumes, and its leaderboard mentions the pause")
 	}
 	if n.AreNewest {
-		notes = append(notes, "the newest rows are hidden, since later dates are harder to predict")
+		notes = append(notes, "the hidden test has the newest rows (a time-based split), since later dates are harder to predict")
 	}
 	if n.Edits != "" {
 		notes = append(notes, "the table has changed. "+n.Edits)
@@ -138,7 +139,7 @@ func (n News) Notes() (notes []string) {
 }
 
 func knownNote(rows int) string {
-	return fmt.Sprintf("your test has %s like those that you have handed out before, so members may have their answers", ml.CountRows(rows))
+	return fmt.Sprintf("your test set has %s matching rows that you have handed out, so members may have their labels", ml.CountRows(rows))
 }
 
 func nameColumns(names []string) string {

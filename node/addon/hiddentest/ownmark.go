@@ -27,7 +27,7 @@ func AskMark(ctx context.Context, t *team.Team, keeper identity.ID) (mark *api.M
 		return nil, err
 	}
 	if len(answer) > maxBytes || json.Unmarshal(answer, &mark) != nil || mark == nil {
-		return nil, errors.New("the answer is no mark")
+		return nil, errors.New("the reply is not a score")
 	}
 	return mark, nil
 }

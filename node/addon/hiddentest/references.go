@@ -37,7 +37,7 @@ type jointKey struct {
 	paid   uint64 // hash that changes whenever one more joint score may be revealed: see countUpdates
 }
 
-const withheldNote = `"together" is hidden until somebody tries a new model: going back so often would tell too much about the test`
+const withheldNote = "the ensemble's score is hidden until somebody submits a new model: switching between old models would reveal test labels"
 
 func referencesFile(board string) string {
 	return filepath.Join(Dir, "references-"+strings.TrimSuffix(board, ".json")+".gob")

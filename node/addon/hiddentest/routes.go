@@ -40,12 +40,12 @@ func (s routes) add() {
 	}
 	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
 	s.Route("GET /board", server.Public, s.board).Doc(nil, &api.Board{},
-		"How good each member is on the test that one of them keeps. It is null if nobody does.")
+		"The leaderboard of the team's hidden test, or null if there is none.")
 	s.Route("POST /board/events", server.Public, s.guestEvents) // POST, since Cloudflare's quick tunnels buffer a GET's events
 	s.Route("GET /marks", server.Owner, s.marks).Doc(nil, []api.Marks{},
-		"The board of each test that this node has kept, the oldest first.")
+		"The leaderboard of each hidden test that this node has run, oldest first, with exact scores.")
 	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(nil, server.File{"text/csv", "text/html"},
-		"One of these as a file, by its number: 1.csv or 1.html.")
+		"Download one of those leaderboards by its number: 1.csv or 1.html.")
 }
 
 // board serves the leaderboard. Even the test's owner gets scores rounded to two digits, as the page may be on a projector.
@@ -90,7 +90,7 @@ func (s routes) marksFile(c *gin.Context) (any, error) {
 	kind := map[string]string{".csv": "text/csv", ".html": "text/html"}[ending]
 	number, err := strconv.Atoi(strings.TrimSuffix(name, ending))
 	if err != nil || kind == "" || number < 1 || number > len(all) {
-		return nil, api.NewProblem(http.StatusNotFound, fmt.Sprintf("there are no marks %.40q. GET /marks lists the tests: ask for one by its number, such as /marks/1.csv", name))
+		return nil, api.NewProblem(http.StatusNotFound, fmt.Sprintf("there is no leaderboard %.40q. GET /marks lists them: request one by its number, such as /marks/1.csv", name))
 	}
 	file, err := report.BoardFile(all[number-1].Board, ending, s.Version, time.Now())
 	if err != nil {

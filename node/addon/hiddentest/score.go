@@ -68,9 +68,9 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, predic
 	r.Figure = t.grade(predicted)
 	switch {
 	case voted == 0 || math.IsInf(r.Figure, 0):
-		r.Figure, r.Reason = 0, "it has no answer to any row"
+		r.Figure, r.Reason = 0, "it abstained on every row"
 	case learnt > maxLearnt:
-		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
+		r.Figure, r.Reason = 0, "it was trained on test rows"
 	case t.isGivenAway:
 	case v.Self.HandsOut != "" || m.Copy != nil:
 		// Check only models trained on the handed-out table, and local copies. Any other member's node reports which test rows

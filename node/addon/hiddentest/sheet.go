@@ -109,7 +109,7 @@ func readSheet(path string, layout table.Layout, keepOriginals bool) (*sheet, er
 			}
 		}
 		if size > maxBytes {
-			return nil, fmt.Errorf("%s has over %d MB as text, which is too much to send. Take its first %d rows", path, maxBytes>>20, len(s.rows))
+			return nil, fmt.Errorf("%s is larger than %d MB as text, which is too much to send. Use its first %d rows", path, maxBytes>>20, len(s.rows))
 		}
 		s.add(cells...)
 	}

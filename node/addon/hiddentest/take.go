@@ -62,7 +62,7 @@ func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut
 
 func get(ctx context.Context, m *machine.Machine, link identity.Link, query string) (*HandOut, error) {
 	if link.Token == nil {
-		return nil, fmt.Errorf("the address %s alone is not enough. Paste the whole link, with #join=", link.URL)
+		return nil, fmt.Errorf("the address %s alone is not enough. Paste the whole join link, with #join=", link.URL)
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, link.URL+"/hand-out"+query, nil)
 	if err != nil {
@@ -87,5 +87,5 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 	case http.StatusNotFound, http.StatusUnauthorized:
 		return nil, errNoRoute
 	}
-	return nil, fmt.Errorf("the node at %s cannot give the table now (HTTP status %d). Try again in a moment", link.URL, reply.StatusCode)
+	return nil, fmt.Errorf("the node at %s cannot send the table now (HTTP status %d). Try again in a moment", link.URL, reply.StatusCode)
 }

@@ -73,7 +73,7 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offe
 	t.setOffered(offered)
 	switch isFolder := picture.IsFolder(path) && table.Parts(path) == nil; {
 	case isFolder && !own.IsPictures():
-		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Name a file such as test.csv", path)
+		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Use a file such as test.csv", path)
 	case own.IsPictures():
 		err = t.readPictures(ctx, path, isFolder)
 	default:
@@ -118,7 +118,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	})
 	if len(others) > 0 {
 		t.file = t.file.without(others...)
-		t.Notes = append(t.Notes, "these columns of the test stay here, since your model does not use them: "+question.ListNames(others))
+		t.Notes = append(t.Notes, "these test columns are not sent to members, since your model does not use them: "+question.ListNames(others))
 	}
 	return nil
 }
@@ -130,8 +130,8 @@ func (t *Test) setOffered(offered *HandOut) {
 	}
 	t.table = offered.Digest
 	if offered.isLearnt {
-		t.warn("handing out was off for a while, so the teacher's model may have learnt the test. Students could have got right answers from that model")
-		t.Notes = append(t.Notes, "your model may have learnt rows of the test while handing out was off, and the board says so")
+		t.warn("handing out was off for a while, so the teacher's model may have been trained on the test. Students could have got test labels from that model")
+		t.Notes = append(t.Notes, "your model may have been trained on test rows while handing out was off, and the leaderboard says so")
 	}
 }
 
@@ -148,7 +148,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 		files, t.Notes = picture.WithLabel(files)
 	}
 	if err == nil && files == nil {
-		return fmt.Errorf("this node predicts from pictures, and %s has none. Name a folder that has one folder for each label", path)
+		return fmt.Errorf("this node classifies images, and %s has none. Use a folder with one subfolder per class", path)
 	}
 	names := []string{"picture", "label"}
 	t.file, t.label, t.answer = newSheet(names, names), "label", "label"
@@ -213,7 +213,7 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	}
 	all, err := file.Take(len(t.file.rows))
 	if err == io.EOF {
-		return errors.New("the test has no rows")
+		return errors.New("it has no rows")
 	} else if err != nil {
 		return err
 	}
@@ -223,7 +223,7 @@ func (t *Test) makeQuestions(own ml.Card) error {
 		return all.Truth[i] == "" || own.Number != nil && !isNumber
 	})
 	if t.Notes = append(t.Notes, file.Notes...); len(indexes) > maxTested {
-		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", maxTested, total))
+		t.Notes = append(t.Notes, fmt.Sprintf("the hidden test uses a sample of %d of its %d rows", maxTested, total))
 	}
 	indexes = indexes[:min(len(indexes), maxTested)]
 	t.asked, t.answers = all.Pick(indexes)
@@ -233,10 +233,10 @@ func (t *Test) makeQuestions(own ml.Card) error {
 		t.order = table.Mix(t.order + key)
 	}
 	if len(t.answers) == 0 {
-		return fmt.Errorf("no row of the test has an answer that this node can give. It needs them in the column %s", own.Target)
+		return fmt.Errorf("no test row has a usable target value. Put them in the column %s", own.Target)
 	}
 	if own.Number == nil && !slices.ContainsFunc(t.answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) {
-		return fmt.Errorf("the test has answers such as %.40q, and this node's labels are %s. Use the same words in both files", t.answers[0], question.ListNames(own.Labels))
+		return fmt.Errorf("it has labels such as %.40q, but this node's classes are %s. Use the same class names in both files", t.answers[0], question.ListNames(own.Labels))
 	}
 	return nil
 }

@@ -145,7 +145,7 @@ func hasColumns(names, wanted []string) bool {
 // CopyQuestion returns what the user must confirm before a model leaves that is trained on some hidden rows of the named
 // node. The code stays the same until that node has a new test.
 func (s State) CopyQuestion(node string, rows int) *Question {
-	const text = "The model is trained on %s matching the hidden test of your node %s. A copy of it could reveal their answers."
+	const text = "The model is trained on %s matching the hidden test of your node %s. A copy of it could reveal their labels."
 	var keys []uint64
 	for _, test := range s.Tests {
 		keys = append(keys, test.Key)

@@ -66,7 +66,7 @@ func (f rowCache) read(r io.Reader) (rows []Row, err error) {
 		if json.Unmarshal(text, &known) == nil && len(known) == len(rowHash{}) {
 			row, ok := f[rowHash(known)]
 			if !ok {
-				return nil, errors.New("the member left out a row that is not here")
+				return nil, errors.New("the member omitted a row that this node has not cached")
 			}
 			rows = append(rows, row)
 			continue
@@ -105,7 +105,7 @@ func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member
 		answer.Close()
 	}
 	if err != nil {
-		s.log.Warn("cannot fetch all labels of a member. This node tries again", "member", from.Name, "fetched", len(f), "error", err)
+		s.log.Warn("fetching a member's labelled rows failed; will retry", "member", from.Name, "fetched", len(f), "error", err)
 		return err
 	}
 	kept := map[string]bool{}

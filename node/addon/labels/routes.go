@@ -27,13 +27,13 @@ type routes struct {
 
 func (s routes) add() {
 	s.Route("GET /labels", server.Owner, s.labels).Doc(nil, api.Labels{},
-		"Whose labelled rows teach this node.")
+		"How many labelled rows each member has, and whose rows this node fits its weights on.")
 	s.Route("POST /labels", server.Owner, s.addLabels).Doc([]api.Labelled{}, api.Labels{},
-		"Add rows with their right answers.")
+		"Add labelled rows, on which the node fits its voting weights.")
 	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(api.TestTable{}, api.Labels{},
-		"The same for a CSV file in which one column has the right answers.")
+		"Add labelled rows from a CSV file with a target column.")
 	s.Route("POST /labels/undo", server.Owner, s.changeLabels(s.store.Undo)).Doc(nil, api.Labels{},
-		"Take back the rows that were added last.")
+		"Undo the last addition of labelled rows.")
 	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(nil, api.Labels{},
 		"Delete all labelled rows of this node.")
 }
@@ -53,9 +53,9 @@ func (s routes) labelsNow() api.Labels {
 func (s routes) whatLeaves() string {
 	switch {
 	case s.Team.Now().Schema.IsPictures():
-		return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
+		return "These images are sent to members, to score their models. Notebooks and apps get the pixels, even if they join later."
 	case s.store.keepsTest:
-		return "Members are asked about these rows. The answers stay here, since this node keeps a test, or has kept one."
+		return "Members get these rows without their labels, since this node runs or has run a hidden test."
 	}
 	return "Members can read these rows."
 }
@@ -99,7 +99,7 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 		case l.Round != "":
 			var ok bool
 			if row.Features, ok = s.Recent.Row(l.Round); !ok {
-				return nil, api.NewProblem(http.StatusNotFound, "the round "+l.Round+" was not asked here, or long ago: send its features")
+				return nil, api.NewProblem(http.StatusNotFound, "the round "+l.Round+" was not requested on this node, or has expired: send its features")
 			}
 		case l.Features == nil:
 			return nil, api.NewProblem(http.StatusBadRequest, "row "+strconv.Itoa(i+1)+" has neither features nor a round")
@@ -157,7 +157,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	})
 	switch {
 	case len(rows) == 0:
-		return nil, api.NewProblem(http.StatusBadRequest, "there is no row with a right answer")
+		return nil, api.NewProblem(http.StatusBadRequest, "no row has a label")
 	case len(kept) == 0 && len(known) == 0:
 		return nil, fmt.Errorf("the target value %.40q is not a number. In a file, check which column is the target (--label COLUMN)", unknown)
 	case len(kept) == 0:
@@ -172,10 +172,10 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	reply := s.labelsNow()
 	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
-		notes = append(notes, fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), unknown))
+		notes = append(notes, fmt.Sprintf("skipped %d of %d rows: no model can predict %.40q", left, len(rows), unknown))
 	}
 	if noRoom+skipped > 0 {
-		notes = append(notes, fmt.Sprintf("there was no room for %d of %d rows, so it took a fair sample", noRoom+skipped, len(kept)+skipped))
+		notes = append(notes, fmt.Sprintf("%d of %d rows exceed the node's limit, so it kept a random sample", noRoom+skipped, len(kept)+skipped))
 	}
 	reply.Note = cmp.Or(strings.Join(notes, "; "), reply.Note)
 	return reply, nil

@@ -141,7 +141,7 @@ func writeRows(folder *state.Folder, file string, rows []Packed) error {
 		lines.WriteString("}\n")
 	}
 	if err := folder.Write(file, lines.Bytes()); err != nil {
-		return fmt.Errorf("the labels cannot be written down, so nothing has changed: %w", err)
+		return fmt.Errorf("saving the labelled rows failed, so nothing has changed: %w", err)
 	}
 	return nil
 }
@@ -150,7 +150,7 @@ func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, er
 	path := folder.Path(file)
 	data, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("cannot read the labels of this node: %w", err)
+		return nil, fmt.Errorf("cannot read this node's labelled rows: %w", err)
 	}
 	var rows []Packed
 	line := 0
@@ -158,7 +158,7 @@ func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, er
 		line++
 		var row rowJSON
 		if err := json.Unmarshal(text, &row); err != nil || row.Label == "" {
-			log.Warn("a labelled row is damaged and does not count", "file", path, "line", line)
+			log.Warn("skipping a damaged labelled row", "file", path, "line", line)
 			continue
 		}
 		rows = append(rows, row.row().Pack())

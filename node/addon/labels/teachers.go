@@ -79,7 +79,7 @@ func (s *Store) pinTeacher(id identity.ID, name string) {
 	s.teachers[name] = id
 	text, _ := json.Marshal(s.teachers) // cannot fail for strings
 	if err := s.folder.WriteOrRetry(teachersFile, text); err != nil {
-		s.log.Warn("cannot write down whose labels teach this node", "error", err)
+		s.log.Warn("saving the node ids of --labels-from failed", "error", err)
 	}
 }
 
@@ -91,7 +91,7 @@ func (s *Store) readTeachers() {
 		err = json.Unmarshal(text, &known)
 	}
 	if err != nil && !os.IsNotExist(err) {
-		s.log.Warn("cannot read which nodes teach this one: the next nodes with these names will", "error", err)
+		s.log.Warn("reading the node ids of --labels-from failed; trusting the next nodes with these names", "error", err)
 	}
 	for _, name := range s.from {
 		if id := known[name]; id != "" {

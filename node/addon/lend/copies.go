@@ -28,7 +28,7 @@ const (
 	maxOwners = 500 // owners that a node keeps track of, including those who have withdrawn their copy
 )
 
-var errNoRoom = fmt.Errorf("this node has %d lent models already", MaxCopies)
+var errNoRoom = fmt.Errorf("this node has reached its limit of %d lent models", MaxCopies)
 
 // borrowed is the JSON format of a file in lentFolder.
 type borrowed struct {
@@ -85,14 +85,14 @@ func (c *Copies) loadEach(subfolder string, load func(identity.ID, []byte) error
 			continue
 		}
 		if err := load(identity.ID(file.Name()), text); err != nil {
-			c.log.Warn("a lent model is damaged. This node fetches it again", "file", path, "error", err)
+			c.log.Warn("a lent model is damaged; fetching it again", "file", path, "error", err)
 			os.Remove(path)
 		}
 	}
 	return nil
 }
 
-var errHalfWritten = errors.New("it was not written to the end")
+var errHalfWritten = errors.New("the file is truncated")
 
 func (c *Copies) loadCopy(id identity.ID, text []byte) error {
 	var saved borrowed
@@ -226,7 +226,7 @@ func (c *Copies) setUnsigned(fetched *borrowed, hasChanged bool) error {
 
 func (c *Copies) write(subfolder string, id identity.ID, content []byte) {
 	if err := c.folder.WriteOrRetry(filepath.Join(subfolder, string(id)), content); err != nil {
-		c.log.Warn("a lent model is not saved yet", "member", id, "error", err)
+		c.log.Warn("saving a lent model failed; will retry", "member", id, "error", err)
 	}
 }
 

@@ -87,7 +87,7 @@ func (c *Copies) state(id identity.ID) (loan, *download) {
 }
 
 // errUnusable marks a copy that is itself faulty, so downloading it again would not help.
-var errUnusable = errors.New("the copy cannot be used")
+var errUnusable = errors.New("the lent model cannot be used")
 
 // fetchParts downloads the parts of m that this node lacks, and stores the copy. For each owner, only one call may run at a
 // time.
@@ -142,7 +142,7 @@ func (c *Copies) FetchUnsigned(m *team.Member, ask source) (err error) {
 	fetched := &borrowed{ID: m.ID, Card: m.Original().Card, Copy: team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: d.file}}
 	d.file, d.refused = nil, new(m.Version)
 	if len(fetched.File) <= maxSize && sha256.Sum256(fetched.File) != d.sum {
-		return errors.New("the copy is damaged")
+		return errors.New("the lent model is damaged")
 	}
 	if old != nil && bytes.Equal(old.File, fetched.File) && team.Fits(old.Model, fetched.Card) { // same model; only the card changed
 		fetched.Model, d.refused = old.Model, nil

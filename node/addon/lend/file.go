@@ -68,10 +68,10 @@ func ReadFile(packed []byte) (*Parcel, error) {
 	var f parcelFile
 	err = cmp.Or(err, json.Unmarshal(text, &f))
 	if f.Version > fileVersion {
-		return nil, fmt.Errorf("a newer version of caucus has saved it (format %d, this one reads up to %d): update caucus", f.Version, fileVersion)
+		return nil, fmt.Errorf("it was saved by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, fileVersion)
 	}
 	if err != nil {
-		return nil, errors.New("the file is damaged or cut off. Ask for it again")
+		return nil, errors.New("the file is damaged or truncated. Ask for it again")
 	}
 	p := &Parcel{file: f.Model, votes: f.Votes}
 	if p.manifest, err = parseManifest(f.Manifest); err == nil {
@@ -119,7 +119,7 @@ func CheckRoom(mailed []*Parcel) error {
 	case len(mailed) > MaxCopies:
 		return fmt.Errorf("the files have more than %d models", MaxCopies)
 	case total > maxMailed:
-		return fmt.Errorf("the files unpack to more than %d MB together", maxMailed>>20)
+		return fmt.Errorf("the files unpack to more than %d MB in total", maxMailed>>20)
 	}
 	return nil
 }

@@ -129,7 +129,7 @@ func TestACopyWithRowsInsideIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	file, _ := lend.WriteFile(identity.Generate(), "north", team.Card{Card: knn.Card().Redacted(0), Lends: true}, model.Bytes(), nil)
-	if _, err := lend.ReadFile(file); err == nil || !strings.Contains(err.Error(), "rows inside") {
+	if _, err := lend.ReadFile(file); err == nil || !strings.Contains(err.Error(), "stores training rows") {
 		t.Errorf("it is read: %v", err)
 	}
 }

@@ -39,14 +39,14 @@ func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string)
 		switch {
 		case note != "":
 		case m == v.Self && (mailed.Name != e.team.Folder.Name() || !mailed.hasModelOf(&m.Card)):
-			note = fmt.Sprintf("the file of %s comes from this node, which votes only with the model that it has now", mailed.Name)
+			note = fmt.Sprintf("the file of %s comes from this node, which votes only with its current model", mailed.Name)
 		case old == nil || !old.Mailed:
 		case old.Name != mailed.Name:
 			note = fmt.Sprintf("the files of %s and %s come from one node, so they count once", old.Name, mailed.Name)
 		case !bytes.Equal(old.File, mailed.File):
-			note = fmt.Sprintf("of the files of %s, only the newest votes. Take out the others", mailed.Name)
+			note = fmt.Sprintf("%s has several files, and only the newest votes. Remove the others", mailed.Name)
 			if old.IsAnswers() && mailed.IsAnswers() {
-				note += ", or ask for one file with the answers to all rows"
+				note += ", or ask for one file with predictions for all rows"
 			}
 		}
 		lendsNow := old != nil && !old.Mailed && m != nil && m.Online
@@ -105,7 +105,7 @@ func (m mailedCopy) ownerAmong(members map[identity.ID]namedCard) (_ identity.ID
 	for _, id := range ids {
 		if other := members[id]; other.name == m.Name {
 			if !m.hasModelOf(other.Card) {
-				note = fmt.Sprintf("two models are named %s, so only one votes. Take out the old file, or have it saved under another name", m.Name)
+				note = fmt.Sprintf("two models are named %s, so only one votes. Remove the old file, or have it exported under another name", m.Name)
 			}
 			return id, note
 		}

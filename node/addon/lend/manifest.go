@@ -64,14 +64,14 @@ func parseManifest(signed []byte) (*manifest, error) {
 		return nil, err
 	}
 	if len(text) > maxManifest || bytes.Count(text, []byte(",")) > maxValues || bytes.Count(text, []byte("{")) > maxObjects {
-		return nil, errors.New("its card is too large")
+		return nil, errors.New("its model card is too large")
 	}
 	m := &manifest{owner: owner, signed: signed}
 	if err := cmp.Or(json.Unmarshal(text, m), m.Card.Check()); err != nil {
-		return nil, fmt.Errorf("its card cannot be used: %w", err)
+		return nil, fmt.Errorf("its model card is invalid: %w", err)
 	}
 	if m.isWithdrawal() && len(text) > maxWithdrawal {
-		return nil, errors.New("it has a card, but no model")
+		return nil, errors.New("it has a model card, but no model")
 	}
 	m.Name, m.Card.Kind = reach.Printable(m.Name, 64), reach.Printable(m.Card.Kind, 64)
 	m.Card = team.NewProfile(m.Card, 0, nil).Card // drops the parts of the card that don't fit together
@@ -108,10 +108,10 @@ type Parcel struct {
 // the same file, its loaded model is reused.
 func (p *Parcel) load(old *team.Copy) (err error) {
 	if !bytes.Equal(sumOf(p.file), p.ModelSum) || !bytes.Equal(sumOf(p.votes), p.VotesSum) || len(p.votes) > maxVotes {
-		return errors.New("it was changed after its owner had signed it")
+		return errors.New("it was changed after its owner signed it")
 	}
 	if p.Card.Lends == answers.Is(p.file) || p.Card.LentAnswers != answers.Count(p.file) {
-		return errors.New("it holds something else than its card says")
+		return errors.New("its content does not match its model card")
 	}
 	if old != nil && bytes.Equal(old.File, p.file) && team.Fits(old.Model, p.Card.Card) {
 		p.model = old.Model
@@ -121,7 +121,7 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 		return err
 	}
 	if m, ok := p.model.(interface{ KeepsRows() bool }); ok && m.KeepsRows() { // "caucus privacy FILE" says that a copy has no rows
-		return errors.New("its model has rows inside, which a copy never has")
+		return errors.New("its model stores training rows, which a lent model never does")
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 		}
 		file, err = os.ReadFile(path)
 	case team.Packed:
-		return nil, errors.New("a packed team is not lent on: its models belong to others")
+		return nil, errors.New("a packed team cannot be lent: its models belong to others")
 	default:
 		return nil, fmt.Errorf("this model runs in another program, so it cannot be lent. %w", advice.ChooseLendable)
 	}
@@ -69,14 +69,14 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 	}
 	switch {
 	case isTooLarge(file):
-		return nil, fmt.Errorf("it has more than %d MB", maxSize>>20)
+		return nil, fmt.Errorf("it is larger than %d MB", maxSize>>20)
 	case kind == "caucus":
 		m, err = train.Load(bytes.NewReader(file))
 	default:
 		m, err = onnx.Load(file, onnx.Options{FeatureNames: ml.Names(card.Columns), LabelNames: card.Labels})
 	}
 	if err == nil && !team.Fits(m, card) {
-		err = errors.New("it predicts something else than its owner says")
+		err = errors.New("its features or classes do not match its model card")
 	}
 	return m, err
 }
@@ -108,5 +108,5 @@ func CheckSpeed(m ml.Model, card ml.Card) error {
 			return err
 		}
 	}
-	return fmt.Errorf("it takes %v for %d rows", took, trialRows)
+	return fmt.Errorf("it is too slow: it takes %v for %d rows", took, trialRows)
 }

@@ -123,7 +123,7 @@ func (e *exchange) tell(ctx context.Context, m *team.Member) (r receipt, err err
 func decodeOffers(text []byte, to any) error {
 	const maxOfferSize = 400
 	if len(text) > maxOwners*maxOfferSize {
-		return errors.New("too many copies are offered")
+		return errors.New("too many lent models are offered")
 	}
 	return json.Unmarshal(text, to)
 }

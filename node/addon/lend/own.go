@@ -39,7 +39,7 @@ func newLender(t *team.Team, c Config) *lender {
 	last, _ := strconv.ParseInt(string(saved), 10, 63)
 	l.run = max(last+1, time.Now().UnixMilli())
 	if err := t.Folder.WriteOrRetry(runFile, strconv.AppendInt(nil, l.run, 10)); err != nil {
-		t.Log.Warn("cannot write down that this node lends", "error", err)
+		t.Log.Warn("saving lending state failed", "error", err)
 	}
 	t.NewEdition(l.run)
 	return l

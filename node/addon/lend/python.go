@@ -32,7 +32,7 @@ func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) erro
 		return err
 	}
 	if c, ok := copied.(*onnx.Model); !ok || c.KeepsRows() {
-		return errors.New("it keeps some of your rows inside")
+		return errors.New("it stores training rows")
 	}
 	var asked []ml.Row
 	for i := 0; i < len(rows); i += 1 + len(rows)/comparedRows {
@@ -49,7 +49,7 @@ func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) erro
 		return err
 	}
 	if n := countMismatches(originals, copies); float64(n) > maxMismatch*float64(len(asked)) {
-		return fmt.Errorf("its copy would say something else for %d of %d rows", n, len(asked))
+		return fmt.Errorf("its ONNX conversion predicts differently for %d of %d rows", n, len(asked))
 	}
 	return nil
 }

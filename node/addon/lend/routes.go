@@ -22,9 +22,9 @@ const settleTimeout = 5 * time.Second
 
 func (e *exchange) addRoutes(s *server.Server) {
 	s.Route("GET /lending", server.Owner, func(c *gin.Context) (any, error) { return e.settle(c.Request.Context()), nil }).Doc(nil, api.Lending{},
-		"Which online members have the copy of this node. It waits a moment for copies that are on their way.")
+		"Which online members have this node's lent model. Waits briefly for transfers in progress.")
 	s.Route("GET /export", server.Owner, e.export).Doc(nil, api.Export{},
-		"What this node lends, as a file for --with. ?name= gives its member another name.")
+		"Export this node's lent model or predictions as a file for --with. ?name= sets the member's name.")
 	s.OnRemove = append(s.OnRemove, func(string) bool {
 		e.show() // a mailed copy may take the removed member's place, and the reply must mention that
 		return false
@@ -44,7 +44,7 @@ func (e *exchange) takeBack(ctx context.Context) (note string) {
 	if len(e.team.Cluster.Away()) == 0 || slices.ContainsFunc(e.team.Now().Members[1:], isOnline) {
 		return ""
 	}
-	return "no teammate was online. If they have your copy, it keeps voting there. Ask one of them to run: caucus remove " +
+	return "no teammate was online. If they have your lent model, it keeps voting there. Ask one of them to run: caucus remove " +
 		shell.Quote(e.team.Folder.Name())
 }
 

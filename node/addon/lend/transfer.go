@@ -33,7 +33,7 @@ func downloadTopic(name, content string) cluster.Topic {
 	return cluster.Topic{Name: name, Question: cluster.One(api.SentNothing), Answer: count}
 }
 
-var errNotHere = errors.New("this node has no such copy")
+var errNotHere = errors.New("this node has no such lent model")
 
 // find returns a parcel or withdrawal that this node may send, and for whose manifest matches is true. It searches the
 // borrowed copies, then this node's own. If there is none, it returns an empty Parcel.
@@ -113,7 +113,7 @@ func (e *exchange) fetchOnce(owner identity.ID, name string, fetch func() error)
 	defer e.show()
 	err := fetch()
 	if errors.Is(err, errUnusable) {
-		e.team.Log.Warn("cannot take the model that a member lends. It is asked itself", "member", name, "error", err)
+		e.team.Log.Warn("a member's lent model is unusable; querying the member instead", "member", name, "error", err)
 	}
 	return err
 }
@@ -160,7 +160,7 @@ func fetchManifest(owner identity.ID, ask source) (*manifest, error) {
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
 	if m.owner != owner {
-		return nil, fmt.Errorf("%w: somebody else has signed it", errUnusable)
+		return nil, fmt.Errorf("%w: it is not signed by its owner", errUnusable)
 	}
 	return m, nil
 }

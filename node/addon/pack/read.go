@@ -66,7 +66,7 @@ func read(packed []byte) (*file, *team.Facts, error) {
 		text, err = io.ReadAll(io.LimitReader(z, maxSize+1))
 	}
 	if len(text) > maxSize || bytes.Count(text, []byte(",")) > maxValues {
-		return nil, nil, fmt.Errorf("the packed team is too large: its models may have about %d MB together. Lend smaller ones, such as --model boost", maxSize*3/4>>20)
+		return nil, nil, fmt.Errorf("the packed team is too large: its models may total about %d MB. Lend smaller ones, such as --model boost", maxSize*3/4>>20)
 	}
 	var f file
 	if err = cmp.Or(err, json.Unmarshal(text, &f)); f.Version > version {
@@ -118,7 +118,7 @@ func (f file) facts() (team.Facts, error) {
 		}
 	}
 	if form.Columns, form.LeftOut = f.Columns, f.LeftOut; len(f.Columns) == 0 {
-		return facts, errors.New("it has no columns")
+		return facts, errors.New("it has no features")
 	}
 	if form.Least == 0 {
 		form = form.WithZeroCounts()
@@ -156,7 +156,7 @@ func checkMeans(facts team.Facts) error {
 		}
 	}
 	if groups*len(features) > maxMeans {
-		return fmt.Errorf("it has %d groups with %d means each", groups, len(features))
+		return fmt.Errorf("it has too many centroids: %d, with %d values each", groups, len(features))
 	}
 	return nil
 }

@@ -39,13 +39,13 @@ func TestBadFilesAreRefused(t *testing.T) {
 	text := unzip(file)
 	with := func(old, other string) []byte { return zip(bytes.Replace(text, []byte(old), []byte(other), 1)) }
 	for want, bad := range map[string][]byte{
-		"damaged: unexpected EOF":  file[:len(file)/2],
-		"update caucus":            with(`"version":3`, `"version":7`),
-		"weights are out of range": with(`"power":`, `"power":-`),
-		"the model of":             with(`"model":"H4sI`, `"model":"AAAA`),
-		"predicts something else":  with(`"setosa"`, `"rose"`),
-		"it has 103 members":       with(`"members":[`, `"members":[`+strings.Repeat("{},", 100)),
-		"too large":                with(`"columns":[`, `"columns":[`+strings.Repeat("{},", 2<<20)),
+		"damaged: unexpected EOF":     file[:len(file)/2],
+		"update caucus":               with(`"version":3`, `"version":7`),
+		"weights are out of range":    with(`"power":`, `"power":-`),
+		"the model of":                with(`"model":"H4sI`, `"model":"AAAA`),
+		"do not match its model card": with(`"setosa"`, `"rose"`),
+		"it has 103 members":          with(`"members":[`, `"members":[`+strings.Repeat("{},", 100)),
+		"too large":                   with(`"columns":[`, `"columns":[`+strings.Repeat("{},", 2<<20)),
 	} {
 		if _, err := pack.Read(bad); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)

@@ -21,5 +21,5 @@ func Start(s *server.Server, ownCopy []byte, policy privacy.ExportPolicy) {
 		return packed, nil
 	}
 	s.Route("GET /pack", server.Owner, get).Doc(nil, api.Pack{},
-		"The models that members lend, as one model file.")
+		"Pack this node's model and the lent models into one model file.")
 }

@@ -93,7 +93,7 @@ func Write(v *team.View, own []byte, policy privacy.ExportPolicy) (*api.Pack, er
 	}
 	f := file{Format: format, Version: minVersion, Trust: v.Trust, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
-		f.Trust.Reason, f.Trust.Margin = "the weights were learnt from labelled rows", 0
+		f.Trust.Reason, f.Trust.Margin = "the weights were fitted on labelled rows", 0
 	}
 	f.Trust.Of, f.Trust.Best = withNewIDs(v.Trust.Of, ids), ids[v.Trust.Best]
 	f.Trust.Disbelieved = nil
@@ -135,16 +135,16 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy privacy.ExportPolic
 	case m.Doubt.Swapped || m.Doubt.OtherCodes:
 		return nil, errors.New("it " + m.Doubt.Text)
 	case m != v.Self && m.Profile != nil && m.MembersOnly:
-		return nil, errors.New("it is for members only, and a pack answers anybody")
+		return nil, errors.New("it is for members only, and anyone can query a pack")
 	case m.Lent.IsAnswers() || m == v.Self && m.LentAnswers > 0:
-		return nil, errors.New("it lends only its answers to some rows, and a pack needs a model")
+		return nil, errors.New("it lends only predictions, and a pack needs a model")
 	case m.Lent != nil && m.Lent.Mailed:
-		return nil, errors.New("it came as a file, and is not passed on. Name that file with --with where you use the pack")
+		return nil, errors.New("it came as an exported model file, which is not passed on. Pass that file with --with where you use the pack")
 	case m.Lent != nil:
 		profile := cmp.Or(m.Lent.Profile, m.Profile) // a copy from before 0.7.0 has no card of its own
 		return m.Lent, policy.CheckBorrowed(profile.Card.Card)
 	case m != v.Self:
-		return nil, errors.New("it has lent no copy. For that, its owner adds --lend")
+		return nil, errors.New("it has not lent its model. Ask its owner to add --lend")
 	case own == nil:
 		if err := policy.CheckModel(); err != nil {
 			return nil, err

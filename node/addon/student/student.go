@@ -34,13 +34,13 @@ func Start(s *server.Server, c Config) {
 	s.Route("GET /table", server.LocalOwner, c.firstRows).Doc(nil, api.TakenTable{},
 		"The first rows of the table that was handed out to this node.")
 	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(nil, server.File{"text/csv"},
-		"All of that table, for a spreadsheet.")
+		"Download that table as CSV, with spreadsheet formulas escaped.")
 	s.Route("GET /tries", server.Owner, startTries(s.Team, c).serve).Doc(nil, []api.Try{},
-		"The models that this node has trained on that table, the oldest first.")
+		"This node's submissions: the models that it has trained on that table, oldest first, with their scores.")
 }
 
 func noTable() error {
-	return api.NewProblem(http.StatusNotFound, "this node does not learn from a handed-out table. Join a team that has one")
+	return api.NewProblem(http.StatusNotFound, "this node is not trained on a handed-out table. Join a team that has one")
 }
 
 func (c Config) firstRows(request *gin.Context) (any, error) {

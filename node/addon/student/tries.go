@@ -95,7 +95,7 @@ func (s *tries) save() {
 		err = s.team.Folder.WriteOrRetry(triesFile, text)
 	}
 	if err != nil {
-		s.team.Log.Warn("cannot write down your tries", "error", err)
+		s.team.Log.Warn("saving your submissions failed", "error", err)
 	}
 }
 

@@ -44,10 +44,10 @@ func TestATeacherBeginsANewContestAndSavesTheOldMarks(t *testing.T) {
 	teacher.see("#test-outcome", "A new competition has started")
 
 	teacher.click("#to-test")
-	teacher.see("#unranked", "may have learnt the test")
+	teacher.see("#unranked", "may have been trained on the test")
 	teacher.see("#marks-list", "Test 2 · more.csv · running")
 	teacher.look("marks")
-	if marks := teacher.download("#marks-1-csv", "marks-1.csv"); !strings.Contains(marks, "the teacher's model may have learnt") {
+	if marks := teacher.download("#marks-1-csv", "marks-1.csv"); !strings.Contains(marks, "the teacher's model may have been trained on") {
 		t.Errorf("the marks are %q", marks)
 	}
 }

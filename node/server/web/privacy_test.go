@@ -53,7 +53,7 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p.click("#whole-sheet > summary")
 	p.see("#sheet", "You have 1.")
 	p.see("#sheet", "<b>Baker")
-	p.see("#sheet", "borows of questions")
+	p.see("#sheet", "boinput rows")
 	p.holds(`!document.getElementById("sheet").textContent.includes("Quill")`)
 	p.click("#undo-labels")
 	p.see("#sheet", "You have 0.")

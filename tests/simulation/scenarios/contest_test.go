@@ -208,7 +208,7 @@ func (s *scenario) checkMarks(p *person, isCalm bool) {
 // marked returns the ids of those on a board who have been measured. A copy may be from a file, and go with that.
 func marked(board *api.Board, withCopies bool) (ids []string) {
 	for i := 0; board != nil && i < len(board.Entries); i++ {
-		if e := board.Entries[i]; e.Tries > 0 && (withCopies || e.Rank > 0 && !strings.Contains(e.Note, "its copy")) {
+		if e := board.Entries[i]; e.Tries > 0 && (withCopies || e.Rank > 0 && !strings.Contains(e.Note, "its lent model")) {
 			ids = append(ids, e.Node)
 		}
 	}

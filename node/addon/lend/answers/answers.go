@@ -94,7 +94,7 @@ func Read(file []byte, card ml.Card) (*Model, error) {
 	m := &Model{card: card, size: recordSize(card)}
 	body := file[min(headerSize(card), len(file)):]
 	if Count(file) <= 0 || len(body)%m.size != 0 || len(body)/m.size <= int(file[groupsAt]) {
-		return nil, errors.New("its answers don't fit to its card")
+		return nil, errors.New("its predictions do not match its model card")
 	}
 	end := int(file[groupsAt]) * m.size
 	m.salt, m.means, m.records = hash(file[len(magic):]), body[:end], body[end:]
@@ -154,12 +154,12 @@ func (m *Model) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, erro
 
 func (m *Model) decode(record []byte) ml.Prediction {
 	if record == nil {
-		return ml.Prediction{Abstain: "it has lent no answer for this row"}
+		return ml.Prediction{Abstain: "it has lent no prediction for this row"}
 	}
 	label, values := binary.LittleEndian.Uint16(record), record[labelSize:]
 	switch {
 	case label == abstains:
-		return ml.Prediction{Abstain: "its model could not answer this row"}
+		return ml.Prediction{Abstain: "its model abstained on this row"}
 	case m.card.Number != nil:
 		return ml.Prediction{Number: math.Float64frombits(binary.LittleEndian.Uint64(values))}
 	}

@@ -112,7 +112,7 @@ func TestHalfAMillionRowsWithTenLabels(t *testing.T) {
 			t.Fatalf("row %d has %+v", i, got[0])
 		}
 	}
-	if err := answers.Check(card, 670_901); err == nil || !strings.Contains(err.Error(), "670,900 rows at most") {
+	if err := answers.Check(card, 670_901); err == nil || !strings.Contains(err.Error(), "at most 670,900 rows") {
 		t.Errorf("one row too many: %v", err)
 	}
 }

@@ -27,7 +27,7 @@ type idRecords struct {
 // UseIDs makes the file match rows by the given column, too. Call it before Add. rows is the number of rows to come.
 func (w *Writer) UseIDs(column string, rows int) error {
 	if limit := MaxRows(w.card) / 2; rows > limit {
-		return fmt.Errorf("there are too many rows: with an id column, this model can lend its answers to %s at most. Lend a part of the rows", ml.CountRows(limit))
+		return fmt.Errorf("too many rows: with an id column, this model can lend predictions for at most %s. Lend fewer rows", ml.CountRows(limit))
 	}
 	w.ids = &idRecords{column: column, stride: 1 + rows*len(w.card.Columns)/associationCells}
 	return nil

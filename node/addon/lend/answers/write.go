@@ -34,13 +34,13 @@ type Writer struct {
 func Check(card ml.Card, rows int) error {
 	switch {
 	case card.IsPictures():
-		return errors.New("answers can be lent for the rows of a table, but not for pictures")
+		return errors.New("predictions can be lent for the rows of a table, but not for images")
 	case !card.Predicts() || len(card.Columns) == 0:
 		return errors.New("the model's features and classes are not known yet. Pass its training table with --data")
 	case rows == 0:
-		return errors.New("there are no rows to answer")
+		return errors.New("there are no rows to predict")
 	case rows > MaxRows(card):
-		const text = "there are too many rows: this model can lend its answers to %s at most, which is %d MB. Lend a part of the rows, or the model itself"
+		const text = "too many rows: this model can lend predictions for at most %s (%d MB). Lend fewer rows, or the model itself"
 		return fmt.Errorf(text, ml.CountRows(MaxRows(card)), MaxSize>>20)
 	}
 	return nil
@@ -113,7 +113,7 @@ func (w *Writer) Warning() string {
 	if w.abstained == 0 {
 		return ""
 	}
-	return fmt.Sprintf("your model has no answer for %d of %s: %s", w.abstained, ml.CountRows(w.Len()), w.reason)
+	return fmt.Sprintf("your model abstains on %d of %s: %s", w.abstained, ml.CountRows(w.Len()), w.reason)
 }
 
 // File returns the finished answers file. The same rows and answers always give the same bytes, so teammates need not
@@ -150,7 +150,7 @@ func (w *Writer) onePerKey(sorted [][]byte) ([][]byte, error) {
 	distinct := len(sorted)
 	sorted = slices.CompactFunc(sorted, func(a, b []byte) bool { return bytes.Equal(a[:keySize], b[:keySize]) })
 	if len(sorted) < distinct && len(w.keyed) < len(w.card.Columns) {
-		return nil, errors.New("the answers depend on a dropped column, so teammates could not tell some rows apart. Train the model without it, or don't drop it")
+		return nil, errors.New("the predictions depend on a dropped column, so teammates could not tell some rows apart. Retrain without it, or keep the column")
 	}
 	return sorted, nil
 }
