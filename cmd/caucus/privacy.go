@@ -37,7 +37,7 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
 				return usageError("--save %s: the privacy report is HTML. Use a file name such as privacy.html", save)
 			}
-			get, given := a.sheet, configs.Given(cmd.Flags())
+			get, given := a.privacyReport, configs.Given(cmd.Flags())
 			delete(given, "json")
 			delete(given, "save")
 			if given["data"]+given["model-file"]+given["config"] != "" {
@@ -45,16 +45,16 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 			} else if len(given) > 0 {
 				return usageError(`these flags need a table, such as lab.csv. To change your node, pass them to "caucus serve"`)
 			}
-			sheet, err := get(cmd.Context())
+			report, err := get(cmd.Context())
 			switch {
 			case err != nil:
 				return err
 			case save != "":
-				return saveSheet(sheet, outputFile(save, output.PrivacyReport, configs.Files(cmd.Flags())...))
+				return savePrivacyReport(report, outputFile(save, output.PrivacyReport, configs.Files(cmd.Flags())...))
 			case a.json:
-				return printJSON(sheet)
+				return printJSON(report)
 			}
-			showSheet(sheet)
+			showPrivacyReport(report)
 			return nil
 		},
 	}
@@ -64,7 +64,7 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 	return cmd
 }
 
-func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
+func (a *asker) privacyReport(ctx context.Context) (api.Sheet, error) {
 	c, err := a.client()
 	if err != nil {
 		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, pass your table: caucus privacy lab.csv", err)
@@ -72,9 +72,9 @@ func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
 	return c.Privacy(ctx)
 }
 
-func saveSheet(sheet api.Sheet, out output.File) error {
+func savePrivacyReport(report api.Sheet, out output.File) error {
 	var page bytes.Buffer
-	if err := privacy.Page.Execute(&page, sheet); err != nil {
+	if err := privacy.Page.Execute(&page, report); err != nil {
 		return err
 	}
 	if err := out.SaveBytes([]byte(plain.Text(page.String()))); err != nil {
@@ -84,10 +84,10 @@ func saveSheet(sheet api.Sheet, out output.File) error {
 	return nil
 }
 
-func showSheet(sheet api.Sheet) {
+func showPrivacyReport(report api.Sheet) {
 	const shown = 4 // how many rows of a long table are printed, including the header
-	fmt.Println(clean(sheet.Title))
-	for _, section := range sheet.Sections {
+	fmt.Println(clean(report.Title))
+	for _, section := range report.Sections {
 		fmt.Printf("\n%s\n", paint(os.Stdout, cyan, clean(section.Title)))
 		for _, line := range section.Lines {
 			fmt.Println("-", clean(line.Text))

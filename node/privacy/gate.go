@@ -1,7 +1,7 @@
 // Package privacy decides which data may leave a node, counts what is sent, and reports both to the user (the privacy sheet).
 //
-//	the redacted card ──────────────────────────────────> sheet.go
-//	messages to members ──> gate.go ──────> counter.go ──> sheet.go
+//	the redacted card ──────────────────────────────────> report.go
+//	messages to members ──> gate.go ──────> counter.go ──> report.go
 //	replies to clients without password ──> counter.go
 package privacy
 
@@ -33,7 +33,7 @@ type rule struct {
 	blockedReply string // the reply to send if the content is blocked; empty means an error
 }
 
-// rules lists every kind of content that may be sent. A new kind needs a name in api, a rule, and a sentence in sheet.txt.
+// rules lists every kind of content that may be sent. A new kind needs a name in api, a rule, and a sentence in report.txt.
 var rules = map[string]rule{
 	api.SentCards:     {blockedReply: noCard},
 	api.SentCopies:    {},

@@ -70,9 +70,9 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	// Reuse the table downloaded earlier if the team is the same. A new token need not mean a new team, since removing a
 	// member changes it. So also reuse the table if the team predicts the same column, and offers no table now.
 	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
-		c.Taken, old.KeeperName = old, keeperName(old.Offer, offer, config.Folder)
+		c.Taken, old.KeeperName = old, organiserName(old.Offer, offer, config.Folder)
 	}
-	// A student's node keeps its table as long as the member who handed it out (the keeper) is in the team. It switches to
+	// A student's node keeps its table as long as the member who handed it out (the organiser) is in the team. It switches to
 	// another member's table only if the user has joined with that member's own link.
 	isChosen := len(config.Join) > 0 && !offer.IsRelayed
 	keepsTable := c.Taken != nil && offer.Keeper != c.Taken.Keeper && !isChosen && teammateName(c.Taken.Keeper, config.Folder) != ""
@@ -97,8 +97,8 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	return c, learnFrom(c.Taken, dir, model)
 }
 
-// keeperName returns the newest known name of old.Keeper, the member who handed out the table that this node has.
-func keeperName(old, now hiddentest.Offer, folder *state.Folder) string {
+// organiserName returns the newest known name of old.Keeper, the member who handed out the table that this node has.
+func organiserName(old, now hiddentest.Offer, folder *state.Folder) string {
 	if now.Keeper == old.Keeper {
 		return now.KeeperName
 	}

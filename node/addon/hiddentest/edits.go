@@ -167,7 +167,7 @@ func (t *HandOut) hashed() *record {
 	if err != nil {
 		return nil
 	}
-	s := newSheet(r.Names(), r.Names())
+	s := newTextTable(r.Names(), r.Names())
 	for cells, err := r.Next(); err != io.EOF; cells, err = r.Next() {
 		if err != nil {
 			return nil

@@ -17,13 +17,13 @@ import (
 
 // countEncoded returns how many rows of known are in training and pass isSecret. One table must be a subset of the other.
 // source returns the file that known was made from, or nil.
-func countEncoded(known *record, source func() *sheet, training TrainingRows, isSecret func(row) bool) int {
+func countEncoded(known *record, source func() *textTable, training TrainingRows, isSecret func(row) bool) int {
 	if slices.Equal(known.Names, training.cells.Names) { // a file with the same header, target included, is not encoded
 		return 0
 	}
 	known = known.pick(known.indexes(func(r row) bool { return !r.IsAbsent }))
 	old := withOneHot(asFloat32(known, source()), training.cells.Names)
-	now := asFloat32(training.cells, training.sheet)
+	now := asFloat32(training.cells, training.text)
 	found := map[int]bool{}
 	add := func(i int) {
 		if isSecret(known.Rows[i]) {
@@ -44,7 +44,7 @@ func countEncoded(known *record, source func() *sheet, training TrainingRows, is
 
 // asFloat32 replaces r's cell hashes with float32Hash. A hash cannot be rounded, so that needs the cells of source. If source
 // is nil, categories and numbers of up to six digits have the right hash anyway.
-func asFloat32(r *record, source *sheet) rowmatch.Version {
+func asFloat32(r *record, source *textTable) rowmatch.Version {
 	v := r.hashed()
 	if source == nil {
 		return v
@@ -104,12 +104,12 @@ func withOneHot(v rowmatch.Version, names []string) rowmatch.Version {
 	return out
 }
 
-// rereadSheet returns the table in a regular file, or nil if it cannot be read any more.
-func rereadSheet(path, sheetName string) *sheet {
+// rereadTextTable returns the table in a regular file, or nil if it cannot be read any more.
+func rereadTextTable(path, sheetName string) *textTable {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
-	s, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
+	s, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return nil
 	}

@@ -16,7 +16,7 @@ import (
 
 // asArray returns rows as a float32 array has them: without column names, with codes for categories, and 0 for missing values.
 // It leaves out the last column, which is the target.
-func asArray(s *sheet) TrainingRows {
+func asArray(s *textTable) TrainingRows {
 	var names []string
 	for j := range len(s.names) - 1 {
 		names = append(names, "feature"+strconv.Itoa(j))
@@ -43,7 +43,7 @@ func TestEncodedRates(t *testing.T) {
 	}
 	random, found, runs := rand.New(rand.NewPCG(1, 2)), map[string]int{}, 0
 	for _, path := range paths {
-		all := rereadSheet(path, "")
+		all := rereadTextTable(path, "")
 		for _, n := range []int{100, 300, 1000} {
 			n, order := min(n, len(all.rows)/2), random.Perm(len(all.rows))
 			own, fresh := all.pick(order[:n]), all.pick(order[n:min(4*n, len(order))])
@@ -52,7 +52,7 @@ func TestEncodedRates(t *testing.T) {
 				known.Rows[i].Side = hidden
 			}
 			handsOut := State{Tables: []*record{known}, File: path}
-			tests := State{Tests: []keptTest{{Cells: known, Source: filepath.Base(path), Rows: n}}}
+			tests := State{Tests: []savedTest{{Cells: known, Source: filepath.Base(path), Rows: n}}}
 			for name, rows := range map[string]int{
 				"leak: 80% of the table":       handsOut.CountHidden(asArray(own.pick(random.Perm(n)[:8*n/10]))),
 				"leak: superset of the test":   tests.CountInTest(asArray(all.pick(order[:2*n])), path),

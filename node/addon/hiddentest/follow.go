@@ -31,8 +31,8 @@ const (
 // may not see it.
 func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 	switch owner := c.boardOwner(c.team.Now()); {
-	case owner == c.team.Now().Self.ID, owner == "" && to == Owner && c.keeper != nil:
-		return c.markOwn(c.keeper.board(to), to)
+	case owner == c.team.Now().Self.ID, owner == "" && to == Owner && c.scorekeeper != nil:
+		return c.markOwn(c.scorekeeper.board(to), to)
 	case owner != "":
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()
@@ -45,10 +45,10 @@ func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 // boardOwner returns whose leaderboard this node shows, or "" if that member is offline or there is none. A node with a hidden
 // test shows its own leaderboard, unless it is a student: its model was trained on a table that a teammate hands out.
 func (c *Contest) boardOwner(v *team.View) identity.ID {
-	m := c.keeperOf(v)
+	m := c.organiserOf(v)
 	isStudent := c.Taken != nil || m != nil && m.HandsOut != "" && m.Match >= team.SameOrder
 	switch {
-	case c.keeper != nil && (c.Offered != nil || !isStudent):
+	case c.scorekeeper != nil && (c.Offered != nil || !isStudent):
 		return v.Self.ID
 	case m != nil:
 		return m.ID

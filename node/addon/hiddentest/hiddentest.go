@@ -1,14 +1,14 @@
-// Package hiddentest runs a Kaggle-style contest: one member, the keeper, hands out a training table to the others, and ranks
+// Package hiddentest runs a Kaggle-style contest: one member, the organiser, hands out a training table to the others, and ranks
 // their models on a hidden test set. The leaderboard is called the board.
 //
-//	Load ──> State ──────┐                        ┌─> a Question for the keeper, if private data would be sent
+//	Load ──> State ──────┐                        ┌─> a Question for the organiser, if private data would be sent
 //	                     ├──Change──> Outcome ────┼─> State ──WithTest──> State ──Commit──> the disk; then the Gate opens
 //	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
 //	                                              └─> Test ──its rows──> each member ──votes──> the board, and package evaluate
 //	a file or folder ──OpenTest───────────────────────^
 //
 // The saved State has a hash of each cell, and the role (side) of each row: handed out for training, hidden for the test, or
-// withheld from both. When the keeper edits the file, the pure function Change finds the known rows in it (package rowmatch)
+// withheld from both. When the organiser edits the file, the pure function Change finds the known rows in it (package rowmatch)
 // and keeps their roles. Test rows are drawn only when a contest begins (draw.go).
 //
 // A member needs the table to train its model, before its node can start. So the table is served over plain HTTP,
@@ -52,22 +52,22 @@ type Config struct {
 	Edits   string   // see News.Edits
 }
 
-// A Contest runs this node's part in a Kaggle-style contest, as the hidden test's owner (the keeper) or as a participant.
+// A Contest runs this node's part in a Kaggle-style contest, as the hidden test's owner (the organiser) or as a participant.
 type Contest struct {
 	Config
-	team   *team.Team
-	dir    string
-	sent   *privacy.Counter
-	keeper *keeper
+	team        *team.Team
+	dir         string
+	sent        *privacy.Counter
+	scorekeeper *scorekeeper
 
 	sealing sync.Mutex
 	sealed  []byte         // cache of Offered in encrypted form
 	token   identity.Token // the team's secret when c.sealed was encrypted; a new one invalidates that cache
 
-	mu          sync.Mutex
-	next        Offer       // describes the table that this node will train on at its next start
-	nextEdits   string      // how that table differs from Taken; see HandOut.EditsSince
-	firstKeeper identity.ID // the first member seen to own a hidden test; preferred if several do
+	mu             sync.Mutex
+	next           Offer       // describes the table that this node will train on at its next start
+	nextEdits      string      // how that table differs from Taken; see HandOut.EditsSince
+	firstOrganiser identity.ID // the first member seen to own a hidden test; preferred if several do
 }
 
 // Start registers the handlers for the contest's training table and leaderboard. Call it before the cluster starts. With
@@ -92,14 +92,14 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 		return nil, err
 	}
 	if c.Test != nil {
-		c.keeper = newKeeper(t, c.Test, c.dir, s.Here)
-		t.Cluster.Handle(topicMark, c.keeper.handleMark)
+		c.scorekeeper = newScorekeeper(t, c.Test, c.dir, s.Here)
+		t.Cluster.Handle(topicScore, c.scorekeeper.handleScore)
 	}
 	routes{s, c}.add()
 	t.Cluster.Handle(topicBoard, c.handleBoard)
 	t.Cluster.Handle(topicNextBoard, c.handleNextBoard)
 	t.Cluster.HandleFetch(topicTable, func(_ []byte, w io.Writer) error { return c.send(w) })
-	t.Watch(func(_ context.Context, v *team.View) { c.keeperOf(v) })
+	t.Watch(func(_ context.Context, v *team.View) { c.organiserOf(v) })
 	if c.Takes {
 		t.FetchMissing(5*time.Second, c.hasNewTable, c.fetch)
 	}
@@ -109,23 +109,23 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 // StartMeasuring starts scoring the members on this node's hidden test, if any. Call it after heldout.Start and a
 // Team.Refresh, so that this node's model recognises its training rows.
 func (c *Contest) StartMeasuring() {
-	if c.keeper == nil {
+	if c.scorekeeper == nil {
 		return
 	}
 	c.team.Go(func(ctx context.Context) {
 		if c.Gate.Wait(ctx.Done()) {
-			c.keeper.open()
-			c.team.Watch(c.keeper.measureDue)
+			c.scorekeeper.open()
+			c.team.Watch(c.scorekeeper.measureDue)
 		}
 	})
 }
 
-// keeperOf returns the member that runs the team's contest, or nil. If several own a hidden test, it prefers the one that
+// organiserOf returns the member that runs the team's contest, or nil. If several own a hidden test, it prefers the one that
 // supplied this node's training table, then one that hands out a table, then the first one seen.
 //
-// While the supplier is still in the team, it is hard to replace. If it is offline, keeperOf returns nil. If it is online
+// While the supplier is still in the team, it is hard to replace. If it is offline, organiserOf returns nil. If it is online
 // but keeps no test for now, only a member that hands out no table can run the contest.
-func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
+func (c *Contest) organiserOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last := c.next.Keeper
@@ -134,7 +134,7 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 		case m.Profile == nil || !m.KeepsTest || !m.Online:
 		case m.ID == last:
 			return m
-		case found == nil || found.HandsOut == "" && (m.HandsOut != "" || m.ID == c.firstKeeper):
+		case found == nil || found.HandsOut == "" && (m.HandsOut != "" || m.ID == c.firstOrganiser):
 			found = m
 		}
 	}
@@ -144,8 +144,8 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	if found != nil && found.HandsOut != "" && c.team.Cluster.Knows(last) {
 		return nil
 	}
-	if found != nil && !c.team.Cluster.Knows(c.firstKeeper) {
-		c.firstKeeper = found.ID
+	if found != nil && !c.team.Cluster.Knows(c.firstOrganiser) {
+		c.firstOrganiser = found.ID
 	}
 	return found
 }
@@ -194,7 +194,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	v := c.team.Now()
-	m, offer := c.keeperOf(v), Offer{}
+	m, offer := c.organiserOf(v), Offer{}
 	if m == nil {
 		m = v.Self
 	}
@@ -226,10 +226,10 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *Contest) hasNewTable(m *team.Member) bool {
-	keeper := c.keeperOf(c.team.Now())
+	organiser := c.organiserOf(c.team.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return keeper != nil && keeper.ID == m.ID && !keeper.CardPending && keeper.HandsOut != "" && keeper.HandsOut != c.next.Digest
+	return organiser != nil && organiser.ID == m.ID && !organiser.CardPending && organiser.HandsOut != "" && organiser.HandsOut != c.next.Digest
 }
 
 // fetch downloads the table that m hands out, and saves it for this node's next start.
@@ -259,7 +259,7 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 
 // FetchTable downloads the team's training table for this node's next start, unless it has that table already.
 func (c *Contest) FetchTable(ctx context.Context) error {
-	m := c.keeperOf(c.team.Now())
+	m := c.organiserOf(c.team.Now())
 	if m == nil || !c.hasNewTable(m) {
 		return nil
 	}
@@ -271,8 +271,8 @@ func (c *Contest) FetchTable(ctx context.Context) error {
 	return nil
 }
 
-// keeperName returns the present name of the member who made an offer.
-func (c *Contest) keeperName(o Offer) string {
+// organiserName returns the present name of the member who made an offer.
+func (c *Contest) organiserName(o Offer) string {
 	return cmp.Or(c.team.Cluster.Name(o.Keeper), o.KeeperName)
 }
 
@@ -285,16 +285,16 @@ func (c *Contest) NewTableNotice() string {
 	case !c.Takes || c.next.Digest == "" || c.Taken != nil && c.Taken.Digest == c.next.Digest:
 		return ""
 	case c.Taken == nil:
-		return fmt.Sprintf("%s hands out a table. %s", c.keeperName(c.next), next)
+		return fmt.Sprintf("%s hands out a table. %s", c.organiserName(c.next), next)
 	case c.nextEdits != "":
-		return fmt.Sprintf("%s has changed the table: %s. %s", c.keeperName(c.next), c.nextEdits, next)
+		return fmt.Sprintf("%s has changed the table: %s. %s", c.organiserName(c.next), c.nextEdits, next)
 	}
-	return fmt.Sprintf("%s hands out another table now. %s", c.keeperName(c.next), next)
+	return fmt.Sprintf("%s hands out another table now. %s", c.organiserName(c.next), next)
 }
 
 // IsHandedOut reports whether the team has a contest that supplies a training table, so that a new member need not bring
 // one.
 func (c *Contest) IsHandedOut() bool {
-	m := c.keeperOf(c.team.Now())
+	m := c.organiserOf(c.team.Now())
 	return m != nil && m.HandsOut != ""
 }

@@ -50,8 +50,8 @@ type reply struct {
 	votes
 }
 
-// A keeper scores each member on the test when it joins or changes its model. Members are asked concurrently.
-type keeper struct {
+// A scorekeeper scores each member on the test when it joins or changes its model. Members are asked concurrently.
+type scorekeeper struct {
 	team      *team.Team
 	test      *Test
 	file      string // path of the results file, relative to the state folder
@@ -67,8 +67,8 @@ type keeper struct {
 	busy       map[identity.ID]bool
 }
 
-func newKeeper(t *team.Team, test *Test, dir string, localOnly bool) *keeper {
-	k := &keeper{team: t, test: test, file: filepath.Join(Dir, test.board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
+func newScorekeeper(t *team.Team, test *Test, dir string, localOnly bool) *scorekeeper {
+	k := &scorekeeper{team: t, test: test, file: filepath.Join(Dir, test.board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
 	k.saved, k.references = make(chan struct{}, 1), readReferences(t.Folder, test.board)
 	_ = os.MkdirAll(dir, 0o700) // ignore the error: saving the results will report it
 	var err error
@@ -84,8 +84,8 @@ func newKeeper(t *team.Team, test *Test, dir string, localOnly bool) *keeper {
 	return k
 }
 
-// open turns on saving to disk, and writes the results loaded by newKeeper. Until then, k.save does nothing.
-func (k *keeper) open() {
+// open turns on saving to disk, and writes the results loaded by newScorekeeper. Until then, k.save does nothing.
+func (k *scorekeeper) open() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.isOpen = true
@@ -95,7 +95,7 @@ func (k *keeper) open() {
 }
 
 // measureDue starts a measurement for each member of v that needs one.
-func (k *keeper) measureDue(_ context.Context, v *team.View) {
+func (k *scorekeeper) measureDue(_ context.Context, v *team.View) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	// Forget only members that have left the team. A member that restarts shows its old version for a moment, and without its
@@ -120,7 +120,7 @@ func (k *keeper) measureDue(_ context.Context, v *team.View) {
 // answerer chooses who takes the hidden test for m: m's node or, if m came as a file or localOnly is set, the local copy of
 // its model. If nobody can, whyNot says why. The copy is not tried when m's node fails. Unlike labelled rows, the test holds
 // no data of teammates, so their --members-only setting does not limit who is asked.
-func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
+func (k *scorekeeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":
 		return m, otherTask(v.Self, m)
@@ -155,7 +155,7 @@ func otherTask(self, m *team.Member) string {
 func modelOf(m *team.Member) modelID { return modelID{m.Version, m.Copy, m.OtherTask} }
 
 // isDue reports whether m can be asked now and its current model has not been measured yet.
-func (k *keeper) isDue(v *team.View, m *team.Member) bool {
+func (k *scorekeeper) isDue(v *team.View, m *team.Member) bool {
 	if m.CardPending || !m.CanVote() || !m.Online && !k.localOnly && !m.IsMailed() {
 		return false
 	}
@@ -165,7 +165,7 @@ func (k *keeper) isDue(v *team.View, m *team.Member) bool {
 }
 
 // measure scores m on the test and records the result. After a failure, m is due again in retryDelay.
-func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
+func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	by, whyNot := k.answerer(v, m)
 	now, r := reply{modelID: modelOf(by)}, result{Reason: whyNot}
 	var predicted predictionSet
@@ -197,7 +197,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 }
 
 // forgetFailure makes a member due again, unless it has answered meanwhile.
-func (k *keeper) forgetFailure(id identity.ID) {
+func (k *scorekeeper) forgetFailure(id identity.ID) {
 	k.mu.Lock()
 	if k.replies[id].Predictions == nil {
 		delete(k.replies, id)
@@ -207,7 +207,7 @@ func (k *keeper) forgetFailure(id identity.ID) {
 }
 
 // ask sends the test's rows to m and scores its predictions.
-func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, predicted predictionSet, r result, err error) {
+func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, predicted predictionSet, r result, err error) {
 	given := k.test.asked.For(m.Card.Card, m.Names)
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
 	if predictions, err = collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits); err != nil {
@@ -232,7 +232,7 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 }
 
 // keyOf hashes the test's questions, in order, and m's card. Saved votes with the same key can be used without reordering.
-func (k *keeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
+func (k *scorekeeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
 
 func hashCard(start uint64, m *team.Member) uint64 {
 	card, _ := json.Marshal(m.Card.Card) // cannot fail: cards are sent as JSON
@@ -241,14 +241,14 @@ func hashCard(start uint64, m *team.Member) uint64 {
 
 func votesFile(id identity.ID) string { return filepath.Join(Dir, "votes-"+string(id)+".gob") }
 
-func (k *keeper) saveVotes(file string, votes any) {
+func (k *scorekeeper) saveVotes(file string, votes any) {
 	if err := collect.Save(k.team.Folder, file, votes); err != nil {
 		k.team.Log.Warn("saving predictions on the hidden test failed", "error", err)
 	}
 }
 
 // votesOf returns the votes of m's current model, from memory or from disk. They are empty if it has not answered.
-func (k *keeper) votesOf(v *team.View, m *team.Member) (saved votes) {
+func (k *scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 	k.mu.Lock()
 	r, wasAsked := k.replies[m.ID]
 	isStale := m.CardPending || !m.CanVote() || k.isDue(v, m)
@@ -277,7 +277,7 @@ func (k *keeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 // row and voter. units gives related rows (such as one person's) the same number, or is nil if all are independent. All
 // results are empty if this node owns no test.
 func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot, units []int32) {
-	k := c.keeper
+	k := c.scorekeeper
 	if k == nil {
 		return asked, nil, nil, nil
 	}
@@ -300,10 +300,10 @@ func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string,
 
 // IsReady reports whether every member of v has been asked about this node's test. It is true if there is no test.
 func (c *Contest) IsReady(v *team.View) bool {
-	if c.keeper == nil {
+	if c.scorekeeper == nil {
 		return true
 	}
-	c.keeper.mu.Lock()
-	defer c.keeper.mu.Unlock()
-	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.CardPending || c.keeper.isDue(v, m) })
+	c.scorekeeper.mu.Lock()
+	defer c.scorekeeper.mu.Unlock()
+	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.CardPending || c.scorekeeper.isDue(v, m) })
 }

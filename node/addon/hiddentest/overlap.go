@@ -44,7 +44,7 @@ func haveEqualRows(rows, test *record) bool {
 }
 
 // findEqual reports for each row of the table whether the test has an equal one. rest has the test rows without a match.
-func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
+func (s *Source) findEqual(rows, test *record) (found []bool, rest *textTable) {
 	rowKeys, testKeys, width := newMatching(rows, test).CommonKeys()
 	if width < 2 { // the target column alone cannot identify a row
 		return make([]bool, len(rowKeys)), s.test
@@ -63,10 +63,10 @@ func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
 }
 
 // similarRows finds the test's rows in the table by their encoded features, so formatting and rounding don't matter.
-func similarRows(whole *dataset.Dataset, file *sheet) [][]int {
+func similarRows(whole *dataset.Dataset, file *textTable) [][]int {
 	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
 	test := &Test{file: file, ids: file.keys()}
-	if test.makeQuestions(card) != nil { // the file has no rows to look up, or is invalid, which OpenTest reports
+	if test.makeInputs(card) != nil { // the file has no rows to look up, or is invalid, which OpenTest reports
 		return nil
 	}
 	return heldout.RowsOf(whole, test.asked.For(card, question.NamesOf(card.Columns)), test.answers)
@@ -74,8 +74,8 @@ func similarRows(whole *dataset.Dataset, file *sheet) [][]int {
 
 // restoreByID undoes edits to test rows, so that they can be found in the full table: each test row gets the cells of the
 // table's row with the same id.
-func restoreByID(test, all *sheet, answer string) {
-	cells := func(s *sheet) rowmatch.Cells { return rowmatch.Cells{Names: s.names, Len: len(s.rows), At: s.cell} }
+func restoreByID(test, all *textTable, answer string) {
+	cells := func(s *textTable) rowmatch.Cells { return rowmatch.Cells{Names: s.names, Len: len(s.rows), At: s.cell} }
 	for id := range test.names {
 		rowOf := rowmatch.JoinByID(cells(test), cells(all), id, answer)
 		if len(rowOf) < MinRows {

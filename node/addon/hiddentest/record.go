@@ -41,7 +41,7 @@ type record struct {
 }
 
 // recordOf returns the record of a file that was never seen before.
-func recordOf(s *sheet, counters []string) *record {
+func recordOf(s *textTable, counters []string) *record {
 	r := &record{Names: s.names, Counters: counters, Cells: s.hashes(), Rows: make([]row, len(s.rows))}
 	for i, id := range r.hashed().Keys() {
 		r.Rows[i].ID = id

@@ -27,12 +27,12 @@ type references struct {
 	Answer   string // the answer of the constant baseline; empty if there is none
 	Always   float64
 
-	key        jointKey // identifies the results from which these scores were computed
-	isWithheld bool     // the joint score is not shown, because its updates are used up: see countUpdates
+	key        ensembleKey // identifies the results from which these scores were computed
+	isWithheld bool        // the joint score is not shown, because its updates are used up: see countUpdates
 }
 
-// A jointKey tells updateReferences whether the joint score needs recomputing, and whether that is allowed. Neither hash is 0.
-type jointKey struct {
+// A ensembleKey tells updateReferences whether the joint score needs recomputing, and whether that is allowed. Neither hash is 0.
+type ensembleKey struct {
 	models uint64 // hash of the predictions that count for the joint score
 	paid   uint64 // hash that changes whenever one more joint score may be revealed: see countUpdates
 }
@@ -90,7 +90,7 @@ func countUpdates(old, now result) int {
 
 // contributors returns the results that count for the joint score: the ranked members of the current team, unless they are
 // suspected of leakage. The caller holds k.mu.
-func (k *keeper) contributors() (counted results, key jointKey) {
+func (k *scorekeeper) contributors() (counted results, key ensembleKey) {
 	counted = maps.Clone(k.results)
 	maps.DeleteFunc(counted, func(_ identity.ID, r result) bool {
 		isRanked := r.Reason == "" && k.test.lacks(r.Columns) == ""
@@ -104,15 +104,15 @@ func (k *keeper) contributors() (counted results, key jointKey) {
 	for id, r := range counted {
 		key.models += table.Hash(r.Answers, fmt.Sprint(id, r.Order == 0)) // a result of 0.6.0 has no Order, and no stored votes
 	}
-	return counted, jointKey{key.models | 1, key.paid | 1}
+	return counted, ensembleKey{key.models | 1, key.paid | 1}
 }
 
 // updateReferences recomputes the references whenever the results have changed, until ctx ends. It runs in the background,
 // so the members' own scores don't wait for it, and all changes during one run are handled by the next. A joint score that
 // was computed before is reused without using up an update (see countUpdates), since it reveals nothing new.
-func (k *keeper) updateReferences(ctx context.Context) {
-	measured := map[uint64]references{} // by jointKey.models
-	var spent uint64                    // jointKey.paid of the last measurement
+func (k *scorekeeper) updateReferences(ctx context.Context) {
+	measured := map[uint64]references{} // by ensembleKey.models
+	var spent uint64                    // ensembleKey.paid of the last measurement
 	for {
 		select {
 		case <-ctx.Done():
@@ -147,7 +147,7 @@ func (k *keeper) updateReferences(ctx context.Context) {
 	}
 }
 
-func (k *keeper) measureReferences(v *team.View, counted results) (r references) {
+func (k *scorekeeper) measureReferences(v *team.View, counted results) (r references) {
 	predictionSets := map[identity.ID]predictionSet{}
 	for _, id := range slices.Sorted(maps.Keys(counted))[:min(len(counted), session.MaxSessions)] { // bounds the memory
 		var p predictionSet
@@ -160,14 +160,14 @@ func (k *keeper) measureReferences(v *team.View, counted results) (r references)
 	if k.test.IsHidden { // members have the training rows anyway, so use the unredacted card, with the exact median
 		card = v.Self.Model.Card()
 	}
-	answer := k.test.fixedAnswer(card, predictionSets[v.Self.ID])
-	if figure := k.test.gradeFixed(v, answer); isFinite(figure) {
+	answer := k.test.baselinePrediction(card, predictionSets[v.Self.ID])
+	if figure := k.test.gradeBaseline(v, answer); isFinite(figure) {
 		r.Answer, r.Always = answer, figure
 	}
 	if len(predictionSets) < 2 {
 		return r
 	}
-	if figure, members := k.test.together(v.Self, predictionSets); len(members) > 1 && isFinite(figure) {
+	if figure, members := k.test.ensembleScore(v.Self, predictionSets); len(members) > 1 && isFinite(figure) {
 		r.Together, r.Members = figure, members
 	}
 	return r
@@ -175,11 +175,11 @@ func (k *keeper) measureReferences(v *team.View, counted results) (r references)
 
 // IsBoardReady is like IsReady, but also requires the joint score to be up to date.
 func (c *Contest) IsBoardReady(v *team.View) bool {
-	if isReady := c.IsReady(v); !isReady || c.keeper == nil {
+	if isReady := c.IsReady(v); !isReady || c.scorekeeper == nil {
 		return isReady
 	}
-	c.keeper.mu.Lock()
-	defer c.keeper.mu.Unlock()
-	_, key := c.keeper.contributors()
-	return key == c.keeper.references.key
+	c.scorekeeper.mu.Lock()
+	defer c.scorekeeper.mu.Unlock()
+	_, key := c.scorekeeper.contributors()
+	return key == c.scorekeeper.references.key
 }

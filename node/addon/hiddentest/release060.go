@@ -40,7 +40,7 @@ func load060(dir string) (s State, _ error) {
 		s.markLearnt(s.Tables[len(s.Tables)-1].Names)
 	}
 	for _, name := range byAge(dir, "board-*.json") {
-		s.Tests = append(s.Tests, keptTest{Board: name, Began: modified(filepath.Join(dir, name))})
+		s.Tests = append(s.Tests, savedTest{Board: name, Began: modified(filepath.Join(dir, name))})
 	}
 	return s, nil
 }

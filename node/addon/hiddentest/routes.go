@@ -33,7 +33,7 @@ func (s routes) add() {
 			setup := atStart()
 			// Show the current name of the table's supplier. After PATCH /settings, setup may describe a node with another table.
 			if setup.Taken == taken.KeeperName {
-				setup.Taken = s.test.keeperName(taken.Offer)
+				setup.Taken = s.test.organiserName(taken.Offer)
 			}
 			return setup
 		}

@@ -123,7 +123,7 @@ func (t *Test) predictionFile(id identity.ID) string {
 
 // rescore updates r after the test has changed. If the saved predictions are missing or no longer fit, r keeps its figure
 // and is flagged as outdated.
-func (k *keeper) rescore(id identity.ID, r result) result {
+func (k *scorekeeper) rescore(id identity.ID, r result) result {
 	r.Version = cmp.Or(r.Version, k.test.lastVersion, k.test.version)
 	r.HadOtherNumbers, r.HadOtherCells = false, k.hadOtherCells(id, r)
 	if r.IsOutdated = r.Version != k.test.version && r.Reason == ""; !r.IsOutdated {
@@ -148,7 +148,7 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 
 // hadOtherCells reports whether r is from before a correction of the test's features. Its predictions are for the old values,
 // so r cannot be compared with the score of a model that was asked afterwards.
-func (k *keeper) hadOtherCells(id identity.ID, r result) bool {
+func (k *scorekeeper) hadOtherCells(id identity.ID, r result) bool {
 	var p predictionSet
 	if r.Order == k.test.order || !collect.Load(k.team.Folder, k.test.predictionFile(id), &p) {
 		return false

@@ -16,15 +16,15 @@ import (
 type Source struct {
 	path  string
 	whole *dataset.Dataset
-	all   *sheet  // the same rows as s.whole, as text and with every column of the file
-	cells *record // the hashes of the cells in s.all
+	all   *textTable // the same rows as s.whole, as text and with every column of the file
+	cells *record    // the hashes of the cells in s.all
 
 	absPath, sheetName string
 
 	content string // a digest of the file
 
 	testPath string
-	test     *sheet // the test file; if nil, the test is drawn from the table
+	test     *textTable // the test file; if nil, the test is drawn from the table
 }
 
 // ReadSource rereads the file at path, to get the columns that the parsed dataset, whole, left out. testPath may be empty.
@@ -32,7 +32,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	if whole.InFile == nil {
 		return nil, fmt.Errorf("only tables can be handed out. Members can train on their own images, and be scored on yours. %w", advice.ChooseTestFolder)
 	}
-	file, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
+	file, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 }
 
 // shared returns all rows, without the dropped columns, which members never get.
-func (s *Source) shared() *sheet { return s.all.without(s.whole.Dropped...) }
+func (s *Source) shared() *textTable { return s.all.without(s.whole.Dropped...) }
 
 // unused returns the columns that a model does not learn from.
 func (s *Source) unused() []string {

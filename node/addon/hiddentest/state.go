@@ -32,7 +32,7 @@ type State struct {
 	Tables  []*record // cell hashes of each table that members were given rows of, the most recent last
 	Dropped []string  // the columns that --drop has kept from members
 	Agreed  []string  // identifies each file that the user has agreed to give to members; see Source.terms
-	Tests   []keptTest
+	Tests   []savedTest
 	Copies  []string // the code of each CopyQuestion that the user has agreed to
 
 	File, Sheet string   // where the table is that was last handed out
@@ -47,8 +47,8 @@ type State struct {
 	terms060 string // identifies the file that release 0.6.0 gave to members (see Source.terms); set only just after an upgrade
 }
 
-// A keptTest is the saved description of a hidden test that has a leaderboard.
-type keptTest struct {
+// A savedTest is the saved description of a hidden test that has a leaderboard.
+type savedTest struct {
 	Key      uint64 // identifies the test; 0 if it was last used by release 0.6.0
 	Board    string // name of the file with the scores
 	Source   string // name of the file that the test's rows came from

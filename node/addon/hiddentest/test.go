@@ -27,7 +27,7 @@ type Test struct {
 	IsHidden bool     // the test was split off the contest's training table, and is not a separate file
 
 	path     string
-	file     *sheet         // the raw rows; nil after Prepare
+	file     *textTable     // the raw rows; nil after Prepare
 	label    string         // name of the target column; if empty, it is guessed as "caucus evaluate" does
 	pictures []string       // a link to each row's picture; nil for a table
 	ids      []uint64       // private ID of each row; --drop does not change it, so the test stays the same test
@@ -151,7 +151,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 		return fmt.Errorf("this node classifies images, and %s has none. Use a folder with one subfolder per class", path)
 	}
 	names := []string{"picture", "label"}
-	t.file, t.label, t.answer = newSheet(names, names), "label", "label"
+	t.file, t.label, t.answer = newTextTable(names, names), "label", "label"
 	for _, file := range files {
 		link, _ := picture.Cell(ctx, file.Path, true) // ignore the error: a row without a link is left out
 		t.file.add(file.Path, file.Label)
@@ -163,7 +163,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 // Prepare parses the test's rows for this node's model card, and derives the test's ID and the name of its leaderboard
 // file.
 func (t *Test) Prepare(own ml.Card) error {
-	if err := t.makeQuestions(own); err != nil {
+	if err := t.makeInputs(own); err != nil {
 		return err
 	}
 	t.target, t.labels, t.isNumber = own.Target, own.Labels, own.Number != nil
@@ -196,8 +196,8 @@ func (t *Test) setVersion() {
 	}
 }
 
-// makeQuestions reads the rows that have an answer. It shuffles them, since many files are sorted by answer.
-func (t *Test) makeQuestions(own ml.Card) error {
+// makeInputs reads the rows that have an answer. It shuffles them, since many files are sorted by answer.
+func (t *Test) makeInputs(own ml.Card) error {
 	total := len(t.file.rows)
 	if t.pictures == nil && total > 2*maxTested { // reading all would take much memory
 		indexes := rowmatch.Order(t.ids)[:2*maxTested]
@@ -217,7 +217,7 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	} else if err != nil {
 		return err
 	}
-	keys := t.hashQuestions(all.Values, all.Truth)
+	keys := t.hashInputs(all.Values, all.Truth)
 	indexes := slices.DeleteFunc(rowmatch.Order(keys), func(i int) bool {
 		_, isNumber := ml.ReadNumber(all.Truth[i])
 		return all.Truth[i] == "" || own.Number != nil && !isNumber
@@ -241,8 +241,8 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	return nil
 }
 
-// hashQuestions returns a hash of each question. For pictures it also derives t.ids and t.cells from the embeddings.
-func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) {
+// hashInputs returns a hash of each question. For pictures it also derives t.ids and t.cells from the embeddings.
+func (t *Test) hashInputs(values []ml.Row, answers []string) (keys []uint64) {
 	if t.pictures != nil {
 		t.cells = &record{Names: t.file.names, Cells: make([][]uint32, 2)}
 	}

@@ -16,8 +16,8 @@ import (
 // TrainingRows are the hashed rows on which a model is trained.
 type TrainingRows struct {
 	cells   *record
-	sheet   *sheet // nil if the rows were found by their fingerprints
-	surplus int    // how many of the rows only resemble a training row
+	text    *textTable // nil if the rows were found by their fingerprints
+	surplus int        // how many of the rows only resemble a training row
 
 	Total    int  // the number of all training rows, if these are a sample
 	IsSource bool // they are read from the very file that was handed out, so no match is by chance
@@ -25,7 +25,7 @@ type TrainingRows struct {
 
 // NewTrainingRows hashes n rows with the named columns.
 func NewTrainingRows(names []string, n int, row func(int) ml.Row) TrainingRows {
-	s, cells := newSheet(names, names), make([]string, len(names))
+	s, cells := newTextTable(names, names), make([]string, len(names))
 	for i := range n {
 		values := row(i)
 		for j := range cells {
@@ -33,21 +33,21 @@ func NewTrainingRows(names []string, n int, row func(int) ml.Row) TrainingRows {
 		}
 		s.add(cells...)
 	}
-	return TrainingRows{cells: recordOf(s, s.counters()), sheet: s}
+	return TrainingRows{cells: recordOf(s, s.counters()), text: s}
 }
 
 // ReadTrainingRows hashes all rows of a table file.
 func ReadTrainingRows(path, sheetName string) (TrainingRows, error) {
-	s, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
+	s, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return TrainingRows{}, err
 	}
-	return TrainingRows{cells: recordOf(s, s.counters()), sheet: s}, nil
+	return TrainingRows{cells: recordOf(s, s.counters()), text: s}, nil
 }
 
 // FindTrainingRows hashes those rows of a table file that the model recognises as its training rows.
 func FindTrainingRows(ctx context.Context, m ml.Model, path, sheetName string) (TrainingRows, error) {
-	s, err := readSheet(path, table.Layout{Sheet: sheetName}, false)
+	s, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return TrainingRows{}, err
 	}
@@ -81,10 +81,10 @@ func (s State) CountHidden(rows TrainingRows) (n int) {
 	for _, known := range s.Tables {
 		n += s.countHiddenIn(known, rows.cells.hashed(), rows.IsSource)
 	}
-	if n > 0 || rows.sheet == nil {
+	if n > 0 || rows.text == nil {
 		return max(0, n-rows.surplus)
 	}
-	source := sync.OnceValue(func() *sheet { return rereadSheet(s.File, s.Sheet) })
+	source := sync.OnceValue(func() *textTable { return rereadTextTable(s.File, s.Sheet) })
 	for _, known := range s.Tables {
 		n += countEncoded(known, source, rows, s.isKeptBack)
 	}
@@ -95,7 +95,7 @@ func (s State) CountHidden(rows TrainingRows) (n int) {
 // train/test split has duplicates too.
 func (s State) CountInTest(rows TrainingRows, path string) int {
 	for _, test := range slices.Backward(s.Tests) {
-		if test.Cells == nil || test.Source != filepath.Base(path) || rows.sheet == nil {
+		if test.Cells == nil || test.Source != filepath.Base(path) || rows.text == nil {
 			continue
 		}
 		from := equalRows(test.Cells, rows.cells, test.Answer)
@@ -103,7 +103,7 @@ func (s State) CountInTest(rows TrainingRows, path string) int {
 		if estimate := n * max(rows.Total, len(from)) / max(1, len(from)); 2*estimate > test.Rows {
 			return n
 		}
-		source := func() *sheet { return rereadSheet(path, "") }
+		source := func() *textTable { return rereadTextTable(path, "") }
 		return countEncoded(test.Cells, source, rows, func(row) bool { return true })
 	}
 	return 0

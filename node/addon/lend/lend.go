@@ -50,7 +50,7 @@ type exchange struct {
 
 	mu    sync.Mutex
 	heard map[identity.ID]map[identity.ID]heardOffer // by sender and owner
-	told  map[identity.ID]told
+	sent  map[identity.ID]sentOffers
 
 	showing sync.Mutex
 	shown   map[identity.ID]*team.Copy
@@ -65,7 +65,7 @@ func Start(s *server.Server, c Config) error {
 		return err
 	}
 	e := &exchange{team: t, own: newLender(t, c), copies: copies}
-	e.heard, e.told = map[identity.ID]map[identity.ID]heardOffer{}, map[identity.ID]told{}
+	e.heard, e.sent = map[identity.ID]map[identity.ID]heardOffer{}, map[identity.ID]sentOffers{}
 	for _, p := range c.Mailed {
 		e.mailed = append(e.mailed, newMailedCopy(p.owner, p.asCopy(c.HeldOut)))
 	}

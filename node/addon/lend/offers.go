@@ -44,8 +44,8 @@ type receipt struct {
 	HasYours bool    `json:"has_yours"` // the receiver has the sender's current copy on disk
 }
 
-// told records the offers that this node last sent to a member. A member that restarts loses them, and must get them again.
-type told struct {
+// sentOffers records the offers that this node last sent to a member. A member that restarts loses them, and must get them again.
+type sentOffers struct {
 	offers  []offer
 	version uint32 // the member's Version when they were sent, to detect a restart
 }
@@ -95,7 +95,7 @@ func takesOffers(m *team.Member) bool {
 // hasNewsFor reports whether m lacks this node's current offers.
 func (e *exchange) hasNewsFor(m *team.Member) bool {
 	e.mu.Lock()
-	last := e.told[m.ID]
+	last := e.sent[m.ID]
 	e.mu.Unlock()
 	if m.HasRestartedSince(last.version) {
 		last.offers = nil
@@ -116,7 +116,7 @@ func (e *exchange) tell(ctx context.Context, m *team.Member) (r receipt, err err
 	e.hear(m.ID, r.Offers)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.told[m.ID] = told{offers, m.Version}
+	e.sent[m.ID] = sentOffers{offers, m.Version}
 	return r, nil
 }
 

@@ -17,32 +17,32 @@ type task struct {
 	IsNumber bool        `json:"is_number"`
 }
 
-// A history lists the tries at one task. A try is a model that the student has trained, and its mark is its score on the
+// A history lists the submissions at one task. A submission is a model that the student has trained, and its score is its score on the
 // hidden test. The history is saved in triesFile.
 type history struct {
 	task
-	Test    string    `json:"test"`     // the version of the test in the latest mark
-	OnBoard int       `json:"on_board"` // the number of the try with the latest mark
+	Test    string    `json:"test"`     // the version of the test in the latest score
+	OnBoard int       `json:"on_board"` // the number of the submission with the latest score
 	Tries   []api.Try `json:"tries"`    // in the order of their last use, so the current one is last
 }
 
 func (h *history) current() *api.Try { return &h.Tries[len(h.Tries)-1] }
 
-// use makes try the current one. If its settings were tried before, it takes that try's place. A full history loses the
-// least recently used try, but never the best.
-func (h *history) use(try api.Try) {
-	try.Number = 1
+// use makes submission the current one. If its settings were tried before, it takes that submission's place. A full history loses the
+// least recently used submission, but never the best.
+func (h *history) use(submission api.Try) {
+	submission.Number = 1
 	for _, old := range h.Tries {
-		try.Number = max(try.Number, old.Number+1)
+		submission.Number = max(submission.Number, old.Number+1)
 	}
-	if i := slices.IndexFunc(h.Tries, func(old api.Try) bool { return isSame(old.Settings, try.Settings) }); i >= 0 {
-		try.Number = h.Tries[i].Number
-		if h.Tries[i].Table == try.Table {
-			try.Mark = h.Tries[i].Mark
+	if i := slices.IndexFunc(h.Tries, func(old api.Try) bool { return isSame(old.Settings, submission.Settings) }); i >= 0 {
+		submission.Number = h.Tries[i].Number
+		if h.Tries[i].Table == submission.Table {
+			submission.Mark = h.Tries[i].Mark
 		}
 		h.Tries = slices.Delete(h.Tries, i, i+1)
 	}
-	h.Tries = append(h.Tries, try)
+	h.Tries = append(h.Tries, submission)
 	for len(h.Tries) > hiddentest.MaxTries {
 		oldest := 0
 		if h.Tries[0].Number == h.best() {
@@ -56,33 +56,33 @@ func isSame(a, b api.Recipe) bool {
 	return a.Model == b.Model && maps.Equal(a.Params, b.Params) && slices.Equal(a.Ignore, b.Ignore) && slices.Equal(a.Drop, b.Drop)
 }
 
-func (h *history) isOutdated(try api.Try) bool {
-	return try.Table != h.current().Table || try.Mark != nil && (try.Mark.Test != h.Test || try.Mark.IsOutdated)
+func (h *history) isOutdated(submission api.Try) bool {
+	return submission.Table != h.current().Table || submission.Mark != nil && (submission.Mark.Test != h.Test || submission.Mark.IsOutdated)
 }
 
-// comparable returns the tries that have a score on the present table and test. hasOthers reports whether any has an outdated
+// comparable returns the submissions that have a score on the present table and test. hasOthers reports whether any has an outdated
 // score.
 func (h *history) comparable() (fresh []api.Try, hasOthers bool) {
-	for _, try := range h.Tries {
+	for _, submission := range h.Tries {
 		switch {
-		case try.Mark == nil || try.Mark.Reason != "":
-		case h.isOutdated(try):
+		case submission.Mark == nil || submission.Mark.Reason != "":
+		case h.isOutdated(submission):
 			hasOthers = true
 		default:
-			fresh = append(fresh, try)
+			fresh = append(fresh, submission)
 		}
 	}
 	return fresh, hasOthers
 }
 
-// best returns the number of the comparable try with the best score, or 0. Scores are rounded, so cross-validation breaks
+// best returns the number of the comparable submission with the best score, or 0. Scores are rounded, so cross-validation breaks
 // their ties.
 func (h *history) best() int {
-	marked, _ := h.comparable()
-	if len(marked) == 0 {
+	scored, _ := h.comparable()
+	if len(scored) == 0 {
 		return 0
 	}
-	return slices.MaxFunc(marked, func(a, b api.Try) int {
+	return slices.MaxFunc(scored, func(a, b api.Try) int {
 		order := cmp.Or(cmp.Compare(a.Mark.Figure, b.Mark.Figure), cmp.Compare(a.Figure, b.Figure))
 		if h.IsNumber {
 			order = -order
@@ -91,16 +91,16 @@ func (h *history) best() int {
 	}).Number
 }
 
-// list returns the tries sorted by number, with their flags set. No try is the best just because it alone was scored again.
+// list returns the submissions sorted by number, with their flags set. No submission is the best just because it alone was scored again.
 func (h *history) list() []api.Try {
 	all, best := []api.Try{}, h.best()
 	if fresh, hasOthers := h.comparable(); hasOthers && len(fresh) == 1 {
 		best = 0
 	}
-	for i, try := range h.Tries {
-		try.IsCurrent, try.IsOutdated, try.IsBest = i == len(h.Tries)-1, h.isOutdated(try), try.Number == best
-		try.IsOnBoard = try.Number == h.OnBoard && try.Mark != nil
-		all = append(all, try)
+	for i, submission := range h.Tries {
+		submission.IsCurrent, submission.IsOutdated, submission.IsBest = i == len(h.Tries)-1, h.isOutdated(submission), submission.Number == best
+		submission.IsOnBoard = submission.Number == h.OnBoard && submission.Mark != nil
+		all = append(all, submission)
 	}
 	slices.SortFunc(all, func(a, b api.Try) int { return cmp.Compare(a.Number, b.Number) })
 	return all

@@ -26,7 +26,7 @@ type Config struct {
 	Gate   *hiddentest.Gate  // opens when the node's settings are saved
 }
 
-// Start registers the routes, and adds the node's model to its tries.
+// Start registers the routes, and adds the node's model to its submissions.
 func Start(s *server.Server, c Config) {
 	if c.Table == nil {
 		c.Taken = nil
@@ -35,7 +35,7 @@ func Start(s *server.Server, c Config) {
 		"The first rows of the table that was handed out to this node.")
 	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(nil, server.File{"text/csv"},
 		"Download that table as CSV, with spreadsheet formulas escaped.")
-	s.Route("GET /tries", server.Owner, startTries(s.Team, c).serve).Doc(nil, []api.Try{},
+	s.Route("GET /tries", server.Owner, startSubmissions(s.Team, c).serve).Doc(nil, []api.Try{},
 		"This node's submissions: the models that it has trained on that table, oldest first, with their scores.")
 }
 

@@ -28,8 +28,8 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 		t.Notes = append(t.Notes, fmt.Sprintf("the test file has changed: %s. %s", strings.Join(edits, ", "), scoresAfterEdit))
 	}
 	if i < 0 || isNew {
-		kept := keptTest{Board: t.board, Began: now.UTC()}
-		if slices.ContainsFunc(s.Tests, func(other keptTest) bool { return other.Board == t.board }) {
+		kept := savedTest{Board: t.board, Began: now.UTC()}
+		if slices.ContainsFunc(s.Tests, func(other savedTest) bool { return other.Board == t.board }) {
 			kept.Board = fmt.Sprintf("board-%x-%d.json", t.key, len(s.Tests)+1)
 		}
 		if s.Tests != nil {
@@ -82,7 +82,7 @@ func (s State) findTest(t *Test) (index int, edits []string) {
 }
 
 // match pairs each row of the test file t with a row of the saved test. It returns nil unless t is an edited version of it.
-func (kept keptTest) match(t *Test) *matching {
+func (kept savedTest) match(t *Test) *matching {
 	if kept.Cells == nil || t.cells == nil || kept.Target != t.target || kept.IsNumber != t.isNumber {
 		return nil
 	}
@@ -188,7 +188,7 @@ func readResults(path string) (results, error) {
 
 // recordResult puts r on the leaderboard. m's previous score stays in three cases: m did not answer; the previous score came
 // from m's node, and r only from the local copy of its model; or m's model is unchanged and outlastsEdit holds.
-func (k *keeper) recordResult(m *team.Member, r result, predicted predictionSet, hasAnswered bool) {
+func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictionSet, hasAnswered bool) {
 	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
 	if !isKnown && len(k.results) >= maxResults || !k.team.Knows(m.ID) {
@@ -220,7 +220,7 @@ func (k *keeper) recordResult(m *team.Member, r result, predicted predictionSet,
 
 // outlastsEdit reports whether an unchanged model keeps its old result after the test's owner has edited the table, as it
 // would if its member were offline. The model was trained before the edit, so its answers to edited rows would misjudge it.
-func (k *keeper) outlastsEdit(old, now result) bool {
+func (k *scorekeeper) outlastsEdit(old, now result) bool {
 	switch {
 	case old.Reason != "" || old.ByCopy || k.test.lacks(old.Columns) != "" || len(now.Columns) > len(old.Columns):
 		return false // old is no full measurement on the test's columns
@@ -232,7 +232,7 @@ func (k *keeper) outlastsEdit(old, now result) bool {
 
 // isUnchanged reports whether m is a teammate that still has the model that earned its old result. Two different models of a
 // notebook can have the same card, so an equal card is not enough: the answers or the member's Version must be equal too.
-func (k *keeper) isUnchanged(m *team.Member, old, now result) bool {
+func (k *scorekeeper) isUnchanged(m *team.Member, old, now result) bool {
 	switch {
 	case old.Card != now.Card || m.ID == k.team.Folder.Key().ID():
 		return false
@@ -243,7 +243,7 @@ func (k *keeper) isUnchanged(m *team.Member, old, now result) bool {
 }
 
 // isNewTry reports whether the predictions changed because of the member's model, and not because the test changed.
-func (k *keeper) isNewTry(old, now result) bool {
+func (k *scorekeeper) isNewTry(old, now result) bool {
 	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version || old.Table != now.Table && old.Card != 0
 	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // 0.6.0 did not store the card's hash
 	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
@@ -254,7 +254,7 @@ func nameOf(m *team.Member) string {
 	return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")")
 }
 
-func (k *keeper) save() {
+func (k *scorekeeper) save() {
 	if !k.isOpen {
 		return
 	}
@@ -275,7 +275,7 @@ func (c *Contest) Marks() []api.Marks {
 	for i, kept := range c.State.Tests {
 		marks := api.Marks{Number: i + 1, Began: kept.Began, Source: kept.Source, IsCurrent: c.Test != nil && c.Test.board == kept.Board}
 		if marks.IsCurrent {
-			marks.Board = c.keeper.board(archive)
+			marks.Board = c.scorekeeper.board(archive)
 			all = append(all, marks)
 			continue
 		}
@@ -304,7 +304,7 @@ type teamID struct {
 	Number uint64 `json:"number"`
 }
 
-func (k *keeper) teamNow() teamID {
+func (k *scorekeeper) teamNow() teamID {
 	token, number := k.team.Folder.Token()
 	return teamID{token.Digest([]byte("board")), number}
 }
@@ -312,7 +312,7 @@ func (k *keeper) teamNow() teamID {
 // followToken moves results to the team's new teamID after a member's removal has changed the token, so that members still
 // see them. Joining another team changes the token too, and then the results must not move. So they move only if this node
 // did the removal (hasRemoved), or still knows a member that was scored under the old token.
-func (k *keeper) followToken(hasRemoved bool) {
+func (k *scorekeeper) followToken(hasRemoved bool) {
 	now := k.teamNow()
 	if now != k.teams[0] {
 		k.teams = [2]teamID{now, k.teams[0]}

@@ -18,7 +18,7 @@ import (
 	"caucus/node/team"
 )
 
-// Facts are the input of sheet.txt, the template of the privacy sheet that tells users what their node shares.
+// Facts are the input of report.txt, the template of the privacy sheet that tells users what their node shares.
 type Facts struct {
 	Switches
 	Name          string
@@ -85,8 +85,8 @@ func (f Facts) Ask(command string) string {
 }
 
 var (
-	//go:embed sheet.txt
-	sheetText string
+	//go:embed report.txt
+	reportText string
 	//go:embed file.txt
 	fileText  string
 	sentences = template.Must(template.New("node").Funcs(template.FuncMap{
@@ -96,7 +96,7 @@ var (
 		"numbers": func(n ml.NumberCard) string {
 			return formatRange(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
 		},
-	}).Parse(sheetText + fileText))
+	}).Parse(reportText + fileText))
 
 	//go:embed page.html
 	pageText string

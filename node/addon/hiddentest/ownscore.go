@@ -15,36 +15,36 @@ import (
 	"caucus/node/team"
 )
 
-// topicMark asks the hidden test's owner for the asker's own score, an api.Mark. The request is the asker's Member.Version.
+// topicScore asks the hidden test's owner for the asker's own score, an api.Mark. The request is the asker's Member.Version.
 // The leaderboard has the same score, but does not say which of a member's models earned it.
-var topicMark = cluster.Topic{Name: "mark", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
+var topicScore = cluster.Topic{Name: "mark", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
 
-// AskMark returns the result of this node's model on the keeper's test. It waits until the model is measured.
-func AskMark(ctx context.Context, t *team.Team, keeper identity.ID) (mark *api.Mark, err error) {
+// AskScore returns the result of this node's model on the organiser's test. It waits until the model is measured.
+func AskScore(ctx context.Context, t *team.Team, organiser identity.ID) (score *api.Mark, err error) {
 	const maxBytes = 4000
-	answer, err := t.Cluster.Ask(ctx, keeper, topicMark, fmt.Append(nil, t.Now().Self.Version))
+	answer, err := t.Cluster.Ask(ctx, organiser, topicScore, fmt.Append(nil, t.Now().Self.Version))
 	if err != nil {
 		return nil, err
 	}
-	if len(answer) > maxBytes || json.Unmarshal(answer, &mark) != nil || mark == nil {
+	if len(answer) > maxBytes || json.Unmarshal(answer, &score) != nil || score == nil {
 		return nil, errors.New("the reply is not a score")
 	}
-	return mark, nil
+	return score, nil
 }
 
-func (k *keeper) handleMark(ctx context.Context, from identity.ID, version []byte) ([]byte, error) {
+func (k *scorekeeper) handleScore(ctx context.Context, from identity.ID, version []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	var mark *api.Mark
+	var score *api.Mark
 	k.team.Await(ctx, func(*team.View) bool {
-		mark = k.markOf(from, string(version))
-		return mark != nil
+		score = k.scoreOf(from, string(version))
+		return score != nil
 	})
-	return json.Marshal(mark)
+	return json.Marshal(score)
 }
 
-// markOf returns the result of one version of a member's model, or nil if that is not the version measured last.
-func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
+// scoreOf returns the result of one version of a member's model, or nil if that is not the version measured last.
+func (k *scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	last, wasAsked := k.replies[id]

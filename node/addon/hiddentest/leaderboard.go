@@ -32,21 +32,21 @@ const (
 )
 
 // HasBoard reports whether there is a leaderboard, that is, whether this node or a teammate owns a hidden test.
-func (c *Contest) HasBoard() bool { return c.keeper != nil || c.keeperOf(c.team.Now()) != nil }
+func (c *Contest) HasBoard() bool { return c.scorekeeper != nil || c.organiserOf(c.team.Now()) != nil }
 
 func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
 	switch {
-	case c.keeper == nil:
+	case c.scorekeeper == nil:
 		return []byte("null"), nil
 	case Audience(to) == Guests:
-		return json.Marshal(c.keeper.board(Guests))
+		return json.Marshal(c.scorekeeper.board(Guests))
 	}
-	return json.Marshal(c.keeper.board(Members))
+	return json.Marshal(c.scorekeeper.board(Members))
 }
 
 // Forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (Marks) keeps it.
 func (c *Contest) Forget(idOrName string) bool {
-	k := c.keeper
+	k := c.scorekeeper
 	if k == nil {
 		return false
 	}
@@ -67,7 +67,7 @@ func (c *Contest) Forget(idOrName string) bool {
 	return true
 }
 
-func (k *keeper) board(to Audience) *api.Board {
+func (k *scorekeeper) board(to Audience) *api.Board {
 	v := k.team.Now()
 	if to == Guests && (v.Self.MembersOnly || k.localOnly) {
 		return nil
@@ -152,8 +152,8 @@ var referenceName = regexp.MustCompile(`(?i)\b(together|always|ensemble|baseline
 
 // rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. A member's short id is
 // appended to its name if that matches referenceName, or if another member has the same name. In the second case, the
-// test's owner (whose id is keeper) keeps the plain name.
-func rank(board *api.Board, keeper string, isExact bool) {
+// test's owner (whose id is organiser) keeps the plain name.
+func rank(board *api.Board, organiser string, isExact bool) {
 	loss := func(e api.Entry) float64 {
 		if board.IsNumber {
 			return e.Figure
@@ -174,7 +174,7 @@ func rank(board *api.Board, keeper string, isExact bool) {
 	}
 	for i := range entries {
 		e := &entries[i]
-		if names[e.Name] > 1 && e.Node != keeper || referenceName.MatchString(e.Name) {
+		if names[e.Name] > 1 && e.Node != organiser || referenceName.MatchString(e.Name) {
 			e.Name += " (" + identity.ID(e.Node).Short() + ")"
 		}
 		if e.Rank > 0 {

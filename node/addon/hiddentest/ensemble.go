@@ -34,9 +34,9 @@ func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots
 	return s
 }
 
-// together returns the out-of-fold score of the papers' joint answer, and the members whose votes are in it. self is the
+// ensembleScore returns the out-of-fold score of the papers' joint answer, and the members whose votes are in it. self is the
 // test's owner, who need not have a paper.
-func (t *Test) together(self *team.Member, predictionSets map[identity.ID]predictionSet) (figure float64, members []identity.ID) {
+func (t *Test) ensembleScore(self *team.Member, predictionSets map[identity.ID]predictionSet) (figure float64, members []identity.ID) {
 	v, ids := t.viewOf(self, predictionSets), distinct(t.ids)
 	rows := t.rowsFor(v)
 	for j, m := range v.Voters {
@@ -109,10 +109,10 @@ func (t *Test) SetFolds(rows []validation.Row) {
 	}
 }
 
-// fixedAnswer returns the answer of the constant baseline, or "": the most common label, or the median, of the training rows
+// baselinePrediction returns the answer of the constant baseline, or "": the most common label, or the median, of the training rows
 // of the test's owner. Members already know that from the owner's card, while the test's own most common answer would be a
 // leak. If the card does not have it, it is taken from the predictions of the owner's model (own).
-func (t *Test) fixedAnswer(card ml.Card, own predictionSet) (answer string) {
+func (t *Test) baselinePrediction(card ml.Card, own predictionSet) (answer string) {
 	switch {
 	case t.isNumber && card.Number.Min != card.Number.Max:
 		return ml.Number(card.Number.Typical).String()
@@ -138,8 +138,8 @@ func (t *Test) fixedAnswer(card ml.Card, own predictionSet) (answer string) {
 	return ml.Number(ml.Digits(numbers[len(numbers)/2], 2)).String()
 }
 
-// gradeFixed returns the score of giving one answer to every row.
-func (t *Test) gradeFixed(v *team.View, answer string) float64 {
+// gradeBaseline returns the score of giving one answer to every row.
+func (t *Test) gradeBaseline(v *team.View, answer string) float64 {
 	b := vote.Ballot{Label: v.LabelOf(answer)}
 	if t.isNumber {
 		b.Number, _ = ml.ReadNumber(answer)

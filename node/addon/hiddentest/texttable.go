@@ -20,9 +20,9 @@ import (
 // maxBytes limits the size of the training table given to students, and of a test file.
 const maxBytes = 100 << 20
 
-// A sheet is a table of raw text cells. Unlike a dataset.Dataset, it has all of the file's columns. The results of
-// sheet.pick and sheet.without share the original's cells.
-type sheet struct {
+// A textTable is a table of raw text cells. Unlike a dataset.Dataset, it has all of the file's columns. The results of
+// pick and without share the original's cells.
+type textTable struct {
 	header  []string // the header line as the file has it
 	names   []string // the cleaned column names that users see
 	columns []*column
@@ -49,23 +49,23 @@ func (c *column) addOriginal(cell string) {
 	c.originals.add(cell)
 }
 
-func newSheet(header, names []string) *sheet {
-	s := &sheet{header: header, names: names}
+func newTextTable(header, names []string) *textTable {
+	s := &textTable{header: header, names: names}
 	for range header {
 		s.columns = append(s.columns, &column{})
 	}
 	return s
 }
 
-// add appends a row. s must come from newSheet, not from pick.
-func (s *sheet) add(cells ...string) {
+// add appends a row. s must come from newTextTable, not from pick.
+func (s *textTable) add(cells ...string) {
 	for j, c := range s.columns {
 		c.add(strings.TrimSpace(cells[j]))
 	}
 	s.rows = append(s.rows, len(s.rows))
 }
 
-func (s *sheet) cell(row, column int) string { return s.columns[column].cell(s.rows[row]) }
+func (s *textTable) cell(row, column int) string { return s.columns[column].cell(s.rows[row]) }
 
 func (c *column) cell(i int) string {
 	start := uint32(0)
@@ -75,8 +75,8 @@ func (c *column) cell(i int) string {
 	return c.text.String()[start:c.ends[i]]
 }
 
-// rewrite replaces each cell of column j. s must come from newSheet, not from pick.
-func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
+// rewrite replaces each cell of column j. s must come from newTextTable, not from pick.
+func (s *textTable) rewrite(j int, replace func(row int, cell string) string) {
 	c := &column{}
 	for i := range s.rows {
 		c.add(replace(i, s.cell(i, j)))
@@ -84,9 +84,9 @@ func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
 	s.columns[j] = c
 }
 
-// readSheet reads a table file, and rewrites decimal commas: 1,5 becomes 1.5. pandas cannot read them, and a member that
+// readTextTable reads a table file, and rewrites decimal commas: 1,5 becomes 1.5. pandas cannot read them, and a member that
 // gets only some of the rows might mistake them for thousands separators.
-func readSheet(path string, layout table.Layout, keepOriginals bool) (*sheet, error) {
+func readTextTable(path string, layout table.Layout, keepOriginals bool) (*textTable, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func readSheet(path string, layout table.Layout, keepOriginals bool) (*sheet, er
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	s, size := newSheet(slices.Clone(r.Header()), r.Names()), 0
+	s, size := newTextTable(slices.Clone(r.Header()), r.Names()), 0
 	for cells, err := r.Next(); err != io.EOF; cells, err = r.Next() {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
@@ -123,11 +123,11 @@ func readSheet(path string, layout table.Layout, keepOriginals bool) (*sheet, er
 }
 
 // readTest reads a test file. In an Excel workbook it prefers the sheet named "test".
-func readTest(path string) (*sheet, error) {
-	if s, err := readSheet(path, table.Layout{Sheet: "test"}, true); err == nil {
+func readTest(path string) (*textTable, error) {
+	if s, err := readTextTable(path, table.Layout{Sheet: "test"}, true); err == nil {
 		return s, nil
 	}
-	return readSheet(path, table.Layout{}, true)
+	return readTextTable(path, table.Layout{}, true)
 }
 
 // withPoint rewrites a number with a decimal point instead of a comma, and keeps its unit.
@@ -143,7 +143,7 @@ func withPoint(form table.Form, cell string) string {
 }
 
 // forms detects the format of each column. The file's separator is a hint for that.
-func (s *sheet) forms(separator rune) ([]table.Form, error) {
+func (s *textTable) forms(separator rune) ([]table.Form, error) {
 	r, err := table.Open(bytes.NewReader(s.text(separator)), table.Layout{Clean: true})
 	if err != nil {
 		return nil, err
@@ -158,7 +158,7 @@ func (t *HandOut) Plain() (rows []byte, textColumns []int, err error) {
 	if err != nil || len(lines) == 0 {
 		return t.CSV, nil, err
 	}
-	s := newSheet(lines[0], lines[0])
+	s := newTextTable(lines[0], lines[0])
 	for _, cells := range lines[1:] {
 		s.add(cells...)
 	}
@@ -193,18 +193,18 @@ func plainCell(form table.Form, cell string) string {
 	return "" // unparsable text in a numeric column, such as "about 5"
 }
 
-// text returns the sheet as CSV.
-func (s *sheet) text(separator rune) []byte { return s.write(separator, s.cell) }
+// text returns the table as CSV.
+func (s *textTable) text(separator rune) []byte { return s.write(separator, s.cell) }
 
 // originalText is like text, with the cells as a test file spells them.
-func (s *sheet) originalText() []byte {
+func (s *textTable) originalText() []byte {
 	return s.write(',', func(row, column int) string {
 		c := s.columns[column]
 		return cmp.Or(c.originals, c).cell(s.rows[row])
 	})
 }
 
-func (s *sheet) write(separator rune, cell func(row, column int) string) []byte {
+func (s *textTable) write(separator rune, cell func(row, column int) string) []byte {
 	var text bytes.Buffer
 	w := csv.NewWriter(&text)
 	w.Comma = separator
@@ -220,14 +220,14 @@ func (s *sheet) write(separator rune, cell func(row, column int) string) []byte 
 	return text.Bytes()
 }
 
-// pick returns a sheet with some of the rows.
-func (s *sheet) pick(rows []int) *sheet {
-	return &sheet{header: s.header, names: s.names, columns: s.columns, rows: table.Pick(s.rows, rows)}
+// pick returns a textTable with some of the rows.
+func (s *textTable) pick(rows []int) *textTable {
+	return &textTable{header: s.header, names: s.names, columns: s.columns, rows: table.Pick(s.rows, rows)}
 }
 
-// clone returns a deep copy, so that the larger sheet that s was picked from can be freed.
-func (s *sheet) clone() *sheet {
-	out, cells := newSheet(s.header, s.names), make([]string, len(s.columns))
+// clone returns a deep copy, so that the larger textTable that s was picked from can be freed.
+func (s *textTable) clone() *textTable {
+	out, cells := newTextTable(s.header, s.names), make([]string, len(s.columns))
 	for i := range s.rows {
 		for j := range cells {
 			cells[j] = s.cell(i, j)
@@ -237,9 +237,9 @@ func (s *sheet) clone() *sheet {
 	return out
 }
 
-// without returns a sheet that lacks the named columns. Names are matched loosely, by ml.FindName.
-func (s *sheet) without(columns ...string) *sheet {
-	out := &sheet{rows: s.rows}
+// without returns a textTable that lacks the named columns. Names are matched loosely, by ml.FindName.
+func (s *textTable) without(columns ...string) *textTable {
+	out := &textTable{rows: s.rows}
 	for j, name := range s.names {
 		if !slices.ContainsFunc(columns, func(other string) bool { return ml.FindName(s.names, other) == j }) {
 			out.header, out.names, out.columns = append(out.header, s.header[j]), append(out.names, name), append(out.columns, s.columns[j])
@@ -249,7 +249,7 @@ func (s *sheet) without(columns ...string) *sheet {
 }
 
 // counters returns the columns that go up by one from each row to the next.
-func (s *sheet) counters() (names []string) {
+func (s *textTable) counters() (names []string) {
 	for j, name := range s.names {
 		steps := 0
 		for i := 1; i < len(s.rows) && steps == i-1; i++ {
@@ -266,10 +266,10 @@ func (s *sheet) counters() (names []string) {
 }
 
 // keys returns a hash of each row.
-func (s *sheet) keys() []uint64 { return rowmatch.RowKeys(len(s.rows), s.hashes()...) }
+func (s *textTable) keys() []uint64 { return rowmatch.RowKeys(len(s.rows), s.hashes()...) }
 
 // hashes returns the hash of each cell, column by column.
-func (s *sheet) hashes() [][]uint32 {
+func (s *textTable) hashes() [][]uint32 {
 	columns := make([][]uint32, len(s.names))
 	for j := range columns {
 		columns[j] = make([]uint32, len(s.rows))
