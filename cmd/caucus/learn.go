@@ -16,7 +16,7 @@ import (
 	"caucus/node/api"
 )
 
-// labelledFile is a file of rows with their right answers.
+// labelledFile is a file of rows with their true labels.
 type labelledFile struct {
 	file, column, sheet string
 	persisted           bool // the node will store the rows

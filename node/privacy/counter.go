@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	sentFile   = "sent.json" // file in the state folder that stores the Counts
+	sentFile   = "sent.json" // file in the state directory that stores the Counts
 	saveDelay  = 2 * time.Second
 	maxEntries = 5000 // limit on the counted pairs of recipient and kind of content; a team of a hundred has 700
 
@@ -100,7 +100,7 @@ func (c *Counter) counts() *Counts {
 	return all
 }
 
-// Save writes the counts to the state folder.
+// Save writes the counts to the state directory.
 func (c *Counter) Save() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

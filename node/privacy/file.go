@@ -27,7 +27,7 @@ type FileMember struct {
 	Saved       time.Time
 	Card        team.Card
 	Model       ml.Model
-	SealedBytes int // size of the encrypted held-out votes
+	SealedBytes int // size of the encrypted out-of-fold predictions
 }
 
 // MayTellRareCases is the counterpart of Facts.MayTellRareCases for the templates. It is always false, because no

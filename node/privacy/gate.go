@@ -1,4 +1,4 @@
-// Package privacy decides which data may leave a node, counts what is sent, and reports both to the user (the privacy sheet).
+// Package privacy decides which data may leave a node, counts what is sent, and reports both to the user (the privacy report).
 //
 //	the redacted card ──────────────────────────────────> report.go
 //	messages to members ──> gate.go ──────> counter.go ──> report.go
@@ -16,7 +16,7 @@ import (
 
 // Switches are the privacy settings that the node's owner has turned on.
 type Switches struct {
-	Here        bool // --here: no question and no labelled row leaves this machine
+	Here        bool // --here: no input and no labelled row leaves this machine
 	MembersOnly bool // --members-only: clients without the password get nothing
 }
 
@@ -25,7 +25,7 @@ var (
 	errOutdated = errors.New("it is for members only, and that needs Caucus 0.4.0 on both sides")
 )
 
-// A rule says which switches block one kind of content.
+// A rule says which settings block one kind of content.
 type rule struct {
 	staysHere    bool   // the content reveals this node's rows, so --here blocks it
 	anyMember    bool   // sent even to members whose release is too old to honour --members-only
@@ -55,7 +55,7 @@ var rules = map[string]rule{
 // card and their copy of its model. Its "target" field doubles as a message to their user.
 const noCard = `{"kind":"hidden","target":"only for members with Caucus 0.4.0 or newer","format":4}`
 
-// Gate returns the filter for outgoing messages. It blocks what the switches forbid or no rule allows, and counts the rest.
+// Gate returns the filter for outgoing messages. It blocks what the settings forbid or no rule allows, and counts the rest.
 func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 	return func(m cluster.Message) ([]byte, error) {
 		if m.What == api.SentNothing {

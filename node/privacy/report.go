@@ -18,7 +18,7 @@ import (
 	"caucus/node/team"
 )
 
-// Facts are the input of report.txt, the template of the privacy sheet that tells users what their node shares.
+// Facts are the input of report.txt, the template of the privacy report that tells users what their node shares.
 type Facts struct {
 	Switches
 	Name          string
@@ -104,7 +104,7 @@ var (
 	Page = html.Must(html.New("").Funcs(html.FuncMap{"split": strings.Split}).Parse(pageText))
 )
 
-// Sheet renders the privacy sheet, which lists all data that leaves the node.
+// Sheet renders the privacy report, which lists all data that leaves the node.
 func (f Facts) Sheet() api.Sheet {
 	sheet := api.Sheet{Title: "What leaves " + f.Name, Sections: render("node", f, f.table)}
 	if f.Left != nil {

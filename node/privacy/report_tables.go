@@ -16,7 +16,7 @@ func columnsTable(list []ml.Column) [][]string {
 	isMeasured := slices.ContainsFunc(list, func(c ml.Column) bool { return c.Tells > 0 }) // Tells is 0 for all external models
 	for _, c := range list {
 		rare, tells := strconv.Itoa(c.Hidden), "-"
-		if c.IsFreeText() { // its words are neither listed nor counted
+		if c.IsFreeText() { // its categories are neither listed nor counted
 			rare = "-"
 		}
 		if isMeasured {

@@ -36,7 +36,7 @@ func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.
 }
 
 // followTeam completes the model's settings by asking the team. A node without data or a model downloads the training table
-// that the team gives to members. A node with its own data learns which column the team predicts.
+// that the team gives to members. A node with its own data finds out which column the team predicts.
 func (h *Host) followTeam(ctx context.Context, config node.Config, model *configs.Model) (c hiddentest.Config, err error) {
 	dir := config.Folder.Path(hiddentest.Dir)
 	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
@@ -125,7 +125,7 @@ func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err err
 	return err
 }
 
-// A history is what a node remembers of its last start, and of its contests: the hidden tests that it has run, each with a
+// A history is what a node remembers of its last start, and of its competitions: the hidden tests that it has run, each with a
 // leaderboard.
 type history struct {
 	dir     string // the directory in which package hiddentest stores its files
@@ -134,7 +134,7 @@ type history struct {
 	lent    []string // the column names, if the last run lent a model trained on the whole table; else nil
 }
 
-// readHistory reads the history from a state folder. A damaged contest file is an error only with --hand-out or --test.
+// readHistory reads the history from a state directory. A damaged competition file is an error only with --hand-out or --test.
 func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past history, err error) {
 	past.dir = folder.Path(hiddentest.Dir)
 	past.state, err = hiddentest.Load(folder, configs.Written(folder))
@@ -152,7 +152,7 @@ func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past hist
 	return past, err
 }
 
-// commitContest saves the contest's state and the node's settings atomically. Until that succeeds, members get no training
+// commitContest saves the competition's state and the node's settings atomically. Until that succeeds, members get no training
 // table, test rows or model copy from this node.
 func commitContest(config node.Config, saveSettings func() error) (err error) {
 	if state := config.HiddenTest.State; state.IsEmpty() {
@@ -165,7 +165,7 @@ func commitContest(config node.Config, saveSettings func() error) (err error) {
 }
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
-// or about to join one. If the user must first confirm a change to the contest, the error is a *hiddentest.Question.
+// or about to join one. If the user must first confirm a change to the competition, the error is a *hiddentest.Question.
 func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Model, past history, joins bool) (_ draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)
@@ -214,7 +214,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 	return d, err
 }
 
-// addTest prepares the hidden test of d, if it has one, and updates the contest's state.
+// addTest prepares the hidden test of d, if it has one, and updates the competition's state.
 func (h *Host) addTest(ctx context.Context, d *draft, model configs.Model, old hiddentest.State, settings hiddentest.Settings) error {
 	test, err := openTest(ctx, d.HiddenTest, model, d.Model.Card())
 	if err != nil {
@@ -268,7 +268,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 	return h.changeContest(old, settings, model)
 }
 
-// changeContest applies settings to the contest. If the user must confirm that first, it returns the question as an error.
+// changeContest applies settings to the competition. If the user must confirm that first, it returns the question as an error.
 func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings, model configs.Model) (hiddentest.Config, error) {
 	outcome, err := hiddentest.Change(old, settings)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// mailed returns the absolute paths of teammates' model files (--with), and a unique name for each to show on the page.
+// mailed returns the absolute paths of teammates' model files (--with), and a unique name for each to show on the web UI.
 func (p *plan) mailed() (paths, names []string) {
 	names = []string{}
 	for _, path := range p.model.With {
@@ -22,7 +22,7 @@ func (p *plan) mailed() (paths, names []string) {
 	return paths, names
 }
 
-// withFlag converts file names from the page into the value of --with. Each name is an upload, or a file already in --with.
+// withFlag converts file names from the web UI into the value of --with. Each name is an upload, or a file already in --with.
 func (h *runner) withFlag(names []string) (_ string, err error) {
 	usedPaths, usedNames := h.plan.mailed()
 	paths := make([]string, len(names))
@@ -36,7 +36,7 @@ func (h *runner) withFlag(names []string) (_ string, err error) {
 	return withCommas(paths), nil
 }
 
-// switchTexts returns the page's explanation of each switch. With --answers, "lend" gets another text, since teammates then
+// switchTexts returns the web UI's explanation of each setting. With --answers, "lend" gets another text, since teammates then
 // get the model's predictions and not the model.
 func (p *plan) switchTexts() map[string]string {
 	if p.model.Answers == "" {

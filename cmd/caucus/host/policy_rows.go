@@ -83,7 +83,7 @@ func (h *Host) protectHiddenRows(ctx context.Context, d *draft, settings configs
 	return nil
 }
 
-// countHidden returns how many of the model's training rows the contest of node l keeps back. It returns 0 if the training
+// countHidden returns how many of the model's training rows the competition of node l keeps back. It returns 0 if the training
 // rows are unknown, as for an ONNX file without --data.
 func (d *draft) countHidden(ctx context.Context, settings configs.Model, contest hiddentest.State, l *configs.Last) (n int) {
 	card, test := d.Model.Card(), d.sharedTest(settings, l)

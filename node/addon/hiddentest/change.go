@@ -204,7 +204,7 @@ func (c *change) withholdTest() error {
 }
 
 // hideRows decides which rows form the hidden test. The rows hidden so far stay hidden, unless the user asks for a new
-// contest or too few of them are left; then it draws new ones.
+// competition or too few of them are left; then it draws new ones.
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
 	// A test saved by release 0.6.0 may be incomplete, and is then drawn again. That release drew the rows at each start,
@@ -227,7 +227,7 @@ func (c *change) hideRows() error {
 	return nil
 }
 
-// begin draws the hidden rows of a new contest.
+// begin draws the hidden rows of a new competition.
 func (c *change) begin() error {
 	units := c.units()
 	var dates []float64

@@ -57,7 +57,7 @@ func (c *change) listColumns() {
 	}
 }
 
-// listAnswers warns in c.News if a change of --label would give the test's answers away: the old target column becomes a
+// listAnswers warns in c.News if a change of --label would give the test's labels away: the old target column becomes a
 // feature, and members get the features of the test's rows.
 func (c *change) listAnswers() {
 	shared := c.Source.shared().names
@@ -83,7 +83,7 @@ func (c *change) listAnswers() {
 	}
 }
 
-// listTestAnswers adds a warning to o.News if the new test would reveal an earlier test's answers, because the old target
+// listTestAnswers adds a warning to o.News if the new test would reveal an earlier test's labels, because the old target
 // column is now a feature. The parameter now holds the new test's rows, and isSent reports whether members get a column.
 func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, isSent func(column string) bool) {
 	o.State.Tests = slices.Clone(o.State.Tests)

@@ -17,7 +17,7 @@ const (
 	maxHidden     = 2000
 )
 
-// MinRows is the minimum size of a test. A score on fewer rows would reveal single answers.
+// MinRows is the minimum size of a test. A score on fewer rows would reveal single labels.
 const MinRows = 10
 
 // An exposure says how much members may already know of a row. A new hidden test takes the least exposed rows first.
@@ -33,8 +33,8 @@ const (
 // there are dates, the newest rows are chosen. Rows that members may have been given are used only if the others are too
 // few.
 //
-// keys has a hash of each row, which sets the random order; draw overwrites it. The hash must not include the row's answer,
-// or a member could find the answer by trying which one would put the row into the test.
+// keys has a hash of each row, which sets the random order; draw overwrites it. The hash must not include the row's label,
+// or a member could find the label by trying which one would put the row into the test.
 func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (rows []int) {
 	type unit struct {
 		rows  []int

@@ -15,7 +15,7 @@ import (
 	"caucus/node/vote"
 )
 
-// A submission has a model's card and its predictions on the test, to compute the joint score even after the member has left.
+// A submission has a model's card and its predictions on the test, to compute the ensemble score even after the member has left.
 type submission struct {
 	Card        []byte                   // a team.Card in JSON; nil if none was saved
 	Predictions map[uint64]ml.Prediction // keyed by row id; numbers are in the test's unit
@@ -34,8 +34,8 @@ func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots
 	return s
 }
 
-// ensembleScore returns the out-of-fold score of the papers' joint answer, and the members whose votes are in it. self is the
-// test's owner, who need not have a paper.
+// ensembleScore returns the out-of-fold score of the ensemble of the prediction sets, and the members whose votes are in it.
+// self is the test's owner, who need not have one.
 func (t *Test) ensembleScore(self *team.Member, predictionSets map[identity.ID]predictionSet) (figure float64, members []identity.ID) {
 	v, ids := t.viewOf(self, predictionSets), distinct(t.ids)
 	rows := t.rowsFor(v)
@@ -60,7 +60,7 @@ func (t *Test) ensembleScore(self *team.Member, predictionSets map[identity.ID]p
 	return t.grade(t.predictionSetOf(v, validation.OutOfFold(v, rows))), members
 }
 
-// viewOf rebuilds a team from the cards in the papers, as if all its members were online. Its models must not be asked.
+// viewOf rebuilds a team from the cards in the prediction sets, as if all its members were online. Its models must not be asked.
 func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predictionSet) *team.View {
 	cards := map[identity.ID]team.Card{self.ID: self.Card}
 	for id, p := range predictionSets {
@@ -83,7 +83,7 @@ func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predicti
 	return team.Build(facts)
 }
 
-// rowsFor returns the test's rows with their right answers, and without votes.
+// rowsFor returns the test's rows with their true labels, and without votes.
 func (t *Test) rowsFor(v *team.View) []validation.Row {
 	rows, votes := make([]validation.Row, t.Len()), collect.NoVotes(v, t.Len())
 	for i, location := range v.Similarity().Locate(t.asked, nil) {
@@ -109,9 +109,9 @@ func (t *Test) SetFolds(rows []validation.Row) {
 	}
 }
 
-// baselinePrediction returns the answer of the constant baseline, or "": the most common label, or the median, of the training rows
-// of the test's owner. Members already know that from the owner's card, while the test's own most common answer would be a
-// leak. If the card does not have it, it is taken from the predictions of the owner's model (own).
+// baselinePrediction returns the prediction of the constant baseline, or "": the majority class, or the median, of the
+// training rows of the test's owner. Members already know that from the owner's card, while the test's own most common label
+// would be a leak. If the card does not have it, it is taken from the predictions of the owner's model (own).
 func (t *Test) baselinePrediction(card ml.Card, own predictionSet) (answer string) {
 	switch {
 	case t.isNumber && card.Number.Min != card.Number.Max:
@@ -138,7 +138,7 @@ func (t *Test) baselinePrediction(card ml.Card, own predictionSet) (answer strin
 	return ml.Number(ml.Digits(numbers[len(numbers)/2], 2)).String()
 }
 
-// gradeBaseline returns the score of giving one answer to every row.
+// gradeBaseline returns the score of predicting one value for every row.
 func (t *Test) gradeBaseline(v *team.View, answer string) float64 {
 	b := vote.Ballot{Label: v.LabelOf(answer)}
 	if t.isNumber {

@@ -36,7 +36,7 @@ func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 	case owner != "":
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()
-		text, _ := c.team.Cluster.Ask(ctx, owner, topicBoard, []byte(to)) // after an error there is no text, and so no board
+		text, _ := c.team.Cluster.Ask(ctx, owner, topicBoard, []byte(to)) // after an error there is no text, and so no leaderboard
 		return c.markOwn(parseBoard(text), to)
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 	"caucus/cluster/state"
 )
 
-// Dir is the subfolder of the state folder that has all files of this package.
+// Dir is the subfolder of the state directory that has all files of this package.
 const Dir = "contest"
 
 // takenFile describes, as an Offer, the table received from a teammate. This node trains on it at its next start.

@@ -1,15 +1,15 @@
-// Package hiddentest runs a Kaggle-style contest: one member, the organiser, hands out a training table to the others, and ranks
-// their models on a hidden test set. The leaderboard is called the board.
+// Package hiddentest runs a Kaggle-style competition: one member, the organiser, hands out a training table to the others,
+// and ranks their models on a hidden test set.
 //
 //	Load ──> State ──────┐                        ┌─> a Question for the organiser, if private data would be sent
 //	                     ├──Change──> Outcome ────┼─> State ──WithTest──> State ──Commit──> the disk; then the Gate opens
 //	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
-//	                                              └─> Test ──its rows──> each member ──votes──> the board, and package evaluate
+//	                                              └─> Test ──its rows──> each member ──votes──> leaderboard, package evaluate
 //	a file or folder ──OpenTest───────────────────────^
 //
 // The saved State has a hash of each cell, and the role (side) of each row: handed out for training, hidden for the test, or
 // withheld from both. When the organiser edits the file, the pure function Change finds the known rows in it (package rowmatch)
-// and keeps their roles. Test rows are drawn only when a contest begins (draw.go).
+// and keeps their roles. Test rows are drawn only when a competition begins (draw.go).
 //
 // A member needs the table to train its model, before its node can start. So the table is served over plain HTTP,
 // encrypted with the team's token. Every member relays it, because an invitation link can point to any member. Running
@@ -38,21 +38,21 @@ import (
 	"caucus/node/team"
 )
 
-// topicTable requests the contest's training table from the test's owner. The reply is an encrypted HandOut.
+// topicTable requests the competition's training table from the test's owner. The reply is an encrypted HandOut.
 var topicTable = cluster.Topic{Name: "table", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentTables)}
 
-// Config describes this node's role in a contest. The zero value is an ordinary member with its own table.
+// Config describes this node's role in a competition. The zero value is an ordinary member with its own table.
 type Config struct {
 	Test    *Test    // the hidden test, if this node owns it
 	Offered *HandOut // the training table that this node gives to the members, if any
-	Takes   bool     // the node has no table or model of its own, so it accepts the contest's training table
-	Taken   *HandOut // the contest's training table, if this node received it and trained on it
-	State   State    // the contest state that Test and Offered belong to
+	Takes   bool     // the node has no table or model of its own, so it accepts the competition's training table
+	Taken   *HandOut // the competition's training table, if this node received it and trained on it
+	State   State    // the competition state that Test and Offered belong to
 	Gate    *Gate    // holds back the table and the test's rows until State is saved to disk
 	Edits   string   // see News.Edits
 }
 
-// A Contest runs this node's part in a Kaggle-style contest, as the hidden test's owner (the organiser) or as a participant.
+// A Contest runs this node's part in a Kaggle-style competition, as the hidden test's owner (the organiser) or as a participant.
 type Contest struct {
 	Config
 	team        *team.Team
@@ -70,7 +70,7 @@ type Contest struct {
 	firstOrganiser identity.ID // the first member seen to own a hidden test; preferred if several do
 }
 
-// Start registers the handlers for the contest's training table and leaderboard. Call it before the cluster starts. With
+// Start registers the handlers for the competition's training table and leaderboard. Call it before the cluster starts. With
 // --here, test rows go only to models on this machine, such as copies of teammates' models.
 func Start(s *server.Server, config Config) (*Contest, error) {
 	t := s.Team
@@ -120,11 +120,11 @@ func (c *Contest) StartMeasuring() {
 	})
 }
 
-// organiserOf returns the member that runs the team's contest, or nil. If several own a hidden test, it prefers the one that
+// organiserOf returns the member that runs the team's competition, or nil. If several own a hidden test, it prefers the one that
 // supplied this node's training table, then one that hands out a table, then the first one seen.
 //
 // While the supplier is still in the team, it is hard to replace. If it is offline, organiserOf returns nil. If it is online
-// but keeps no test for now, only a member that hands out no table can run the contest.
+// but keeps no test for now, only a member that hands out no table can run the competition.
 func (c *Contest) organiserOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -184,7 +184,7 @@ func (c *Contest) seal() ([]byte, error) {
 	return c.sealed, nil
 }
 
-// ServeHTTP serves the contest's training table to a client that proves it knows the team's secret token. With ?rows=false,
+// ServeHTTP serves the competition's training table to a client that proves it knows the team's secret token. With ?rows=false,
 // it serves only the table's description.
 func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token, _ := c.team.Folder.Token()
@@ -292,7 +292,7 @@ func (c *Contest) NewTableNotice() string {
 	return fmt.Sprintf("%s hands out another table now. %s", c.organiserName(c.next), next)
 }
 
-// IsHandedOut reports whether the team has a contest that supplies a training table, so that a new member need not bring
+// IsHandedOut reports whether the team has a competition that supplies a training table, so that a new member need not bring
 // one.
 func (c *Contest) IsHandedOut() bool {
 	m := c.organiserOf(c.team.Now())

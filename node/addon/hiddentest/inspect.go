@@ -44,7 +44,7 @@ func (t *Test) inspect(own ml.Card) error {
 	return nil
 }
 
-// givenAwayBy returns a column that determines the answer in the test but not in the training table, or "".
+// givenAwayBy returns a column that determines the target in the test but not in the training table, or "".
 func (t *Test) givenAwayBy(own ml.Card) string {
 	if own.IsPictures() {
 		return ""
@@ -67,8 +67,8 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 	return ""
 }
 
-// decides reports whether a column gives the answers away: its cells equal the answers, or rows with equal cells always have
-// equal answers, too often to be luck. errors is the lowest error rate that a column without a leak could plausibly reach.
+// decides reports whether a column gives the labels away: its cells equal the labels, or rows with equal cells always have
+// equal labels, too often to be luck. errors is the lowest error rate that a column without a leak could plausibly reach.
 func decides(cells, answers []string, errors float64) bool {
 	const luck = 1e-4
 	if slices.Equal(cells, answers) {

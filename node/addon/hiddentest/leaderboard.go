@@ -23,7 +23,7 @@ var topicBoard = cluster.Topic{Name: "board", Question: cluster.One(api.SentNoth
 // An Audience says who views the hidden test's leaderboard, which decides how much it shows.
 type Audience string
 
-// Only the test's owner sees exact scores, because they could reveal the answers of single rows.
+// Only the test's owner sees exact scores, because they could reveal the labels of single rows.
 const (
 	Owner   Audience = "owner"
 	Members Audience = "members"

@@ -38,7 +38,7 @@ type modelID struct {
 type votes struct {
 	Predictions []ml.Prediction // nil if the model was not asked or did not answer
 	IsTooGood   bool            // the score suggests leakage, so it must not raise the member's voting weight
-	Key         uint64          // hash of the questions and the model's card; see keyOf
+	Key         uint64          // hash of the inputs and the model's card; see keyOf
 
 	// These fields let votesOf reuse saved votes after rows were deleted from the test. Added in 0.7.0.
 	Card      uint64   // hash of the model's card
@@ -54,7 +54,7 @@ type reply struct {
 type scorekeeper struct {
 	team      *team.Team
 	test      *Test
-	file      string // path of the results file, relative to the state folder
+	file      string // path of the results file, relative to the state directory
 	localOnly bool
 	saved     chan struct{} // tells updateReferences that the results have changed
 
@@ -231,7 +231,7 @@ func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (pr
 	return predictions, predicted, r, nil
 }
 
-// keyOf hashes the test's questions, in order, and m's card. Saved votes with the same key can be used without reordering.
+// keyOf hashes the test's inputs, in order, and m's card. Saved votes with the same key can be used without reordering.
 func (k *scorekeeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
 
 func hashCard(start uint64, m *team.Member) uint64 {
@@ -273,7 +273,7 @@ func (k *scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 	return votes{Predictions: table.Pick(saved.Predictions, indexes), IsTooGood: saved.IsTooGood}
 }
 
-// Evidence returns the hidden test as data for fitting the voting weights: its rows, their right answers, and the votes by
+// Evidence returns the hidden test as data for fitting the voting weights: its rows, their true labels, and the votes by
 // row and voter. units gives related rows (such as one person's) the same number, or is nil if all are independent. All
 // results are empty if this node owns no test.
 func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot, units []int32) {

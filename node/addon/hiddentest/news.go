@@ -10,7 +10,7 @@ import (
 	"caucus/node/question"
 )
 
-// News lists the consequences of changing the contest's table or test, which the test's owner must see or confirm.
+// News lists the consequences of changing the competition's table or test, which the test's owner must see or confirm.
 type News struct {
 	// Data that has been private so far, and that members would now receive.
 	HiddenRows    int
@@ -20,11 +20,11 @@ type News struct {
 	UnsureColumns []string // new columns, which may be dropped columns under another name
 	Answers       []string // former target columns, which would now be sent with the test's rows
 
-	// Set when the change starts a new contest.
+	// Set when the change starts a new competition.
 	EndsContest  bool
-	IsLost       bool // the old contest ends because too few of its test rows are left in the new file
+	IsLost       bool // the old competition ends because too few of its test rows are left in the new file
 	Drawn        int  // number of rows picked for the new hidden test
-	Asked, Known int  // new test rows that members may have seen: Asked without the answer, Known with it
+	Asked, Known int  // new test rows that members may have seen: Asked without the label, Known with it
 	AreNewest    bool
 
 	Deleted     int  // hidden rows that the file no longer has
@@ -35,7 +35,7 @@ type News struct {
 	Edits       string // summary of what has changed in the training table and the hidden test; may be empty
 
 	// Hashed into Question.Code, so that a confirmation is valid for only one change.
-	tests   int    // number of tests so far, so that each new contest needs a different confirmation code
+	tests   int    // number of tests so far, so that each new competition needs a different confirmation code
 	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
 }
 

@@ -11,7 +11,7 @@ import (
 	"caucus/node/question"
 )
 
-// inTest reports for each row of the training table whether it is also in the test file, and so would leak an answer. If
+// inTest reports for each row of the training table whether it is also in the test file, and so would leak a label. If
 // several rows equal a test row by coincidence, only the one that members are least likely to have seen is marked.
 func (s *Source) inTest(exposures []exposure) []bool {
 	numbered, testNumbered := s.cells, recordOf(s.test, s.test.counters())
@@ -27,8 +27,8 @@ func (s *Source) inTest(exposures []exposure) []bool {
 	if !haveEqualRows(numbered, testNumbered) { // the row numbers distinguish the equal rows
 		found, rest = s.findEqual(numbered, testNumbered)
 	}
-	// Withhold only one of the equal rows. If all rows with these features and this answer were missing from the training
-	// table, that gap would reveal the test row's answer.
+	// Withhold only one of the equal rows. If all rows with these features and this label were missing from the training
+	// table, that gap would reveal the test row's label.
 	for _, equal := range similarRows(s.whole, rest) {
 		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
 			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(exposures[a], exposures[b]) })] = true

@@ -58,7 +58,7 @@ func (k *scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 	}
 	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id)}}
 	rank(board, "", false)
-	// The test's version is a hash of its answers. The node's password is hashed in too, or a member could guess the answers
+	// The test's version is a hash of its labels. The node's password is hashed in too, or a member could guess the labels
 	// and check each guess against the digest.
 	test := digest(fmt.Appendln(nil, k.team.Folder.Key().HashKey(), k.test.board, k.test.version, k.test.order))
 	entry := board.Entries[0]

@@ -14,8 +14,8 @@ type side uint8
 
 const (
 	handedOut side = iota
-	hidden         // a test row: members predict it, and never get its answer
-	withheld       // neither a test row nor given to members, since it would leak an answer of the test
+	hidden         // a test row: members predict it, and never get its label
+	withheld       // neither a test row nor given to members, since it would leak a label of the test
 )
 
 // A row is the saved state of one row of a table.
@@ -36,7 +36,7 @@ type record struct {
 	Counters []string   // names of row-number columns, which may be renumbered when the file is sorted
 	Cells    [][]uint32 // hashes by column and row; rowmatch.UnknownCell where the row never had the column
 	Rows     []row
-	Drawn    []uint64 // IDs of the rows that were hidden when the contest began; nil with a separate test file
+	Drawn    []uint64 // IDs of the rows that were hidden when the competition began; nil with a separate test file
 	Targets  []string // past and current target columns, oldest first, whose values in the test rows are still secret
 }
 
@@ -175,7 +175,7 @@ func (r *record) edited(change func(*row)) *record {
 	return &out
 }
 
-// version returns a hash of the hidden rows and their answers.
+// version returns a hash of the hidden rows and their labels.
 func (r *record) version(answer string) (sum uint64) {
 	j := ml.FindName(r.Names, answer)
 	for _, i := range r.indexes(row.isHidden) {

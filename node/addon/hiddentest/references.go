@@ -19,22 +19,24 @@ import (
 	"caucus/node/team"
 )
 
-// references are two scores that a leaderboard shows for comparison: of the members' joint answer (Together), and of always
-// giving the same answer (Always). They are saved unrounded, since a past test's rows are gone and cannot be scored again.
+// references are two scores that a leaderboard shows for comparison: of the members' ensemble prediction (Together), and of
+// always predicting the same value (Always). They are saved unrounded, since a past test's rows are gone and cannot be
+// scored again.
 type references struct {
 	Members  []identity.ID // whose votes are in Together; nil if there is no such score
 	Together float64
-	Answer   string // the answer of the constant baseline; empty if there is none
+	Answer   string // the prediction of the constant baseline; empty if there is none
 	Always   float64
 
 	key        ensembleKey // identifies the results from which these scores were computed
-	isWithheld bool        // the joint score is not shown, because its updates are used up: see countUpdates
+	isWithheld bool        // the ensemble score is not shown, because its updates are used up: see countUpdates
 }
 
-// A ensembleKey tells updateReferences whether the joint score needs recomputing, and whether that is allowed. Neither hash is 0.
+// A ensembleKey tells updateReferences whether the ensemble score needs recomputing, and whether that is allowed. Neither
+// hash is 0.
 type ensembleKey struct {
-	models uint64 // hash of the predictions that count for the joint score
-	paid   uint64 // hash that changes whenever one more joint score may be revealed: see countUpdates
+	models uint64 // hash of the predictions that count for the ensemble score
+	paid   uint64 // hash that changes whenever one more ensemble score may be revealed: see countUpdates
 }
 
 const withheldNote = "the ensemble's score is hidden until somebody submits a new model: switching between old models would reveal test labels"
@@ -50,8 +52,8 @@ func readReferences(folder *state.Folder, board string) (r references) {
 	return r
 }
 
-// addTo puts the scores on a ranked leaderboard, rounded like its entries. The joint score is left out if the board lacks
-// one of its members, as a guest's board may. Computing a second joint score without them would reveal more of the test.
+// addTo puts the scores on a ranked leaderboard, rounded like its entries. The ensemble score is left out if the leaderboard
+// lacks one of its members, as a guest's may. Computing a second ensemble score without them would reveal more of the test.
 func (r references) addTo(board *api.Board, isExact bool) {
 	reference := func(name string, figure float64, models int) *api.Reference {
 		figure, text := formatScore(figure, board.IsNumber, isExact)
@@ -63,7 +65,7 @@ func (r references) addTo(board *api.Board, isExact bool) {
 	if r.Members != nil && !slices.ContainsFunc(r.Members, isMissing) {
 		board.Together = reference("together", r.Together, len(r.Members))
 	}
-	if r.isWithheld && isExact { // not in board.Note: the owner's exported marks repeat that note for each member
+	if r.isWithheld && isExact { // not in board.Note: the owner's exported scores repeat that note for each member
 		board.WhyNoTogether = withheldNote
 	} else if r.isWithheld {
 		board.Note = strings.TrimPrefix(board.Note+"; "+withheldNote, "; ")
@@ -78,7 +80,7 @@ func (r references) addTo(board *api.Board, isExact bool) {
 	board.Always.Answer = r.Answer
 }
 
-// countUpdates returns the value for now.Updates. Each recomputed joint score reveals a little about the test's answers.
+// countUpdates returns the value for now.Updates. Each recomputed ensemble score reveals a little about the test's labels.
 // Going back to an earlier model does not count as a try, so a member could probe the test by switching between old models.
 // To limit that, each try allows two updates: one for the new model, and one for going back.
 func countUpdates(old, now result) int {
@@ -88,7 +90,7 @@ func countUpdates(old, now result) int {
 	return min(old.Updates+1, 2*now.Tries)
 }
 
-// contributors returns the results that count for the joint score: the ranked members of the current team, unless they are
+// contributors returns the results that count for the ensemble score: the ranked members of the current team, unless they are
 // suspected of leakage. The caller holds k.mu.
 func (k *scorekeeper) contributors() (counted results, key ensembleKey) {
 	counted = maps.Clone(k.results)
@@ -108,7 +110,7 @@ func (k *scorekeeper) contributors() (counted results, key ensembleKey) {
 }
 
 // updateReferences recomputes the references whenever the results have changed, until ctx ends. It runs in the background,
-// so the members' own scores don't wait for it, and all changes during one run are handled by the next. A joint score that
+// so the members' own scores don't wait for it, and all changes during one run are handled by the next. An ensemble score that
 // was computed before is reused without using up an update (see countUpdates), since it reveals nothing new.
 func (k *scorekeeper) updateReferences(ctx context.Context) {
 	measured := map[uint64]references{} // by ensembleKey.models
@@ -138,7 +140,7 @@ func (k *scorekeeper) updateReferences(ctx context.Context) {
 		k.saveVotes(referencesFile(k.test.board), r)
 		k.mu.Lock()
 		k.references = r
-		// Cache r only if the results have not changed meanwhile. Otherwise r may include papers that key does not describe.
+		// Cache r only if the results have not changed meanwhile. Otherwise r may include prediction sets that key does not describe.
 		if _, now := k.contributors(); now == key && r.Members != nil {
 			measured[key.models] = r
 		}
@@ -173,7 +175,7 @@ func (k *scorekeeper) measureReferences(v *team.View, counted results) (r refere
 	return r
 }
 
-// IsBoardReady is like IsReady, but also requires the joint score to be up to date.
+// IsBoardReady is like IsReady, but also requires the ensemble score to be up to date.
 func (c *Contest) IsBoardReady(v *team.View) bool {
 	if isReady := c.IsReady(v); !isReady || c.scorekeeper == nil {
 		return isReady

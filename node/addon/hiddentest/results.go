@@ -135,7 +135,7 @@ type result struct {
 
 	// Hashes that identify what was measured. Added in 0.7.0.
 	Version uint64 `json:"version,omitempty"` // version of the test
-	Order   uint64 `json:"order,omitempty"`   // hash of the test's questions, in order
+	Order   uint64 `json:"order,omitempty"`   // hash of the test's inputs, in order
 	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
 	Table   string `json:"table,omitempty"`   // digest of the table that was handed out
 
@@ -145,14 +145,14 @@ type result struct {
 	Earlier []uint64 `json:"earlier_answers,omitempty"` // earlier values of Answers
 	Asked   uint64   `json:"asked,omitempty"`           // Version when the model answered; rescoring leaves it unchanged
 
-	Updates int `json:"updates,omitempty"` // how often the member has had the joint score recomputed: see countUpdates
+	Updates int `json:"updates,omitempty"` // how often the member has had the ensemble score recomputed: see countUpdates
 
 	// Caveats that the leaderboard shows next to the score.
 	IsTooGood       bool   `json:"too_good,omitempty"`
 	ByCopy          bool   `json:"by_copy,omitempty"`
 	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be rescored
 	HadOtherAnswers bool   `json:"other_answers,omitempty"` // rescored after most labels of a class had changed
-	HadOtherNumbers bool   `json:"other_numbers,omitempty"` // outdated, and most numeric answers changed, perhaps to another unit
+	HadOtherNumbers bool   `json:"other_numbers,omitempty"` // outdated, and most target values changed, perhaps to another unit
 	HadOtherCells   bool   `json:"other_cells,omitempty"`   // features of the test were corrected after the model answered
 	Lacks           string `json:"lacks,omitempty"`         // a column that the model needs, and did not get
 	NotNow          string `json:"not_now,omitempty"`       // why the member's current model has no score
@@ -163,7 +163,7 @@ func (r result) isStale() bool { return r.Reason == "" && (r.IsOutdated || r.Had
 
 // A scoringRun identifies one run of a model on the test: what the model was asked, and what it answered.
 type scoringRun struct {
-	Test    uint64 `json:"test"`    // hash of the questions, their answers and the handed-out table
+	Test    uint64 `json:"test"`    // hash of the inputs, their labels and the handed-out table
 	Model   uint32 `json:"model"`   // the member's Version
 	Answers uint64 `json:"answers"` // hash of the predictions
 }
@@ -219,7 +219,7 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 }
 
 // outlastsEdit reports whether an unchanged model keeps its old result after the test's owner has edited the table, as it
-// would if its member were offline. The model was trained before the edit, so its answers to edited rows would misjudge it.
+// would if its member were offline. The model was trained before the edit, so its predictions for edited rows would misjudge it.
 func (k *scorekeeper) outlastsEdit(old, now result) bool {
 	switch {
 	case old.Reason != "" || old.ByCopy || k.test.lacks(old.Columns) != "" || len(now.Columns) > len(old.Columns):
@@ -231,7 +231,7 @@ func (k *scorekeeper) outlastsEdit(old, now result) bool {
 }
 
 // isUnchanged reports whether m is a teammate that still has the model that earned its old result. Two different models of a
-// notebook can have the same card, so an equal card is not enough: the answers or the member's Version must be equal too.
+// notebook can have the same card, so an equal card is not enough: the predictions or the member's Version must be equal too.
 func (k *scorekeeper) isUnchanged(m *team.Member, old, now result) bool {
 	switch {
 	case old.Card != now.Card || m.ID == k.team.Folder.Key().ID():

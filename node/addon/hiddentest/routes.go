@@ -48,7 +48,7 @@ func (s routes) add() {
 		"Download one of those leaderboards by its number: 1.csv or 1.html.")
 }
 
-// board serves the leaderboard. Even the test's owner gets scores rounded to two digits, as the page may be on a projector.
+// board serves the leaderboard. Even the test's owner gets scores rounded to two digits, as the web UI may be on a projector.
 func (s routes) board(c *gin.Context) (any, error) {
 	if s.HasPassword(c.Request) {
 		return s.test.Board(c.Request.Context(), Members), nil

@@ -16,13 +16,13 @@ import (
 	"caucus/node/vote"
 )
 
-// A predictionSet holds one model's predictions on a test. It is saved so that the member can be rescored, even while offline, when
-// the test's owner corrects the right answers.
+// A predictionSet holds one model's predictions on a test. It is saved so that the member can be rescored, even while
+// offline, when the test's owner corrects the true labels.
 type predictionSet struct {
 	Answers uint64            // hash of the predictions; equals result.Answers of the matching result
-	Said    map[uint64]string // predicted number or label, keyed by row id; empty for no answer. gob stores the name
+	Said    map[uint64]string // predicted number or label, keyed by row id; empty for an abstention. gob stores the name
 	Labels  []string          // this node's class labels at scoring time, to detect later renaming
-	Right   map[uint64]string // the right answers when the model answered, keyed by row id
+	Right   map[uint64]string // the true labels when the model answered, keyed by row id
 	Asked   map[uint64]uint64 // hash of the cells that the model was asked about, keyed by row id
 
 	Submission submission
@@ -50,7 +50,7 @@ func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSe
 	return p
 }
 
-// score computes m's result. A model gets no figure if it answered no row or was trained on rows of the test.
+// score computes m's result. A model gets no score if it answered no row or was trained on rows of the test.
 func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, predicted predictionSet) (r result) {
 	voted, learnt := 0, 0
 	for _, b := range ballots {
@@ -121,7 +121,7 @@ func (t *Test) predictionFile(id identity.ID) string {
 	return filepath.Join(Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.board, ".json"), id))
 }
 
-// rescore updates r after the test has changed. If the saved predictions are missing or no longer fit, r keeps its figure
+// rescore updates r after the test has changed. If the saved predictions are missing or no longer fit, r keeps its score
 // and is flagged as outdated.
 func (k *scorekeeper) rescore(id identity.ID, r result) result {
 	r.Version = cmp.Or(r.Version, k.test.lastVersion, k.test.version)

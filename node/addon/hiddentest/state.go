@@ -26,7 +26,7 @@ const (
 	stagedEnding = ".next" // suffix of a state file that is not committed yet; see Commit
 )
 
-// A State is what the owner of a hidden test saves about its contests: the tests, and which rows members were given. Only
+// A State is what the owner of a hidden test saves about its competitions: the tests, and which rows members were given. Only
 // Change and WithTest make a new one. Each test's scores are in a separate file, since they change while the node runs.
 type State struct {
 	Tables  []*record // cell hashes of each table that members were given rows of, the most recent last
@@ -60,8 +60,8 @@ type savedTest struct {
 
 	// The following fields are set only for a separate test file.
 	Cells       *record
-	Answer      string // the name of the column with the answers, in Cells
-	AnswersLeft bool   // the test's owner has agreed to give members the test's rows, including their answers
+	Answer      string // the name of the column with the labels, in Cells
+	AnswersLeft bool   // the test's owner has agreed to give members the test's rows, including their labels
 }
 
 // IsEmpty reports whether the node has never had a hidden test, given a training table to members, or agreed to a
@@ -70,10 +70,10 @@ func (s State) IsEmpty() bool {
 	return s.Tables == nil && s.Tests == nil && s.Copies == nil && !s.HandsOut
 }
 
-// wasSent reports whether a member has fetched the row with its answer.
+// wasSent reports whether a member has fetched the row with its label.
 func (s State) wasSent(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 
-// isKeptBack reports whether members must not learn the row's answer.
+// isKeptBack reports whether members must not learn the row's label.
 func (s State) isKeptBack(r row) bool { return r.Side != handedOut && !s.wasSent(r) }
 
 // Load reads the State from a node's folder. It needs the content of the node's settings file to decide whether to finish
@@ -205,7 +205,7 @@ func LastSent(folder *state.Folder) string {
 	return string(text)
 }
 
-// writeIn writes a file into this package's subdirectory of the node's state folder.
+// writeIn writes a file into this package's subdirectory of the node's state directory.
 func writeIn(folder *state.Folder, name string, content []byte) error {
 	_ = os.MkdirAll(folder.Path(Dir), 0o700) // ignore the error: Write then fails with a better message
 	return folder.Write(filepath.Join(Dir, name), content)

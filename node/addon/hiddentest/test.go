@@ -21,23 +21,23 @@ import (
 // maxTested limits the rows that a test asks about. More would hardly make the score more precise.
 const maxTested = 5000
 
-// A Test is a test set whose answers never leave this node.
+// A Test is a test set whose labels never leave this node.
 type Test struct {
 	Notes    []string // messages for the test's owner
-	IsHidden bool     // the test was split off the contest's training table, and is not a separate file
+	IsHidden bool     // the test was split off the competition's training table, and is not a separate file
 
 	path     string
 	file     *textTable     // the raw rows; nil after Prepare
 	label    string         // name of the target column; if empty, it is guessed as "caucus evaluate" does
-	pictures []string       // a link to each row's picture; nil for a table
+	pictures []string       // a link to each row's image; nil for a table
 	ids      []uint64       // private ID of each row; --drop does not change it, so the test stays the same test
-	version  uint64         // hash of the test's rows and their answers
+	version  uint64         // hash of the test's rows and their labels
 	table    string         // digest of the table that is handed out with the test, or ""
 	columns  question.Names // the columns that the file has or once had, under their latest names
 	warnings []string       // shown to everyone on the leaderboard
 
 	// Set only if IsHidden.
-	drawn        []uint64 // IDs of the rows that were hidden when the contest began
+	drawn        []uint64 // IDs of the rows that were hidden when the competition began
 	units        []int32  // group of each row, as in GroupKFold
 	lastVersion  uint64   // t.version when the node last ran
 	formerTarget string   // the name that the target column had in an earlier test, in case it was renamed
@@ -47,7 +47,7 @@ type Test struct {
 	answer      string   // name of the target column in t.cells
 	inFile      []int    // for each row of t.asked, its index in t.cells
 	unused      []string // the columns that this node's model does not use
-	isGivenAway bool     // a column leaks the answers, so a high score is no sign of cheating
+	isGivenAway bool     // a column leaks the labels, so a high score is no sign of cheating
 
 	questions // set by Prepare
 }
@@ -66,7 +66,7 @@ type questions struct {
 	order uint64 // hash of the rows as members get them, in order; changes with --drop
 }
 
-// OpenTest reads a test set from a file or a folder of pictures, without the columns named in drop. It takes this node's
+// OpenTest reads a test set from a file or a folder of images, without the columns named in drop. It takes this node's
 // model card (own), and the training table that members get (offered), which may be nil.
 func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *HandOut) (t *Test, err error) {
 	t = &Test{path: path}
@@ -123,7 +123,8 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	return nil
 }
 
-// setOffered notes which table is handed out, if any. It adds a warning if this node's own model may have been trained on test rows.
+// setOffered notes which table is handed out, if any. It adds a warning if this node's own model may have been trained on
+// test rows.
 func (t *Test) setOffered(offered *HandOut) {
 	if offered == nil {
 		return
@@ -188,7 +189,7 @@ func (t *Test) keyFor(target string) (key uint64) {
 	return key
 }
 
-// setVersion hashes the row ids and answers of a test file into t.version.
+// setVersion hashes the row ids and labels of a test file into t.version.
 func (t *Test) setVersion() {
 	t.version = 0
 	for i, id := range t.ids {
@@ -196,7 +197,7 @@ func (t *Test) setVersion() {
 	}
 }
 
-// makeInputs reads the rows that have an answer. It shuffles them, since many files are sorted by answer.
+// makeInputs reads the rows that have a label. It shuffles them, since many files are sorted by label.
 func (t *Test) makeInputs(own ml.Card) error {
 	total := len(t.file.rows)
 	if t.pictures == nil && total > 2*maxTested { // reading all would take much memory
@@ -241,7 +242,7 @@ func (t *Test) makeInputs(own ml.Card) error {
 	return nil
 }
 
-// hashInputs returns a hash of each question. For pictures it also derives t.ids and t.cells from the embeddings.
+// hashInputs returns a hash of each input. For images it also derives t.ids and t.cells from the embeddings.
 func (t *Test) hashInputs(values []ml.Row, answers []string) (keys []uint64) {
 	if t.pictures != nil {
 		t.cells = &record{Names: t.file.names, Cells: make([][]uint32, 2)}

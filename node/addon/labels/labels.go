@@ -1,7 +1,7 @@
-// Package labels stores rows whose right answers users have supplied: on this node, or on the members named in
+// Package labels stores rows whose true labels users have supplied: on this node, or on the members named in
 // --labels-from (its "teachers").
 //
-// Each node announces changes to its rows by gossip, as cluster.News. Nodes that learn from it then fetch the rows. Only
+// Each node announces changes to its rows by gossip, as cluster.News. Nodes that use them then fetch the rows. Only
 // the owner of the rows saves them to disk.
 package labels
 
@@ -27,7 +27,7 @@ import (
 type Store struct {
 	folder   *state.Folder
 	log      *slog.Logger
-	from     []string           // whose labels this node learns from: "me", "members", names or ids
+	from     []string           // whose labels this node uses: "me", "members", names or ids
 	announce func(cluster.News) // announces this node's labels to the team
 	changed  func()             // called when the result of TrainingRows changes
 	drop     []string           // columns removed from this node's rows before they are saved or sent
@@ -43,7 +43,7 @@ type Store struct {
 	teachers map[string]identity.ID // the node that each name in s.from stands for; see pinTeacher
 }
 
-// Open loads the labelled rows from a state folder. labelsFrom says whose labels the node learns from; "me" is always added.
+// Open loads the labelled rows from a state directory. labelsFrom says whose labels the node uses; "me" is always added.
 func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
 	s := &Store{
 		folder: folder, log: log, from: labelsFrom, announce: func(cluster.News) {}, changed: func() {},
@@ -64,7 +64,7 @@ func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, 
 
 // Config holds the user's settings for labelled rows.
 type Config struct {
-	From []string // whose labels this node learns from: "me", "members", names or ids
+	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
 
 	KeepsTest bool // this node owns a hidden test, so it shares no labelled rows: they may be rows of that test
@@ -106,7 +106,7 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 	return s, nil
 }
 
-// Rows returns the labelled rows that this node shares with members, or a sample if there are many. Pictures are never
+// Rows returns the labelled rows that this node shares with members, or a sample if there are many. Images are never
 // shared, and a node that owns a hidden test shares nothing.
 func (s *Store) Rows() []Row {
 	if s.keepsTest {

@@ -116,7 +116,7 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 	return s.saveLabels(v.Labels, rows, 0)
 }
 
-// addLabelTable stores the rows of a CSV file in which one column has the right answers.
+// addLabelTable stores the rows of a CSV file in which one column has the true labels.
 func (s routes) addLabelTable(c *gin.Context) (any, error) {
 	var t api.TestTable
 	if err := server.DecodeJSON(c, &t); err != nil {
@@ -181,10 +181,10 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	return reply, nil
 }
 
-// maxPictures limits the pictures of one table. Each takes 20 KB as a labelled row.
+// maxPictures limits the images of one table. Each takes 20 KB as a labelled row.
 const maxPictures = 3000
 
-// samplePictures keeps maxPictures cells of a column of pictures, chosen by hash. It sets the other cells to "", and returns
+// samplePictures keeps maxPictures cells of a column of images, chosen by hash. It sets the other cells to "", and returns
 // how many those are.
 func samplePictures(cells []string) (emptied int) {
 	if len(cells) <= maxPictures {

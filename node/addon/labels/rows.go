@@ -16,7 +16,7 @@ import (
 	"caucus/ml/rowmatch"
 )
 
-// A Row is a row with its right answer.
+// A Row is a row with its true label.
 type Row struct {
 	Features map[string]ml.Value // every column that was given, by name
 	Label    string
@@ -24,7 +24,7 @@ type Row struct {
 
 const (
 	maxStored  = 20_000 // limit on the labelled rows that a node stores
-	MaxRows    = 1000   // size of the sample that a node learns from and shares
+	MaxRows    = 1000   // size of the sample that a node uses and shares
 	labelsFile = "labels.jsonl"
 	undoFile   = "labels-before.jsonl" // the content of labelsFile before the last Add
 )
@@ -34,8 +34,8 @@ func (r Row) Key() string { return rowmatch.FeatureKey(r.known()) }
 
 func (r Row) isPicture() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUnknown() }
 
-// A Packed is a Row with its features encoded as JSON, to save memory: the 220 numbers of a picture take six times as much in
-// a map. A node holds its rows in this form, and unpacks only the sample that it learns from.
+// A Packed is a Row with its features encoded as JSON, to save memory: the 220 numbers of an image take six times as much in
+// a map. A node holds its rows in this form, and unpacks only the sample that it uses.
 type Packed struct {
 	Label string
 

@@ -26,7 +26,7 @@ type owner struct {
 
 const (
 	maxOwners       = 256
-	maxTrainingRows = 5000 // limit on the rows to learn from, summed over all owners
+	maxTrainingRows = 5000 // limit on the rows to fit weights on, summed over all owners
 	teachersFile    = "teachers.json"
 )
 
@@ -37,7 +37,7 @@ func (s *Store) news() cluster.News {
 }
 
 // Hear records the count and checksum that another node announces for its labelled rows. It returns true if the rows have
-// changed and this node learns from them (--labels-from). The caller should then fetch them, and pass them to Take.
+// changed and this node uses them (--labels-from). The caller should then fetch them, and pass them to Take.
 func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -64,7 +64,7 @@ func (s *Store) Take(id identity.ID, news cluster.News, rows []Row) {
 	}
 }
 
-// trusts reports whether this node learns from the labels of another one.
+// trusts reports whether this node uses the labels of another one.
 func (s *Store) trusts(id identity.ID) bool {
 	return slices.Contains(s.from, "members") || slices.Contains(s.from, string(id)) ||
 		slices.Contains(slices.Collect(maps.Values(s.teachers)), id)
@@ -112,7 +112,7 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 	}
 }
 
-// TrainingRows returns the labelled rows to learn from: this node's, and those of the nodes in --labels-from, with an equal
+// TrainingRows returns the labelled rows to fit weights on: this node's, and those of the nodes in --labels-from, with an equal
 // quota per node. Rows that cannot be part of one prediction request with the rest are left out.
 func (s *Store) TrainingRows() (own, others []Row) {
 	s.mu.Lock()
@@ -141,7 +141,7 @@ func (s *Store) sampleByOwner() (own, others []Row) {
 	return stableSample(s.sample, quota), others
 }
 
-// Labels reports how many labelled rows each node has, and which nodes this one learns from.
+// Labels reports how many labelled rows each node has, and which nodes this one uses.
 func (s *Store) Labels() api.Labels {
 	s.mu.Lock()
 	defer s.mu.Unlock()

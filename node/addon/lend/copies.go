@@ -17,7 +17,7 @@ import (
 	"caucus/node/team"
 )
 
-// Each owner has a file in these subfolders of the state folder.
+// Each owner has a file in these subfolders of the state directory.
 const (
 	lentFolder     = "lent"      // the owner's copy; see the type borrowed
 	manifestFolder = "manifests" // the newest manifests: they change more often than the copy, and outlive it; since format 7
@@ -51,18 +51,18 @@ func (l loan) isComplete() bool {
 	return l.newest.isWithdrawal() || l.parcel != nil && l.parcel.edition() == l.newest.edition()
 }
 
-// Copies stores what this node has borrowed, in memory and in the state folder.
+// Copies stores what this node has borrowed, in memory and in the state directory.
 type Copies struct {
 	folder *state.Folder
 	log    *slog.Logger
-	table  *heldout.Votes // this node's table, which decrypts the held-out votes in copies; may be nil
+	table  *heldout.Votes // this node's table, which decrypts the out-of-fold predictions in copies; may be nil
 
 	mu        sync.Mutex
 	loans     map[identity.ID]loan
 	downloads map[identity.ID]*download
 }
 
-// Open loads the copies saved in the state folder, and deletes damaged ones.
+// Open loads the copies saved in the state directory, and deletes damaged ones.
 func Open(folder *state.Folder, log *slog.Logger, table *heldout.Votes) (*Copies, error) {
 	c := &Copies{folder: folder, log: log, table: table, loans: map[identity.ID]loan{}, downloads: map[identity.ID]*download{}}
 	if err := c.loadEach(lentFolder, c.loadCopy); err != nil {

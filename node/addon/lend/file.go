@@ -99,17 +99,17 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 // Trained makes a parcel of a model file that "caucus train" saved.
 func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Parcel, error) {
 	card := team.Card{Card: model.Card().Redacted(0), Format: team.CardFormat}
-	// Make up a table digest that matches no member's, so that the exam tests this model on this node's rows. The test is
+	// Make up a table digest that matches no member's, so that validation tests this model on this node's rows. The test is
 	// fair even if the model was trained on some of them: it has fingerprints of its training rows, and flags those.
 	card.Digest = hex.EncodeToString(sumOf(file))
 	return Unsigned(name, saved, card, file, model), card.Check()
 }
 
-// maxMailed limits the decompressed size of all mailed files together. Real memory use is higher: a change of settings holds
-// both the old and the new files.
+// maxMailed limits the decompressed size of all exported model files together. Real memory use is higher: a change of
+// settings holds both the old and the new files.
 const maxMailed = 8 * maxSize
 
-// CheckRoom returns an error if the mailed copies (--with) are too many or too large for one node.
+// CheckRoom returns an error if the exported model files (--with) are too many or too large for one node.
 func CheckRoom(mailed []*Parcel) error {
 	var total int64
 	for _, p := range mailed {
@@ -130,5 +130,5 @@ func (p *Parcel) Owner() identity.ID { return p.owner }
 // Model returns the model or the answers in the parcel.
 func (p *Parcel) Model() ml.Model { return p.model }
 
-// SealedBytes returns the size of the parcel's encrypted held-out votes.
+// SealedBytes returns the size of the parcel's encrypted out-of-fold predictions.
 func (p *Parcel) SealedBytes() int { return len(p.votes) }

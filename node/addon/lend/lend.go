@@ -3,7 +3,7 @@
 //
 //	manifest  the owner's card and the hashes of the other two parts, signed by the owner   manifest.go
 //	model     a model file, or answers                                                      model.go, package answers
-//	votes     its held-out votes, which only somebody with the same table can decrypt       package heldout
+//	votes     its out-of-fold predictions, which only somebody with the same table can decrypt       package heldout
 //
 // A parcel arrives in one of three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file
 // (file.go, mailed.go). In each case it becomes a team.Copy, which is examined and weighed like any member.
@@ -31,7 +31,7 @@ import (
 type Config struct {
 	File    []byte                            // this node's model file or answers; nil if it lends nothing
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
-	HeldOut *heldout.Votes                    // this node's table and held-out votes; may be nil
+	HeldOut *heldout.Votes                    // this node's table and out-of-fold predictions; may be nil
 	Mailed  []*Parcel                         // the copies loaded from the files given with --with
 	Policy  privacy.ExportPolicy              // which copies of teammates may be passed on
 }
@@ -88,7 +88,7 @@ func Start(s *server.Server, c Config) error {
 	return nil
 }
 
-// show deletes the copies that are no longer lent. It publishes the rest, and the mailed ones, in team.Facts so that they
+// show deletes the copies that are no longer lent. It publishes the rest, and the exported ones, in team.Facts so that they
 // vote.
 func (e *exchange) show() {
 	e.showing.Lock()

@@ -28,7 +28,7 @@ func newMailedCopy(owner identity.ID, c *team.Copy) mailedCopy {
 	return mailedCopy{owner, c, &closed}
 }
 
-// addMailed adds the mailed copies to copies, which has one entry per owner. If an owner has two copies, the newer wins,
+// addMailed adds the exported model files to copies, which has one entry per owner. If an owner has two copies, the newer wins,
 // except that a file never replaces the lent copy of an owner who is online. The notes warn the user about each file that
 // never votes, or that is counted as another member although it may come from a different person.
 func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string) {
@@ -94,7 +94,7 @@ func (e *exchange) possibleOwners(copies map[identity.ID]*team.Copy) map[identit
 	return all
 }
 
-// ownerAmong returns the id under which a mailed copy votes. "caucus export" and "caucus train" run without a node, so the id
+// ownerAmong returns the id under which an exported model votes. "caucus export" and "caucus train" run without a node, so the id
 // in their files matches no member. Such a file is assigned to the member with the same name, or else to a member with the
 // same table and model. If there is neither, it keeps its own id.
 func (m mailedCopy) ownerAmong(members map[identity.ID]namedCard) (_ identity.ID, note string) {

@@ -26,7 +26,7 @@ type manifest struct {
 	Team     cluster.TeamTag `json:"team,omitempty"` // the only team in which it may be passed on; empty in a file
 	Card     team.Card       `json:"card"`
 	ModelSum []byte          `json:"model,omitempty"` // SHA-256 of the model file, or of the answers
-	VotesSum []byte          `json:"votes,omitempty"` // SHA-256 of the sealed held-out votes
+	VotesSum []byte          `json:"votes,omitempty"` // SHA-256 of the sealed out-of-fold predictions
 	Left     bool            `json:"left,omitempty"`  // the owner has also left the team
 
 	owner  identity.ID
@@ -93,15 +93,15 @@ func (m *manifest) hasPartsOf(other *manifest) bool {
 	return other != nil && bytes.Equal(m.ModelSum, other.ModelSum) && bytes.Equal(m.VotesSum, other.VotesSum)
 }
 
-// A Parcel is a complete copy: the signed manifest, and the model and held-out votes that it names. Any node can verify a
-// parcel and pass it on, without asking the owner.
+// A Parcel is a complete copy: the signed manifest, and the model and out-of-fold predictions that it names. Any node can
+// verify a parcel and pass it on, without asking the owner.
 type Parcel struct {
 	*manifest
 	file  []byte   // the model file, or the answers
 	votes []byte   // see heldout.Votes.Seal
 	model ml.Model // the model loaded from file
 
-	unpacked int64 // size of file after decompression; set only for mailed files
+	unpacked int64 // size of file after decompression; set only for exported model files
 }
 
 // load checks the parts against the manifest's hashes, and sets p.model. old is the owner's previous copy, or nil. If old has
@@ -126,7 +126,8 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 	return nil
 }
 
-// asCopy converts a loaded parcel to a team.Copy. own, which may be nil, decrypts the held-out votes with this node's table.
+// asCopy converts a loaded parcel to a team.Copy. own, which may be nil, decrypts the out-of-fold predictions with this
+// node's table.
 func (p *Parcel) asCopy(own *heldout.Votes) *team.Copy {
 	version := uint32(p.Card.Edition.Run) + uint32(p.Card.Edition.Change)
 	return &team.Copy{

@@ -11,10 +11,10 @@ import (
 	"caucus/node/team"
 )
 
-// runFile, in the state folder, has the Edition.Run of the last start. It exists once the node has lent something.
+// runFile, in the state directory, has the Edition.Run of the last start. It exists once the node has lent something.
 const runFile = "lent-run"
 
-// HasLent reports whether the node of a state folder has ever lent something.
+// HasLent reports whether the node of a state directory has ever lent something.
 func HasLent(folder *state.Folder) bool { return state.Exists(folder.Path(runFile)) }
 
 // A lender signs this node's manifests: for its copy or, if the node has stopped lending, a withdrawal.

@@ -26,7 +26,7 @@ func (e *exchange) addRoutes(s *server.Server) {
 	s.Route("GET /export", server.Owner, e.export).Doc(nil, api.Export{},
 		"Export this node's lent model or predictions as a file for --with. ?name= sets the member's name.")
 	s.OnRemove = append(s.OnRemove, func(string) bool {
-		e.show() // a mailed copy may take the removed member's place, and the reply must mention that
+		e.show() // an exported model may take the removed member's place, and the reply must mention that
 		return false
 	})
 	s.OnLeave = append(s.OnLeave, e.takeBack)

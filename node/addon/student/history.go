@@ -10,15 +10,15 @@ import (
 	"caucus/node/api"
 )
 
-// A task says whose table a node learns from, and what it predicts. When the task changes, the history starts empty.
+// A task says whose table a node is trained on, and what it predicts. When the task changes, the history starts empty.
 type task struct {
 	Keeper   identity.ID `json:"keeper"`
 	Target   string      `json:"target"`
 	IsNumber bool        `json:"is_number"`
 }
 
-// A history lists the submissions at one task. A submission is a model that the student has trained, and its score is its score on the
-// hidden test. The history is saved in triesFile.
+// A history lists the submissions at one task. A submission is a model that the student has trained and had scored
+// on the hidden test. The history is saved in triesFile.
 type history struct {
 	task
 	Test    string    `json:"test"`     // the version of the test in the latest score
@@ -28,8 +28,8 @@ type history struct {
 
 func (h *history) current() *api.Try { return &h.Tries[len(h.Tries)-1] }
 
-// use makes submission the current one. If its settings were tried before, it takes that submission's place. A full history loses the
-// least recently used submission, but never the best.
+// use makes submission the current one. If its settings were tried before, it takes that submission's place. A full history
+// loses the least recently used submission, but never the best.
 func (h *history) use(submission api.Try) {
 	submission.Number = 1
 	for _, old := range h.Tries {
@@ -60,8 +60,8 @@ func (h *history) isOutdated(submission api.Try) bool {
 	return submission.Table != h.current().Table || submission.Mark != nil && (submission.Mark.Test != h.Test || submission.Mark.IsOutdated)
 }
 
-// comparable returns the submissions that have a score on the present table and test. hasOthers reports whether any has an outdated
-// score.
+// comparable returns the submissions that have a score on the present table and test. hasOthers reports whether any has an
+// outdated score.
 func (h *history) comparable() (fresh []api.Try, hasOthers bool) {
 	for _, submission := range h.Tries {
 		switch {
@@ -91,7 +91,8 @@ func (h *history) best() int {
 	}).Number
 }
 
-// list returns the submissions sorted by number, with their flags set. No submission is the best just because it alone was scored again.
+// list returns the submissions sorted by number, with their flags set. No submission is the best just because it alone was
+// scored again.
 func (h *history) list() []api.Try {
 	all, best := []api.Try{}, h.best()
 	if fresh, hasOthers := h.comparable(); hasOthers && len(fresh) == 1 {

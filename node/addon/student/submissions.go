@@ -49,8 +49,8 @@ func startSubmissions(t *team.Team, c Config) *submissions {
 	return s
 }
 
-// submissionOf describes the node's model as a submission. Its maps and slices are empty rather than nil: a student goes back to a submission by
-// sending its Settings to PATCH /settings, where null would mean "keep the current value".
+// submissionOf describes the node's model as a submission. Its maps and slices are empty rather than nil: a student goes
+// back to a submission by sending its Settings to PATCH /settings, where null would mean "keep the current value".
 func (c Config) submissionOf(card ml.Card) api.Try {
 	submission := api.Try{Table: c.Taken.Digest, Figure: card.Accuracy, Settings: api.Recipe{
 		Model: card.Kind, Params: map[string]string{},

@@ -9,7 +9,7 @@ import (
 	"caucus/node/question"
 )
 
-// A teammate who trained on a different table knows the right answer for none of the lent rows, and so could not detect
+// A teammate who trained on a different table knows the true label for none of the lent rows, and so could not detect
 // swapped labels or a different unit. For that check, an answers file also has the model's prediction for the mean of each
 // group (cluster) of its training rows. Any member could ask a running node for these anyway.
 
