@@ -60,7 +60,7 @@ class Lesson(unittest.TestCase):
     def test_nobody_gains_by_cheating(self) -> None:
         with contextlib.redirect_stdout(io.StringIO()) as said:
             train = caucus.table(self.link)
-        self.assertIn("The column to predict is state", said.getvalue())
+        self.assertIn("The target is state", said.getvalue())
         hidden = ALL.merge(train, how="left", indicator=True).query("_merge == 'left_only'")
         self.assertEqual((len(train), len(hidden)), (700, 300))
         X, y = train.drop(columns="state"), train.state
