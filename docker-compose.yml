@@ -1,9 +1,10 @@
 # Three nodes that find each other:  docker compose up
-# Ask any of them:                   curl 'localhost:5001/consensus?feature0=5.1&feature1=3.5&feature2=1.4&feature3=0.2'
+# Query any of them:                 curl 'localhost:5001/consensus?feature0=5.1&feature1=3.5&feature2=1.4&feature3=0.2'
 # Join a team instead:               CAUCUS_JOIN="https://ab12.ngrok-free.app/#join=TOKEN" docker compose up knn
 # A team of eight replicas:          docker compose build && docker compose up --scale replica=8 replica
 #
 # On a Mac, AirPlay uses port 5000:  RANDFOREST_PORT=5050 docker compose up
+# See docs/guides/deployment.md.
 name: caucus
 
 x-node: &node
@@ -55,4 +56,4 @@ volumes:
   randforest:
   knn:
   svm:
-  shared: # holds the token that the nodes have in common
+  shared: # holds the team's token

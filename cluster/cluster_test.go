@@ -44,9 +44,9 @@ func testRefusedJoin(t *simulation.T) {
 		link identity.Link
 		want string
 	}{
-		{identity.Link{URL: ana.Self().URL, Token: &wrong}, "the token is not the one of this team"},
-		{identity.Link{URL: ana.Self().URL}, "the token is not the one of this team"},
-		{identity.Link{URL: "http://127.0.0.1:1"}, "no node answers at http://127.0.0.1:1: no program listens"},
+		{identity.Link{URL: ana.Self().URL, Token: &wrong}, "the token does not match this team's"},
+		{identity.Link{URL: ana.Self().URL}, "the token does not match this team's"},
+		{identity.Link{URL: "http://127.0.0.1:1"}, "no node responds at http://127.0.0.1:1: no program listens"},
 		{identity.Link{URL: web}, "is not a node"},
 		{ben.Link(), "this is the address of the node itself"},
 	} {
@@ -195,7 +195,7 @@ func testSameKey(t *simulation.T) {
 	log := func(c *cluster.Config) { c.Log = slog.New(slog.NewTextHandler(lines(said), nil)) }
 	start(t, copied, "ben", log)
 	for line := range said {
-		if strings.Contains(line, "it uses a copy of this node's state folder") {
+		if strings.Contains(line, "it uses a copy of this node's state directory") {
 			break
 		}
 	}

@@ -78,7 +78,7 @@ func (c *Cluster) load() {
 		err = json.Unmarshal(b, &contacts)
 	}
 	if err != nil {
-		c.config.Log.Warn("cannot read where the other members are. Join again with a link", "file", c.config.Folder.Path(contactsFile), "error", err)
+		c.config.Log.Warn("reading the members' addresses failed; join again with a join link", "file", c.config.Folder.Path(contactsFile), "error", err)
 		return
 	}
 	for _, saved := range contacts {
@@ -114,7 +114,7 @@ func (c *Cluster) unlockAndSave() {
 
 func (c *Cluster) saveOrWarn() {
 	if err := c.save(); err != nil {
-		c.config.Log.Warn("cannot save where the other members are", "error", err)
+		c.config.Log.Warn("saving the members' addresses failed", "error", err)
 	}
 }
 

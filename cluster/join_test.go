@@ -58,7 +58,7 @@ func testWhoHasTheOldLink(t *simulation.T) {
 	})
 	waitFor(t, "ana knows that ben has an older one", func() bool {
 		problem := ana.Away()[0].Problem
-		return !errors.Is(problem, session.ErrToken) && strings.Contains(fmt.Sprint(problem), "an old link")
+		return !errors.Is(problem, session.ErrToken) && strings.Contains(fmt.Sprint(problem), "an old token")
 	})
 }
 

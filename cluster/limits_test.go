@@ -161,7 +161,7 @@ func testFlood(t *simulation.T) {
 	for range 600 {
 		asking.Go(func() {
 			_, err := ben.Ask(t.Context(), ana.Self().ID, predict, nil)
-			if err != nil && err.Error() == "too many questions at a time" {
+			if err != nil && err.Error() == "too many concurrent requests" {
 				once.Do(func() { close(goOn) })
 			}
 		})

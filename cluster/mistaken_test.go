@@ -18,7 +18,7 @@ func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 	ben.sees("ana ana")
 	for _, n := range []*node{ana, ben} {
 		_, _, err := n.Remove(t.Context(), "ana")
-		if err == nil || !strings.HasPrefix(err.Error(), `2 members are named "ana". Type the letters of the one that you mean: `) {
+		if err == nil || !strings.HasPrefix(err.Error(), `2 members are named "ana". Use the id of one: `) {
 			t.Fatal(err)
 		}
 		for _, m := range []*node{ana, other} {

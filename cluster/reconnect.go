@@ -14,7 +14,7 @@ import (
 // Start starts the background loops, which dial saved and missing members. They run until ctx ends or Close is called.
 func (c *Cluster) Start(ctx context.Context) error {
 	if err := c.save(); err != nil {
-		return fmt.Errorf("cannot write into the state folder: %w", err)
+		return fmt.Errorf("writing to the state directory: %w", err)
 	}
 	context.AfterFunc(ctx, c.cancel)
 	c.mu.Lock()

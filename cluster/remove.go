@@ -56,7 +56,7 @@ func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, 
 	asking.Wait()
 	slices.Sort(unconfirmed)
 	if now, _ := c.config.Folder.Token(); now != token {
-		err = errors.New("another member removed somebody at the same moment, and that counts: look at the list of members and try again")
+		err = errors.New("another member's removal happened at the same time and took precedence: check the members and try again")
 	}
 	return removed, slices.Compact(unconfirmed), err
 }
@@ -81,7 +81,7 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 	case len(found) == 0:
 		return Member{}, fmt.Errorf("%w named %q", ErrNoMember, nameOrID)
 	case len(found) > 1:
-		return Member{}, fmt.Errorf("%d members are named %q. Type the letters of the one that you mean: %s", len(found), nameOrID, strings.Join(which, ", "))
+		return Member{}, fmt.Errorf("%d members are named %q. Use the id of one: %s", len(found), nameOrID, strings.Join(which, ", "))
 	case found[0].ID == c.self:
 		return Member{}, errors.New(`a node cannot remove itself. "caucus leave" takes it out of the team`)
 	}

@@ -109,19 +109,19 @@ func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (ne
 		return newSocket(ws), nil
 	}
 	if resp == nil {
-		return nil, fmt.Errorf("no node answers at %s: %s", url, reach.NetworkProblem(err))
+		return nil, fmt.Errorf("no node responds at %s: %s", url, reach.NetworkProblem(err))
 	}
 	body, _ := io.ReadAll(resp.Body) // the websocket package limits this body to 1 KB
 	if problem := reach.TunnelProblem(resp.Header, body); problem != "" {
-		return nil, fmt.Errorf("no node answers at %s: %s", url, problem)
+		return nil, fmt.Errorf("no node responds at %s: %s", url, problem)
 	}
 	if resp.StatusCode >= http.StatusBadGateway {
-		return nil, fmt.Errorf("no node answers at %s: its tunnel or proxy does not reach it (HTTP status %d)", url, resp.StatusCode)
+		return nil, fmt.Errorf("no node responds at %s: its tunnel or proxy does not reach it (HTTP status %d)", url, resp.StatusCode)
 	}
 	if resp.StatusCode == http.StatusBadRequest || resp.StatusCode == http.StatusUpgradeRequired {
-		return nil, fmt.Errorf("the proxy at %s does not pass WebSockets, which nodes need: see docs/operations.md", url)
+		return nil, fmt.Errorf("the proxy at %s does not pass WebSockets, which nodes need: see docs/guides/deployment.md", url)
 	}
-	return nil, fmt.Errorf("the program at %s is not a node: it answers GET /gossip with HTTP status %d", url, resp.StatusCode)
+	return nil, fmt.Errorf("the program at %s is not a node: GET /gossip returned HTTP status %d", url, resp.StatusCode)
 }
 
 // socket adapts a WebSocket to net.Conn. It needs no message size limit, because TLS reads it in small pieces.

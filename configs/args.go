@@ -45,9 +45,9 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 			// The shell expands "--with *.caucus" so that all files but the first are positional arguments.
 			_ = fs.Lookup("with").Value.(pflag.SliceValue).Append(word) // fails only for lists of numbers
 		case strings.Contains(word, "://"):
-			return fmt.Errorf("%s is not on this machine. Download it, and type the name of the file", word)
+			return fmt.Errorf("%s is a URL, not a local file. Download it first", word)
 		case fs.Lookup(name) == nil:
-			return fmt.Errorf("this command takes a table, and %s is none. Try: caucus serve --%s %[1]q", word, name)
+			return fmt.Errorf("this command takes a table, and %s is not one. Try: caucus serve --%s %[1]q", word, name)
 		case name == "data" && fs.Changed(name) && state.Exists(Given(fs)[name]) && state.Exists(word):
 			return fmt.Errorf(twoTables, word)
 		case fs.Changed(name):
@@ -72,19 +72,19 @@ func takeLink(fs *pflag.FlagSet, words []string, joins bool) error {
 	case !isLink && !joins:
 		return oneTooMany(words[0])
 	case missing != nil:
-		return fmt.Errorf("this command joins no team. Try: caucus serve --join %q", text)
+		return fmt.Errorf("this command cannot join a team. Try: caucus serve --join %q", text)
 	}
 	_ = fs.Lookup("join").Value.(pflag.SliceValue).Replace(nil) // fails only for lists of numbers
 	return fs.Set("join", text)
 }
 
-const twoTables = `%s is a second table, but a model learns from one table. Make one file of the two. In pandas:
-  the answers or more columns are in the second:  first.merge(second, on="THE_ID_COLUMN")
-  more rows are in the second:                    pandas.concat([first, second])
-If the second is a test, start with: caucus serve FIRST --test SECOND`
+const twoTables = `%s is a second table, but a model is trained on one. Combine them, for example in pandas:
+  to add the target or features:  first.merge(second, on="THE_ID_COLUMN")
+  to add rows:                    pandas.concat([first, second])
+If the second is a test set, run: caucus serve FIRST --test SECOND`
 
 func oneTooMany(word string) error {
-	return fmt.Errorf(`%s is one word too many. A name with a blank needs quotes, such as "my data.csv" or --name "Ana Lee". The column to predict needs --label`, word)
+	return fmt.Errorf(`unexpected argument %s. Quote names with spaces, as in "my data.csv" or --name "Ana Lee". Name the target column with --label`, word)
 }
 
 // settingFor returns the flag that a positional argument stands for, such as "data" for iris.csv, or "". If the word is
@@ -208,7 +208,7 @@ func SeveralModels(fs *pflag.FlagSet) string {
 	if len(named) < 2 && !isRepeated {
 		return ""
 	}
-	const text = "a node has one model, so only --%s %s votes. For each other one, start a node with its own --name, and let it join this one"
+	const text = "a node has one model, so only --%s %s votes. For each other model, start a node with its own --name and --join"
 	return fmt.Sprintf(text, named[0], given[named[0]])
 }
 

@@ -30,7 +30,7 @@ const YesToAll = "all"
 
 const defaultModel = "knn"
 
-// Data says which table to learn from.
+// Data says which table to train on.
 type Data struct {
 	File   string // empty: the Iris flowers
 	Label  string
@@ -65,8 +65,8 @@ type Model struct {
 	FeatureNames  []string
 	LabelNames    []string
 	Lend          bool     // leave a copy of the model with each teammate
-	Answers       string   // with Lend: lend only the answers to the rows of this file
-	AllowGuessing bool     // lend answers and match by ID even with --here or --members-only
+	Answers       string   // with Lend: lend only the predictions for the rows of this file
+	AllowGuessing bool     // lend predictions and match by ID even with --here or --members-only
 	With          []string // files whose models vote as members
 	Groups        int      // teammates get the means of clusters of at least this many training rows; 0 sends none
 	Test          string   // a file or folder with rows on which each member is measured
@@ -94,7 +94,7 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	c := n.config
 	c.Machine = m
 	if c.For != "" && c.For != api.ForMe && c.For != api.ForAnyone {
-		return c, fmt.Errorf(`--for %s: write --for me or --for anyone. With --for= the node decides it for each row`, c.For)
+		return c, fmt.Errorf(`--for %s: use --for me or --for anyone. With --for= the node decides per row`, c.For)
 	}
 	if err := tunnel.Check(c.Tunnel); err != nil && c.Tunnel != "" {
 		return c, fmt.Errorf("--tunnel: %w", err)
@@ -153,7 +153,7 @@ func Load(fs *pflag.FlagSet) error {
 	}
 	for name, e := range file {
 		if fs.Lookup(name) == nil {
-			return fmt.Errorf("%s:%d: there is no setting %q", path, e.line, name)
+			return fmt.Errorf("%s:%d: unknown setting %q", path, e.line, name)
 		}
 	}
 	var problem error
@@ -162,7 +162,7 @@ func Load(fs *pflag.FlagSet) error {
 		if f.Changed {
 			return
 		}
-		variable := envName(f.Name)
+		variable := EnvName(f.Name)
 		source, values := fmt.Sprintf("%s:%d", path, file[f.Name].line), file[f.Name].values
 		if text := os.Getenv(variable); text != "" {
 			source, values = variable, []string{text}
@@ -176,7 +176,8 @@ func Load(fs *pflag.FlagSet) error {
 	return problem
 }
 
-func envName(setting string) string {
+// EnvName returns the environment variable of a setting, such as CAUCUS_PUBLIC_URL for public-url.
+func EnvName(setting string) string {
 	return "CAUCUS_" + strings.ToUpper(strings.ReplaceAll(setting, "-", "_"))
 }
 

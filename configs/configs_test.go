@@ -76,11 +76,11 @@ func TestPortAlone(t *testing.T) {
 
 func TestMistakes(t *testing.T) {
 	for text, want := range map[string]string{
-		"model: knn\nmodle: svm":   `a.yaml:2: there is no setting "modle"`,
+		"model: knn\nmodle: svm":   `a.yaml:2: unknown setting "modle"`,
 		"model: knn\nname: [a":     "a.yaml:2: ",
 		"model: knn\nname: {a: b}": "a.yaml:2: ",
 		"just words":               "a.yaml: write one setting on each line",
-		"for: you":                 "--for you: write --for me or --for anyone",
+		"for: you":                 "--for you: use --for me or --for anyone",
 		"params: 7":                "a.yaml:1: ",
 	} {
 		if _, _, err := load(t, "--config", putFile(t, filepath.Join(t.TempDir(), "a.yaml"), text)); err == nil || !strings.Contains(err.Error(), want) {

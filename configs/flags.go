@@ -46,52 +46,52 @@ func table(m *Model, n *Node) []setting {
 	m.Kind, m.Groups, c.Nearby = defaultModel, groups.MinRows, true // all other defaults are zero values
 	n.Service.DrainTimeout = node.DefaultDrainTimeout
 	return []setting{
-		{"model", &m.Kind, inTrain | selectsNode | definesModel, "`KIND` of model: " + strings.Join(train.Kinds(), ", ") + " (default: auto, but knn for the flowers)"},
-		{"data", &m.Data.File, inUp | selectsNode | definesModel | definesTask | backedUp | filePath, "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: iris, the flowers)"},
-		{"label", &m.Label, inUp | definesModel | definesTask | perTable | backedUp, "predict this `COLUMN` (default: a good guess)"},
-		{"as", &m.As, inUp | definesModel | perTable, "predict a column of numbers as `number` or as labels (default: up to 50 whole numbers are labels)"},
-		{"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp, "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)"},
-		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "leave out these `COLUMNS`, with commas between"},
-		{"ignore", &m.Ignore, inTrain | definesModel | perTable, "the model does not use these `COLUMNS`, but they stay in your table; to keep them private, use --drop"},
-		{"params", &m.Params, inTrain | definesModel | perTable, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`; \"caucus train --help\" explains them"},
+		{"model", &m.Kind, inTrain | selectsNode | definesModel, "Model `TYPE`: " + strings.Join(train.Kinds(), ", ") + " (default: auto; knn for Iris)"},
+		{"data", &m.Data.File, inUp | selectsNode | definesModel | definesTask | backedUp | filePath, "Train on `FILE`: CSV, Excel, Parquet and others, or a folder of images (default: iris)"},
+		{"label", &m.Label, inUp | definesModel | definesTask | perTable | backedUp, "Target `COLUMN` (default: inferred)"},
+		{"as", &m.As, inUp | definesModel | perTable, "`TASK` for a numeric target: number (regression) or labels (classification) (default: labels for up to 50 distinct integers)"},
+		{"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp, "Read the worksheet `NAME` of an .xlsx file (default: the first with a table)"},
+		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "Remove these comma-separated `COLUMNS`, so that they stay private"},
+		{"ignore", &m.Ignore, inTrain | definesModel | perTable, "Exclude these `COLUMNS` from the model's features; unlike --drop, this does not keep them private"},
+		{"params", &m.Params, inTrain | definesModel | perTable, "Hyperparameters as `KEY=VALUE` pairs, such as n_neighbors=7; see \"caucus train --help\""},
 
-		{"model-file", &m.File, inExport | selectsNode | definesModel | definesTask | filePath, "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON"},
-		{"upstream", &m.Upstream, inExport | selectsNode | definesModel | definesTask, "vote with a model server that already runs, such as a Flask app, at this `URL`"},
-		{"llm", &m.LLM, selectsNode | definesModel | definesTask, "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY"},
+		{"model-file", &m.File, inExport | selectsNode | definesModel | definesTask | filePath, "Serve a trained model from `FILE`: ONNX, XGBoost JSON, or the output of \"caucus train\" or \"caucus pack\""},
+		{"upstream", &m.Upstream, inExport | selectsNode | definesModel | definesTask, "Get predictions from the model server at `URL`, such as a Flask app"},
+		{"llm", &m.LLM, selectsNode | definesModel | definesTask, "Get predictions from a language model with an OpenAI-compatible API at `URL`"},
 		{"llm-model", &m.LLMModel, definesModel | perServer, "`NAME` of the language model, such as llama3.2"},
-		{"llm-key-file", &m.LLMKeyFile, perServer | filePath, "`FILE` with the key of the language model (default: OPENAI_API_KEY)"},
+		{"llm-key-file", &m.LLMKeyFile, perServer | filePath, "Read the language model's API key from `FILE` (default: $OPENAI_API_KEY)"},
 
-		{"groups", &m.Groups, inExport | backedUp, "teammates get the averages of groups of your rows; each group has at least `N` rows; 0: no groups"},
-		{"lend", &m.Lend, sharing, "leave a copy of your model with each teammate: it votes while you are away"},
-		{"answers", &m.Answers, inExport | backedUp | filePath, "with --lend: lend no model, but its answers to the rows of this `FILE`; any model can do that"},
-		{"id", &m.ID, inExport | perTable | sharing, "match rows with teammates by this `COLUMN`; whoever guesses an id can read your prediction for it"},
-		{"allow-guessing", &m.AllowGuessing, inExport | perTable, "allow --answers and --id despite --here or --members-only: whoever guesses a row or an id can read its prediction"},
-		{"with", &m.With, fileList, "let the models in these `FILES` of teammates vote as members, with commas between; --with= ends it"},
-		{"hand-out", &m.HandOut, perTable | sharing | backedUp, "give your table to members who have none, but hide 30% of its rows as a test"},
-		{"test", &m.Test, perTable | sharing | backedUp | filePath, "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here"},
-		{"new-contest", &m.NewContest, oneStart, "with --hand-out or --test: begin with an empty board; the marks so far are kept"},
-		{"yes", &m.Yes, inExport | oneStart, "agree to the question about your contest that has this `CODE`; all agrees to any, unread"},
-		{"feature-names", &m.FeatureNames, inExport | definesModel | perServer, "`NAMES` of the columns, if the model does not have them"},
-		{"label-names", &m.LabelNames, inExport | definesModel | perServer, "`NAMES` of the labels, if the model does not have them"},
+		{"groups", &m.Groups, inExport | backedUp, "Share centroids, each the mean of at least `N` rows; 0 shares none"},
+		{"lend", &m.Lend, sharing, "Give each teammate a copy of your model, which votes while you are offline"},
+		{"answers", &m.Answers, inExport | backedUp | filePath, "With --lend, lend predictions for the rows of `FILE` instead of the model"},
+		{"id", &m.ID, inExport | perTable | sharing, "Match rows with teammates by this id `COLUMN`; anyone who guesses an id can read your prediction for it"},
+		{"allow-guessing", &m.AllowGuessing, inExport | perTable, "Allow --answers and --id despite --here or --members-only; anyone who guesses a row or id can read its prediction"},
+		{"with", &m.With, fileList, "Add teammates' exported model `FILES` as voters, comma-separated; --with= removes them"},
+		{"hand-out", &m.HandOut, perTable | sharing | backedUp, "Give your table to members who have none, keeping 30% of its rows as a hidden test set"},
+		{"test", &m.Test, perTable | sharing | backedUp | filePath, "Score each member on the hidden test set in `FILE` or a folder; they get its features, never its targets"},
+		{"new-contest", &m.NewContest, oneStart, "With --hand-out or --test, start an empty leaderboard; earlier scores are kept"},
+		{"yes", &m.Yes, inExport | oneStart, "Confirm the change to the hidden test that has this `CODE`; \"all\" confirms any change unseen"},
+		{"feature-names", &m.FeatureNames, inExport | definesModel | perServer, "Feature `NAMES` in the model's order, if it does not declare them"},
+		{"label-names", &m.LabelNames, inExport | definesModel | perServer, "Class `NAMES` in the model's order, if it does not declare them"},
 
-		{"join", &n.join, 0, "join a teammate: the `LINK` that their node prints; host:port is enough on this machine"},
-		{"name", &c.Name, inExport, "`NAME` that the others see; a new name begins a new node (default: yours and the kind of model, such as ana-knn)"},
-		{"listen", &c.Listen, 0, "answer at this `HOST:PORT`, or at a port alone (default: the first free port from 5001)"},
-		{"public-url", &c.PublicURL, 0, "`URL` of this node for the Internet (default: that of ngrok, if it runs)"},
-		{"tunnel", &c.Tunnel, sharing, "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= ends it"},
-		{"for", &c.For, 0, "`WHOSE` rows you ask about: me or anyone. Without it, or with --for=, a row counts as yours if it is like those of your table"},
-		{"nearby", &c.Nearby, 0, "find teammates in the same network, and be found there"},
-		{"here", &c.Here, inExport | backedUp, "let no question and no labelled row leave: only your model and lent copies answer"},
-		{"members-only", &c.MembersOnly, inExport | backedUp, "answer nobody without a password, here and at teammates' nodes"},
-		{"labels-from", &c.LabelsFrom, 0, "also learn from the labelled rows of these members: `NAMES`, or members for everyone"},
-		{"allow-origin", &c.Origins, 0, "let web pages of other sites ask this node: `ORIGINS` such as https://ana.github.io, or * for all"},
-		{"config", new(""), selectsNode | filePath, "read settings from this `FILE.yaml`"},
-		{"token-file", &n.tokenFile, filePath, "`FILE` with a token for nodes that start together; the first one makes it"},
+		{"join", &n.join, 0, "Join a team by the `LINK` that a member prints; HOST:PORT is enough on the same machine"},
+		{"name", &c.Name, inExport, "`NAME` that teammates see; a new name creates a new node (default: user and model type, such as ana-knn)"},
+		{"listen", &c.Listen, 0, "Listen on `HOST:PORT`, or on a port alone (default: the first free port from 5001)"},
+		{"public-url", &c.PublicURL, 0, "Public `URL` of this node (default: that of a running ngrok agent)"},
+		{"tunnel", &c.Tunnel, sharing, "Expose this node to the Internet through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= turns it off"},
+		{"for", &c.For, 0, "`WHOSE` rows you predict: me (your model may get extra weight) or anyone (default: decided per row, by similarity to your table)"},
+		{"nearby", &c.Nearby, 0, "Discover teammates on the local network by mDNS, and be discoverable"},
+		{"here", &c.Here, inExport | backedUp, "Predict locally, with your model and lent models; never send inputs or labelled rows to peers"},
+		{"members-only", &c.MembersOnly, inExport | backedUp, "Refuse predictions to clients without a password, here and on teammates' nodes"},
+		{"labels-from", &c.LabelsFrom, 0, "Also learn vote weights from the labelled rows of these members: `NAMES`, or \"members\" for all"},
+		{"allow-origin", &c.Origins, 0, "Allow cross-origin (CORS) requests from `ORIGINS`, such as https://ana.github.io; * allows all"},
+		{"config", new(""), selectsNode | filePath, "Read settings from the YAML `FILE`"},
+		{"token-file", &n.tokenFile, filePath, "Read the team's token from `FILE`, for nodes that start together; the first one creates it"},
 
-		{"log-format", &n.Service.LogFormat, oneStart, "print only log records, without secrets or feature values, in this `FORMAT`: text or json"},
-		{"log-level", &n.Service.LogLevel, oneStart, "log membership changes, failed votes and more from this `LEVEL` up: debug, info, warn or error (default: info)"},
-		{"drain-timeout", &n.Service.DrainTimeout, oneStart, "when stopping or restarting, wait this `DURATION` for requests in flight"},
-		{"metrics-token-file", &n.Service.MetricsTokenFile, oneStart | filePath, "`FILE` with the read-only token for /metrics (default: see \"caucus invite --metrics-token\")"},
+		{"log-format", &n.Service.LogFormat, oneStart, "Print only log records, without secrets or feature values, in `FORMAT`: text or json"},
+		{"log-level", &n.Service.LogLevel, oneStart, "Log membership changes, failed votes and other events from `LEVEL` up: debug, info, warn or error (default: info)"},
+		{"drain-timeout", &n.Service.DrainTimeout, oneStart, "Wait up to `DURATION` for in-flight requests when stopping or restarting"},
+		{"metrics-token-file", &n.Service.MetricsTokenFile, oneStart | filePath, "Read the read-only token for /metrics from `FILE` (default: the one of \"caucus invite --metrics-token\")"},
 	}
 }
 
@@ -109,6 +109,9 @@ func namesWith(traits trait) (names []string) {
 // saved node.
 func IsForOneStart(name string) bool { return slices.Contains(namesWith(oneStart), name) }
 
+// IsPerTable reports whether the saved value of a setting is cleared when --data changes.
+func IsPerTable(name string) bool { return slices.Contains(namesWith(perTable), name) }
+
 // IsFile reports whether the value of a setting is a file name.
 func IsFile(name string) bool { return slices.Contains(namesWith(filePath), name) }
 
@@ -118,8 +121,8 @@ func Flags(fs *pflag.FlagSet, m *Model, n *Node) {
 		s.declare(fs)
 	}
 	data := fs.Lookup("data")
-	data.Usage = strings.Replace(data.Usage, "default: ", "default: that of last time, else ", 1)
-	fs.Lookup("drop").Usage += "; +COLUMNS adds to those of last time"
+	data.Usage = strings.Replace(data.Usage, "default: ", "default: as last time, else ", 1)
+	fs.Lookup("drop").Usage += "; +COLUMNS adds to the saved list"
 }
 
 // UpFlags declares the settings of "caucus up".
@@ -131,12 +134,12 @@ func (m *Model) TrainFlags(fs *pflag.FlagSet) { flagsWith(fs, m, new(Node), inUp
 // ExportFlags declares the settings of "caucus export".
 func ExportFlags(fs *pflag.FlagSet, m *Model, n *Node) {
 	flagsWith(fs, m, n, inUp|inTrain|inExport)
-	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures"
-	fs.Lookup("name").Usage = "`NAME` that the others see (default: that of the saved file)"
-	fs.Lookup("answers").Usage = "save no model, but its answers to the rows of this `FILE`; any model can do that"
+	fs.Lookup("data").Usage = "Train on `FILE`: CSV, Excel, Parquet and others, or a folder of images"
+	fs.Lookup("name").Usage = "`NAME` that teammates see (default: that of the saved file)"
+	fs.Lookup("answers").Usage = "Export predictions for the rows of `FILE` instead of the model"
 	// An export only inherits --here, from the user's node with the same table. With it, --answers needs --allow-guessing.
 	fs.Lookup("here").Hidden = true
-	fs.Lookup("members-only").Usage = "at teammates' nodes, answer nobody without a password"
+	fs.Lookup("members-only").Usage = "Refuse predictions to clients without a password on teammates' nodes"
 }
 
 func flagsWith(fs *pflag.FlagSet, m *Model, n *Node, traits trait) {
@@ -178,7 +181,7 @@ func (s setting) declare(fs *pflag.FlagSet) {
 	case s.name == "params":
 		f.Value, f.DefValue = allowEmpty{f.Value}, ""
 	case s.name == "test":
-		f.Value = &single{Value: f.Value, refusal: "Put all rows of the test into one file"}
+		f.Value = &single{Value: f.Value, refusal: "Put the whole test set into one file"}
 	case slices.Contains(modelFlags, s.name):
 		f.Value = &single{Value: f.Value}
 	}

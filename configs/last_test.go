@@ -227,9 +227,9 @@ func TestSettingsOfOtherVersions(t *testing.T) {
 		}
 	}
 	for text, note := range map[string]string{
-		"model: svm\ncolour: red":        "the setting colour of last time is left out: this version does not know it",
-		"model: svm\nconfig: /gone.yaml": "the settings file of last time is left out: ",
-		"model: svm\nparams: 7":          "the setting params of last time is left out: ",
+		"model: svm\ncolour: red":        "ignoring the setting colour of the last start: unknown in this version",
+		"model: svm\nconfig: /gone.yaml": "ignoring the config file of the last start: ",
+		"model: svm\nparams: 7":          "ignoring the setting params of the last start: ",
 	} {
 		putFile(t, filepath.Join(root, "node", "serve.yaml"), text)
 		all, notes := start(t, root, "")

@@ -126,7 +126,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
 	file, _ := readSettings(given["config"]) // ignore the error: usually there is no --config file
-	untyped := func(name string) string { return cmp.Or(os.Getenv(envName(name)), file[name]) }
+	untyped := func(name string) string { return cmp.Or(os.Getenv(EnvName(name)), file[name]) }
 	if own := cmp.Or(untyped("groups"), earlier["groups"]); untyped("join") == "" && overridesInvitation(fs, own) && fs.Set("groups", own) == nil {
 		next.Settings["groups"] = own
 		notes = append(notes, ownGroupsNote(own))
@@ -193,7 +193,7 @@ func (l *Last) endedBy(all, newFile Settings) Settings {
 
 func set(fs *pflag.FlagSet, name, value string) error {
 	if fs.Lookup(name) == nil {
-		return errors.New("this version does not know it")
+		return errors.New("unknown in this version")
 	}
 	if host, _, err := net.SplitHostPort(withColon(value)); err == nil && name == "listen" {
 		value = host + ":" // omit the port: the node tries its saved port, and another if that is busy

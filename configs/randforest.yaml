@@ -1,5 +1,5 @@
-# Settings of the service "randforest" in docker-compose.yml. "caucus serve --help" explains them.
-# An environment variable wins over a line here: CAUCUS_DATA=titanic.csv over "data:".
+# Settings of the service "randforest" in docker-compose.yml. All keys: docs/reference/settings.md.
+# Environment variables take precedence: CAUCUS_DATA=titanic.csv overrides "data:".
 model: randforest
 name: randforest
 for: anyone

@@ -53,7 +53,7 @@ func (s Service) MetricsToken() (string, error) {
 	}
 	token := strings.TrimSpace(string(text))
 	if !bearerToken.MatchString(token) {
-		return "", fmt.Errorf(`--metrics-token-file: %s must have one word of 16 to 256 characters, such as the output of "openssl rand -hex 16"`, s.MetricsTokenFile)
+		return "", fmt.Errorf(`--metrics-token-file: %s must contain one token of 16 to 256 characters, such as the output of "openssl rand -hex 16"`, s.MetricsTokenFile)
 	}
 	return token, nil
 }

@@ -93,7 +93,7 @@ func (s Settings) value(name string) string {
 	return s[name]
 }
 
-// HasFlowers reports whether the model learns from the Iris flowers.
+// HasFlowers reports whether the model is trained on Iris.
 func (s Settings) HasFlowers() bool { return s.value("data") == Flowers }
 
 func (s Settings) hasAny(names []string) bool {
@@ -119,7 +119,7 @@ func (s Settings) DefaultKind() string {
 func Typed(fs *pflag.FlagSet) Settings {
 	s := Given(fs)
 	for _, name := range append(namesWith(definesModel|selectsNode), "name") {
-		if value := os.Getenv(envName(name)); value != "" && !fs.Changed(name) {
+		if value := os.Getenv(EnvName(name)); value != "" && !fs.Changed(name) {
 			s[name] = absolute(name, value)
 		}
 	}

@@ -54,9 +54,9 @@ func (l *Last) restore(backup Settings, damaged, configLost bool) {
 		_, notNumber := strconv.Atoi(l.typed[name])
 		return l.typed[name] != "" && (strictest[name] == "" || notBool == nil || notNumber == nil)
 	}
-	note := "the settings of last time are damaged. These come from a second copy:%s"
+	note := "the saved settings are damaged. Restored from a backup:%s"
 	if backup == nil {
-		backup, note = strictest, "this node cannot tell whether it was closed, so it starts with%s. To open it: --groups 5 --here=false --members-only=false"
+		backup, note = strictest, "the saved privacy settings are lost, so this node starts with the strictest:%s. To relax them: --groups 5 --here=false --members-only=false"
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(strictest)), func(name string) bool { return l.typed[name] != "" && !has(name) })
 	} else if l.typed["config"] == "" { // a vanished flag means damage, unless the user may have removed it from a --config file
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(backup)), func(name string) bool {
@@ -127,9 +127,9 @@ func overridesInvitation(fs *pflag.FlagSet, own string) bool {
 
 // ownGroupsNote tells the user that their own --groups applies instead of the invitation's.
 func ownGroupsNote(own string) string {
-	effect := "others see no group or word of fewer rows"
+	effect := "others see no centroid or category of fewer rows"
 	if own == "0" {
-		effect = fmt.Sprintf("others see no groups, but they do see words that only %d rows have", ml.MinRows)
+		effect = fmt.Sprintf("others see no centroids, but they do see categories with as few as %d rows", ml.MinRows)
 	}
 	return fmt.Sprintf("your own minimum group size of %s stays: %s (--groups without --join changes it)", own, effect)
 }

@@ -12,16 +12,16 @@ func TestSwitchesOutliveDamagedSettings(t *testing.T) {
 		closed = "groups=0 here=true members-only=true"
 	)
 	for _, c := range []struct{ why, first, yaml, found, want, note string }{
-		{"no YAML", monday, "{{{\x00", "", asWas, "second copy"},
-		{"empty", monday, " ", "", asWas, "second copy"},
-		{"cut at the end of a line", monday, "drop: name\ngroups: \"50\"\n", "", asWas, "second copy"},
-		{"cut in a line", monday, "drop: name\ngroups: \"50\"\nhere: true\nmembers-only: tr", "", asWas, "second copy"},
-		{"it was open", "--data a.csv", "{{{", "", "data=a.csv", "second copy"},
-		{"both files", monday, "{{{", "{{{", closed, "cannot tell whether it was closed"},
-		{"of 0.4.0", monday, " ", `{"target":"sick"}`, closed, "cannot tell whether it was closed"},
-		{"of 0.4.0, cut in a line", monday, "here: tr", `{"target":"sick"}`, closed, "cannot tell whether it was closed"},
+		{"no YAML", monday, "{{{\x00", "", asWas, "from a backup"},
+		{"empty", monday, " ", "", asWas, "from a backup"},
+		{"cut at the end of a line", monday, "drop: name\ngroups: \"50\"\n", "", asWas, "from a backup"},
+		{"cut in a line", monday, "drop: name\ngroups: \"50\"\nhere: true\nmembers-only: tr", "", asWas, "from a backup"},
+		{"it was open", "--data a.csv", "{{{", "", "data=a.csv", "from a backup"},
+		{"both files", monday, "{{{", "{{{", closed, "privacy settings are lost"},
+		{"of 0.4.0", monday, " ", `{"target":"sick"}`, closed, "privacy settings are lost"},
+		{"of 0.4.0, cut in a line", monday, "here: tr", `{"target":"sick"}`, closed, "privacy settings are lost"},
 		{"of 0.4.0, and whole", monday, "model: svm", `{"target":"sick"}`, "model=svm", ""},
-		{"its own file is gone", "--config closed.yaml", "config: gone.yaml", "", "members-only=true", "second copy"},
+		{"its own file is gone", "--config closed.yaml", "config: gone.yaml", "", "members-only=true", "from a backup"},
 		{"its own file has changed", "--config closed.yaml", "config: open.yaml", "", "model=svm", ""},
 	} {
 		root := t.TempDir()

@@ -1,6 +1,6 @@
 // Package node starts and stops one node: one model, one HTTP port, one member of a cluster.
 //
-// It only wires packages together: [Start] builds the core, and addons.go starts the add-ons. A question arrives in package
+// It only wires packages together: [Start] builds the core, and addons.go starts the add-ons. A request arrives in package
 // server, package consensus asks the members, and package vote counts their votes.
 package node
 
@@ -88,7 +88,7 @@ func (c Config) restartCommand(setting, value string) string {
 	if c.RestartCommand != nil {
 		return c.RestartCommand(setting, value)
 	}
-	return fmt.Sprintf("stop this node, and start one with --%s=%s", setting, value)
+	return fmt.Sprintf("restart this node with --%s=%s", setting, value)
 }
 
 // OpenFolder opens the node's state folder: the first one for c.Name that no other running node uses.

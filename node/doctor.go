@@ -57,8 +57,8 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 	case url != "":
 		f.What = "Yes, from everywhere: " + url
 		if problem := reach.Check(ctx, n.machine, url); problem != "" {
-			f.OK, f.What = false, fmt.Sprintf("No. %s does not lead here: %s.", url, problem)
-			f.Do = "Start your tunnel again. If it has a new address, add it once: " + n.public.restartCommand("public-url", "NEW")
+			f.OK, f.What = false, fmt.Sprintf("No. %s does not reach this node: %s.", url, problem)
+			f.Do = "Restart your tunnel. If its URL has changed, set it once: " + n.public.restartCommand("public-url", "NEW")
 			if n.public.tunnel != nil {
 				f.Do = "A new address may need a minute. Your own SSH server needs GatewayPorts clientspecified, and the port open in its firewall."
 			}
@@ -69,17 +69,17 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 	case len(here) > 0:
 		f.What = "Yes. Connected: " + listNames(here) + "."
 	case strings.HasPrefix(local, "http://127.0.0.1:"):
-		f.OK, f.What = false, "No. This node answers only programs on this machine."
-		f.Do = "To let others in, start it again with: " + n.public.restartCommand("listen", n.url[strings.LastIndex(n.url, ":"):])
+		f.OK, f.What = false, "No. This node listens only on the loopback interface."
+		f.Do = "To let others in, restart it with: " + n.public.restartCommand("listen", n.url[strings.LastIndex(n.url, ":"):])
 		if n.machine.Address().IsLoopback() {
-			f.What = "No. This machine is in no network."
-			f.Do = "Connect it, for example to a Wi-Fi. You need not start this node again."
+			f.What = "No. This machine has no network connection."
+			f.Do = "Connect it to a network. The node needs no restart."
 		}
 	case n.LinkNote() != "":
-		f.OK, f.What, f.Do = false, "No. Only other containers can.", "Start it again with a tunnel: "+n.public.withTunnel()
+		f.OK, f.What, f.Do = false, "No. Only other containers can.", "Restart it with a tunnel: "+n.public.withTunnel()
 	default:
-		f.What = "In your network, yes, if no firewall stops them: " + local
-		f.Do = "For all others, start it again with a tunnel: " + n.public.withTunnel()
+		f.What = "On your local network, yes, unless a firewall blocks them: " + local
+		f.Do = "For other networks, restart it with a tunnel: " + n.public.withTunnel()
 	}
 	return f
 }
@@ -101,32 +101,32 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	answers, err := model.Predict(ctx, []ml.Row{row})
 	switch {
 	case err != nil:
-		wrong("It does not answer: "+err.Error(), "Look at the program that it runs in.")
+		wrong("Prediction fails: "+err.Error(), "Check the model server's log.")
 	case len(answers) == 1 && answers[0].Abstain != "":
-		wrong("It gives no answer to a usual row: "+answers[0].Abstain, "Look at the data that it was trained on.")
+		wrong("It abstains on a typical row: "+answers[0].Abstain, "Check its training data.")
 	}
 	members := n.recent.Members(view)
 	if note, taken := n.addOns.namesNote(); note != "" && !taken {
-		wrong("Its columns have no names.", note)
+		wrong("Its features have no names.", note)
 	}
 	for _, d := range view.Findings()[:min(len(view.Findings()), 5)] {
-		wrong(d.Text, "To see your files side by side, run: caucus compare")
+		wrong(d.Text, "To compare the members' tables, run: caucus compare")
 	}
 	if err == nil { // if Predict failed, the model's notes would only repeat that error
 		for _, note := range members[0].Notes {
 			if m, ok := model.(*llm.Model); ok && slices.Contains(m.Notes(), note) {
 				continue // a language model's note only reports its token usage, which is no problem
 			}
-			wrong("Perhaps: "+note, "Compare your columns with those of a teammate.")
+			wrong("Perhaps: "+note, "Compare your features with a teammate's.")
 		}
 	}
 	if len(found) == 0 {
 		what := "No."
 		if card.Accuracy > 0 {
-			what = fmt.Sprintf("No. It was right for %.0f%% of the rows that it was tested on.", 100*card.Accuracy)
+			what = fmt.Sprintf("No. Its accuracy is %.0f%%.", 100*card.Accuracy)
 		}
 		if r := card.AccuracyRange(); r != nil {
-			what += fmt.Sprintf(" These were few: on new rows, expect %.0f to %.0f%%.", 100*r[0], 100*r[1])
+			what += fmt.Sprintf(" The sample is small: 95%% CI %.0f to %.0f%%.", 100*r[0], 100*r[1])
 		}
 		found = []api.Finding{{Question: withModel, OK: true, What: what, Do: n.addOns.labels().Note}}
 	}

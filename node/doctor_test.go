@@ -20,7 +20,7 @@ func testDoctorSaysWhyNobodyReachesANode(t *simulation.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(found[0].Do, "start one with --listen=:") || found[0].OK {
+	if !strings.Contains(found[0].Do, "restart this node with --listen=:") || found[0].OK {
 		t.Errorf("%+v", found[0])
 	}
 	t.Local.Machine.Network = offline{t.Local}

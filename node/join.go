@@ -227,20 +227,20 @@ func WithoutRetry(err error) error {
 	return joinError{strings.ReplaceAll(err.Error(), KeepsTrying, ""), err}
 }
 
-var errFull = joinError{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, session.ErrFull}
+var errFull = joinError{session.ErrFull.Error() + ". Wait until a member stops, or start a second team." + KeepsTrying, session.ErrFull}
 
 const renewTokenFile = `Removing a member changes the team's token. "caucus invite" prints it there, after #join=: write it into the --token-file.`
 
-const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
+const askForLink = `Ask a teammate for a new join link: "caucus invite" prints it.`
 
 func advise(m *machine.Machine, folder *state.Folder, link identity.Link, err error) error {
 	switch {
 	case errors.Is(err, session.ErrToken) && link.Token == nil:
-		return joinError{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
+		return joinError{fmt.Sprintf("the address %s lacks the team's token. %s", link.URL, askForLink), err}
 	case errors.Is(err, session.ErrOtherTeam) && hasTokenOf(folder, link) && cluster.HasMembers(folder):
 		return fmt.Errorf("a node of another team has the address %s now.%s", link.URL, KeepsTrying) // don't wrap ErrToken: it would abort the start
 	case errors.Is(err, session.ErrToken):
-		return joinError{"this link is not valid any more. " + askForLink, err}
+		return joinError{"this join link is no longer valid. " + askForLink, err}
 	case errors.Is(err, session.ErrFull):
 		return errFull
 	}
@@ -299,7 +299,7 @@ func (n *Node) joinProblem(here []string) error {
 	}
 	for _, m := range n.cluster.Away() { // check even if teammates are online: they may have missed a token change, too
 		if errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, session.ErrToken) && len(here) == 0 {
-			const text = `your team has a new link, perhaps because somebody was removed. Ask %s for it: "caucus invite" prints it there.`
+			const text = `your team has a new join link, perhaps because a member was removed. Ask %s for it: "caucus invite" prints it there.`
 			return joinError{fmt.Sprintf(text, m.Name), m.Problem}
 		}
 		if errors.Is(m.Problem, session.ErrFull) && len(here) == 0 {
@@ -312,7 +312,7 @@ func (n *Node) joinProblem(here []string) error {
 // HasNotJoined reports whether this node is outside the team that it should be in. It is false for a member that restarts
 // with its own team's link while all teammates are offline: its replies already list them as missing.
 func (n *Node) HasNotJoined() bool {
-	if n.lastJoinErr() == nil && len(n.team.Now().Away) == 0 { // each question comes here, and JoinProblem lists the whole team
+	if n.lastJoinErr() == nil && len(n.team.Now().Away) == 0 { // each request comes here, and JoinProblem lists the whole team
 		return false
 	}
 	problem := n.JoinProblem()

@@ -45,14 +45,14 @@ func listen(c Config) (net.Listener, error) {
 		// macOS lets us bind a port on all interfaces while another program, such as a Flask app, has it on 127.0.0.1.
 		// Local requests would then reach that program.
 		if host == "" && c.Machine.Listens("127.0.0.1:"+port, time.Second) {
-			err = fmt.Errorf("another program has port %s", port)
+			err = fmt.Errorf("port %s is in use", port)
 			continue
 		}
 		var l net.Listener
 		if l, err = c.Machine.Listen(net.JoinHostPort(host, port)); err == nil {
 			_, port, _ := net.SplitHostPort(l.Addr().String())
 			if err := c.Folder.WriteOrRetry(portFile, []byte(port)); err != nil {
-				cmp.Or(c.Log, slog.Default()).Warn("cannot write down the port, so it may change", "error", err)
+				cmp.Or(c.Log, slog.Default()).Warn("saving the port failed, so it may change at the next start", "error", err)
 			}
 			return l, nil
 		}

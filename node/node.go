@@ -170,7 +170,7 @@ func (n *Node) serve(c Config, s *server.Server) error {
 	// List this node among the machine's running nodes first: a node that joins from this machine needs the entry to get
 	// the token.
 	if err := n.register(); err != nil && n.port.unregister == nil { // after a restart on the same Port, the old entry is still valid
-		return fmt.Errorf("cannot write down where this node runs, so that the commands find it: %w", err)
+		return fmt.Errorf("registering this node for local commands: %w", err)
 	}
 	if c.Events != nil {
 		s.LogRound = n.logEvents(c.Events)

@@ -83,7 +83,7 @@ func OpenPort(c Config) (*Port, error) {
 	}
 	go func() {
 		if err := p.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
-			p.failed <- fmt.Errorf("nobody can reach this node any more: %w. Start it again", err)
+			p.failed <- fmt.Errorf("the HTTP server has stopped: %w. Restart the node", err)
 		}
 	}()
 	return p, nil

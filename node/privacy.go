@@ -53,15 +53,15 @@ func (c Config) InCopy() string {
 	}
 	text := privacy.InAnswers(answers.Count(c.LentCopy))
 	if c.RowIDs != nil {
-		text += fmt.Sprintf(" Whoever guesses a value of %s can read its answer, too, and your out-of-fold prediction for it.", c.RowIDs.Column)
+		text += fmt.Sprintf(" Anyone who guesses a value of %s can also read its prediction, and your out-of-fold prediction for it.", c.RowIDs.Column)
 	}
 	if c.Groups != nil {
-		text += fmt.Sprintf(" It also has your answers to the means of your %d groups of rows.", len(c.Groups.Rows))
+		text += fmt.Sprintf(" It also contains your predictions for your %d centroids.", len(c.Groups.Rows))
 	}
 	return text
 }
 
-// Export returns a file, signed with key, that holds the copy of the model (or its answers) that a node with this
+// Export returns a file, signed with key, that holds the copy of the model (or its predictions) that a node with this
 // configuration would lend to teammates. It starts no node.
 func (c Config) Export(key *identity.Key) ([]byte, error) {
 	card := c.card()

@@ -45,7 +45,7 @@ func testAFileWithItsColumnsInAnotherOrderDoesNotVote(t *simulation.T) {
 	root := t.TempDir()
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	ana := startWith(t, root, "ana", fruits("plum", 30)+pears)
-	for weightAt, note := range []string{"took the names of its columns from ana", "their order is not certain"} {
+	for weightAt, note := range []string{"assuming the feature order of ana", "their order is uncertain"} {
 		model, err := onnx.Load(fmt.Appendf(nil, stump, weightAt), onnx.Options{})
 		if err != nil {
 			t.Fatal(err)

@@ -152,9 +152,9 @@ func (n *Node) searchHelp(here, names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	help := fmt.Sprintf("Nobody else was found. If %s can be online now, send this line:\n  caucus serve --join %q", listNames(names), n.JoinLink())
+	help := fmt.Sprintf("Nobody else was found. If %s should be online, send them this line:\n  caucus serve --join %q", listNames(names), n.JoinLink())
 	if n.public.URL() == "" && n.public.tunnel == nil {
-		help += "\nIn another network, they need a tunnel to you. Press Ctrl-C, run this, and send the new line:\n  " + n.public.withTunnel()
+		help += "\nFrom another network, they need a tunnel to you. Press Ctrl-C, run this, and send the new line:\n  " + n.public.withTunnel()
 	}
 	return help
 }
@@ -165,9 +165,9 @@ func (n *Node) LinkNote() string {
 	host, path, _ := strings.Cut(link[strings.Index(link, "://")+3:], "/")
 	switch {
 	case path != "":
-		return fmt.Sprintf("Teammates with Caucus 0.1.0 must update before they join: it leaves out the /%s behind %s.", path, host)
+		return fmt.Sprintf("Teammates with Caucus 0.1.0 must update before they join: it ignores the path /%s after %s.", path, host)
 	case strings.HasPrefix(link, "http://") && n.public.URL() == "" && n.public.tunnel == nil && n.machine.InContainer:
-		return "This node runs in a container, so only other containers reach it there. All others need a tunnel: " + n.public.withTunnel()
+		return "This node runs in a container, so only other containers can use this link. Others need a tunnel: " + n.public.withTunnel()
 	}
 	return ""
 }
@@ -213,6 +213,16 @@ func listNames(names []string) string {
 		names = append(names[:3:3], fmt.Sprintf("%d more", len(names)-3))
 	}
 	return strings.Join(names, ", ")
+}
+
+// MembersWithoutClasses returns the names of the online teammates whose model card is missing, or has no classes yet.
+func (n *Node) MembersWithoutClasses() (names []string) {
+	for _, m := range n.team.Now().Members[1:] {
+		if m.Online && (m.Profile == nil || !m.Predicts()) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
 }
 
 // OthersPredict returns a teammate's target column if no teammate has the same prediction task as this node, or else "".

@@ -82,5 +82,5 @@ func (n *Node) TunnelNote() string {
 	if problem := n.public.problem(); problem != nil {
 		return fmt.Sprintf("The tunnel is NOT open: %v\nThis node keeps trying.", problem)
 	}
-	return fmt.Sprintf("The tunnel is open: everybody on the Internet can ask at %s\nTo end that, press Ctrl-C and run: %s", n.public.URL(), n.public.restartCommand("tunnel", ""))
+	return fmt.Sprintf("The tunnel is open: anyone on the Internet can query %s\nTo close it, press Ctrl-C and run: %s", n.public.URL(), n.public.restartCommand("tunnel", ""))
 }

@@ -241,7 +241,7 @@ func TestFolderOfALaterRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	folder.Close()
-	if _, err := state.OpenFolder(root, "node"); err == nil || !strings.Contains(err.Error(), "a newer Caucus has written the folder") {
+	if _, err := state.OpenFolder(root, "node"); err == nil || !strings.Contains(err.Error(), "was written by a newer Caucus") {
 		t.Errorf("got %v", err)
 	}
 }

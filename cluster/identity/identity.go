@@ -95,7 +95,7 @@ func (k *Key) Certificate(token Token, number uint64, name, program string, seri
 }
 
 // ErrToken says that a certificate was made with another token.
-var ErrToken = errors.New("the token is not the one of this team")
+var ErrToken = errors.New("the token does not match this team's")
 
 // OfCertificate verifies a peer's certificate against the token, and returns the peer's id and serial. If only the
 // signature is wrong, it returns the id along with ErrToken.

@@ -25,7 +25,7 @@ func TestParseLink(t *testing.T) {
 		"ab12.ngrok-free.app":                      "has no port: write ab12.ngrok-free.app:5001, or https://ab12",
 		"":                                         "is not the address of a node",
 		"ftp://host":                               "is not the address of a node",
-		"http://localhost:5001/#password=x":        "this link is not for joining",
+		"http://localhost:5001/#password=x":        "this is not a join link",
 		"http://host:1/" + join[:len(join)-3]:      "Copy the whole link again",
 		"http://user:secret@host:5001/" + join:     "is not the address of a node",
 		"http://host:1/" + join + "more of a text": "Copy the whole link again",

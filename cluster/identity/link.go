@@ -26,11 +26,11 @@ func NewToken() (t Token) {
 // ParseToken parses the text form of a token, as returned by Token.String.
 func ParseToken(s string) (Token, error) {
 	if n := utf8.RuneCountInString(s); n != 43 {
-		return Token{}, fmt.Errorf("the token in the link has %d characters, and needs 43. Copy the whole link again, once", n)
+		return Token{}, fmt.Errorf("the token in the link has %d characters, not 43. Copy the whole link again, once", n)
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(s)
 	if err != nil || len(b) != len(Token{}) { // the decoder skips line breaks
-		return Token{}, errors.New("the token in the link has a wrong letter. Copy the whole link again")
+		return Token{}, errors.New("the token in the link has an invalid character. Copy the whole link again")
 	}
 	return Token(b), nil
 }
@@ -71,7 +71,7 @@ func ParseLink(s string) (Link, error) {
 	}
 	text, ok := strings.CutPrefix(fragment, "join=")
 	if !ok {
-		return Link{}, errors.New("this link is not for joining: the right one has #join= in it. \"caucus invite\" prints it")
+		return Link{}, errors.New("this is not a join link, which contains #join=. \"caucus invite\" prints one")
 	}
 	token, err := ParseToken(text)
 	link.Token = &token

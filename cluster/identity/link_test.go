@@ -9,11 +9,11 @@ import (
 func TestWhatIsWrongWithAToken(t *testing.T) {
 	token := identity.NewToken().String()
 	for text, want := range map[string]string{
-		token[:20]:       "the token in the link has 20 characters, and needs 43. Copy the whole link again, once",
-		token + token:    "the token in the link has 86 characters, and needs 43. Copy the whole link again, once",
-		"ä" + token[1:]:  "the token in the link has a wrong letter. Copy the whole link again",
-		token[:42] + "B": "the token in the link has a wrong letter. Copy the whole link again",
-		"*" + token[1:]:  "the token in the link has a wrong letter. Copy the whole link again",
+		token[:20]:       "the token in the link has 20 characters, not 43. Copy the whole link again, once",
+		token + token:    "the token in the link has 86 characters, not 43. Copy the whole link again, once",
+		"ä" + token[1:]:  "the token in the link has an invalid character. Copy the whole link again",
+		token[:42] + "B": "the token in the link has an invalid character. Copy the whole link again",
+		"*" + token[1:]:  "the token in the link has an invalid character. Copy the whole link again",
 	} {
 		if _, err := identity.ParseToken(text); err == nil || err.Error() != want {
 			t.Errorf("%s: %v", text, err)

@@ -95,7 +95,7 @@ func (m *Machine) OrThis() *Machine {
 // Folder returns the path of a folder in Home.
 func (m *Machine) Folder(name string) (string, error) {
 	if m.Home == "" {
-		return "", errors.New("no folder to keep files in: this user has no home folder; set CAUCUS_STATE_DIR to one")
+		return "", errors.New("no state directory: this user has no home directory; set CAUCUS_STATE_DIR")
 	}
 	return filepath.Join(m.Home, name), nil
 }

@@ -32,7 +32,7 @@ func TunnelProblem(header http.Header, body []byte) string {
 	case "":
 		return ""
 	case "err_ngrok_725", "err_ngrok_727": // the limits on bytes and on requests
-		return "the ngrok account is used up for this month; its owner can open another kind of tunnel, and send the new link"
+		return "the ngrok account has reached its monthly limit; its owner can use another tunnel, and send the new join link"
 	case "err_ngrok_3200":
 		return "the ngrok tunnel is offline; its owner must start ngrok again, and may get a new URL"
 	case "err_ngrok_4018":
@@ -61,7 +61,7 @@ func Check(ctx context.Context, m *machine.Machine, url string) string {
 	if problem := TunnelProblem(resp.Header, body); problem != "" || resp.StatusCode == http.StatusOK {
 		return problem
 	}
-	return fmt.Sprintf("it answers %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))
+	return fmt.Sprintf("HTTP %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))
 }
 
 // NetworkProblem says in plain words why a call failed.
@@ -69,16 +69,16 @@ func NetworkProblem(err error) string {
 	var dns *net.DNSError
 	switch {
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), os.IsTimeout(err):
-		return "no answer in time"
+		return "timed out"
 	case errors.As(err, &dns) && dns.IsNotFound:
-		return fmt.Sprintf("there is no host with the name %s", dns.Name)
+		return fmt.Sprintf("unknown host %s", dns.Name)
 	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, syscall.Errno(10061)): // 10061 is WSAECONNREFUSED on Windows
 		return "no program listens at this address"
 	case errors.Is(err, syscall.EHOSTUNREACH) && runtime.GOOS == "darwin": // macOS 15 added the Local Network permission
-		return "no machine with this address is in your network, or this Mac keeps your terminal or editor from it. " +
+		return "host unreachable, or macOS blocks your terminal or editor from the local network. " +
 			"See System Settings, Privacy & Security, Local Network"
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
-		return "no machine with this address is in your network"
+		return "host unreachable"
 	case errors.Is(err, http.ErrSchemeMismatch):
 		return "the URL must start with http://, not https://"
 	}

@@ -99,7 +99,7 @@ func (m *Manager) Call(ctx context.Context, peer identity.ID) error {
 		var met identity.ID
 		met, _, err = m.dial(ctx, url, &session{peer: peer, dialled: true})
 		if err == nil && met != peer {
-			err = fmt.Errorf("another node answers at %s", url)
+			err = fmt.Errorf("another node responds at %s", url)
 		}
 		if err == nil || errors.Is(err, ErrToken) { // the peer has answered, so its other URLs are no better
 			return err

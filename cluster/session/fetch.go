@@ -31,7 +31,7 @@ func (m *Manager) HandleFetch(topic string, h FetchHandler) { m.fetches[topic] =
 // argument tells the handler which parts it may skip. The caller must close the reader.
 func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, have []byte) (io.ReadCloser, error) {
 	if len(have) > maxHave {
-		return nil, fmt.Errorf("%d bytes say what this node has already, and %d are the most", len(have), maxHave)
+		return nil, fmt.Errorf("the list of parts to skip has %d bytes, and the limit is %d", len(have), maxHave)
 	}
 	if err := m.Connect(ctx, peer); err != nil {
 		return nil, err

@@ -23,11 +23,11 @@ import (
 // Errors of a failed handshake.
 var (
 	ErrToken   = identity.ErrToken
-	ErrNewer   = fmt.Errorf("%w: it has got a new one", ErrToken)
-	ErrOlder   = errors.New(`it has an old link, or is in another team now. "caucus invite" prints the new link`)
-	ErrFull    = fmt.Errorf("the team is full: %d members are online, and it can have no more", MaxSessions+1)
+	ErrNewer   = fmt.Errorf("%w: the team has replaced it", ErrToken)
+	ErrOlder   = errors.New(`it has an old token, or is in another team now. "caucus invite" prints the new join link`)
+	ErrFull    = fmt.Errorf("the team is full: %d members are online, which is the limit", MaxSessions+1)
 	ErrSelf    = errors.New("this is the address of the node itself")
-	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
+	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state directory. Start one of the two with another name")
 )
 
 // ErrOtherTeam is an ErrToken for a peer whose team still has its first token. This node's token cannot be an outdated one
@@ -201,7 +201,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 			case peer == m.self:
 				return ErrSameKey
 			case s.peer != "" && s.peer != peer && (s.via != "" || m.session(peer) != nil):
-				return errors.New("another node answered, which is here already")
+				return errors.New("another node responded, which is already connected")
 			}
 			s.peer, s.process = peer, process
 			subject := state.PeerCertificates[0].Subject

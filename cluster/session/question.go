@@ -45,7 +45,7 @@ func (e remoteError) Error() string { return string(e) }
 // Ask sends a question to a node and waits for the answer. It opens a session if there is none.
 func (m *Manager) Ask(ctx context.Context, peer identity.ID, topic string, body []byte) (reply []byte, err error) {
 	if len(body) > maxBody-100 {
-		return nil, fmt.Errorf("the question has %d bytes, which is too long", len(body))
+		return nil, fmt.Errorf("the request is too large: %d bytes", len(body))
 	}
 	for range 3 { // retry: if the session has just ended, there may be another route to the peer
 		s := m.session(peer)
@@ -149,7 +149,7 @@ func (t *rpcStream) write() {
 	}
 }
 
-var errBusy = errors.New("the message is too long, or the line is busy: ask again with fewer rows")
+var errBusy = errors.New("the message is too large, or the connection is busy: retry with fewer rows")
 
 // send queues a message. It never blocks: if both sides waited for the other to read, they would deadlock. topic is empty
 // unless kind is question.
@@ -237,7 +237,7 @@ func (t *rpcStream) readBody(in io.Reader, kind byte, id, length uint64) error {
 		if t.session.answering.TryAcquire(int64(length) + overhead) {
 			return t.readQuestion(in, id, length)
 		}
-		t.send(failure, id, "", []byte("too many questions at a time"))
+		t.send(failure, id, "", []byte("too many concurrent requests"))
 	case cancel:
 		t.stop(id)
 	case answer, failure:
@@ -308,7 +308,7 @@ func (t *rpcStream) answer(ctx context.Context, id uint64, message []byte) {
 	if handle := t.manager.questions[string(topic)]; handle != nil {
 		body, err = handle(ctx, t.session.peer, body)
 	} else {
-		err = fmt.Errorf("this member does not know the question %.40q: it may need an update", topic)
+		err = fmt.Errorf("this member does not support the request %.40q: it may need an update", topic)
 	}
 	if id == 0 {
 		return

@@ -149,7 +149,7 @@ func (f *Folder) read() error {
 		return fmt.Errorf("%s is damaged. Delete it: then this node starts as a new one and must join its team again", f.Path(secretFile))
 	}
 	if f.secret.Format > newestFormat {
-		return fmt.Errorf("a newer Caucus has written the folder %s: update this one", f.path)
+		return fmt.Errorf("the state directory %s was written by a newer Caucus: update this one", f.path)
 	}
 	f.key = identity.KeyFromSeed(f.secret.Key)
 	f.password.Store(new(f.key.Password(f.secret.Rotations)))

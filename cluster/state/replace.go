@@ -82,7 +82,7 @@ func CannotWrite(path string, err error) error {
 	} else if e, ok := errors.AsType[*os.LinkError](err); ok {
 		err = e.Err
 	}
-	return fmt.Errorf("cannot write %s: %w. Check that the disk has room, and that you may write there", path, err)
+	return fmt.Errorf("cannot write %s: %w. Check the free disk space and the permissions", path, err)
 }
 
 // halfWritten matches the temporary files of Replace. Before 0.4.0, their names ended in a random number.

@@ -32,7 +32,7 @@ func parseServer(text string) (server, error) {
 			return s, nil
 		}
 	}
-	return server{}, fmt.Errorf("%.100q is no tunnel: write ngrok, cloudflared, or an SSH server such as srv.us or ana@lab.example.org:2222", text)
+	return server{}, fmt.Errorf("%.100q is not a tunnel: use ngrok, cloudflared, or an SSH server such as srv.us or ana@lab.example.org:2222", text)
 }
 
 func (s server) address() string { return s.host + ":" + s.port }
@@ -108,7 +108,7 @@ func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 	keys, path := map[string]string{}, folder.Path(serversFile)
 	b, err := os.ReadFile(path)
 	if !errors.Is(err, os.ErrNotExist) && (json.Unmarshal(b, &keys) != nil || keys == nil) {
-		return fmt.Errorf("the key of %s cannot be checked, because a file is damaged. Delete it: %s", s.host, path)
+		return fmt.Errorf("the host key of %s cannot be checked, because the saved one is damaged. Delete it: %s", s.host, path)
 	}
 	switch keys[s.address()] {
 	case key:
@@ -118,7 +118,7 @@ func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 		b, _ = json.MarshalIndent(keys, "", " ") // cannot fail for a map of strings
 		return folder.Write(serversFile, b)
 	}
-	return fmt.Errorf("%s has another key than at the first visit, so it may be somebody else's server. "+
+	return fmt.Errorf("the host key of %s has changed, so it may be somebody else's server. "+
 		"If its owner confirms the %s key %s, delete this file: %s", s.host, inside.Type(), key, path)
 }
 
@@ -127,4 +127,4 @@ func (s server) noAnswerError(err error) error {
 		s.address(), reach.NetworkProblem(err))
 }
 
-func (s server) brokenError() error { return fmt.Errorf("the line to %s broke", s.host) }
+func (s server) brokenError() error { return fmt.Errorf("the connection to %s was lost", s.host) }

@@ -68,7 +68,7 @@ func (p program) run(ctx context.Context, t *Tunnel) error {
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = output, output, time.Second
 	go func() { output.CloseWithError(runChild(cmd)) }()
 
-	ended := fmt.Errorf("%s has ended. %s", name, tryIt)
+	ended := fmt.Errorf("%s has exited. %s", name, tryIt)
 	var problem error = refusal{ended}
 	address, open := "", false
 	eachLine(printed, func(line string) {

@@ -162,7 +162,7 @@ func proxyAll(ctx context.Context, channels <-chan ssh.NewChannel, node string) 
 func proxy(ctx context.Context, channel ssh.NewChannel, node string) error {
 	local, err := new(net.Dialer).DialContext(ctx, "tcp", node)
 	if err != nil {
-		return channel.Reject(ssh.ConnectionFailed, "the node does not answer")
+		return channel.Reject(ssh.ConnectionFailed, "the node does not respond")
 	}
 	defer local.Close()
 	defer context.AfterFunc(ctx, func() { local.Close() })()

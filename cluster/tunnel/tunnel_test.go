@@ -106,7 +106,7 @@ func TestServerWithAnotherKey(t *testing.T) {
 	server.Kill()
 	server.Seed[0]++
 	server.Start(t)
-	_, file, _ := strings.Cut(says(t, ana, "another key than at the first visit"), "delete this file: ")
+	_, file, _ := strings.Cut(says(t, ana, "has changed, so it may be somebody else's server"), "delete this file: ")
 	ana.Close()
 	os.WriteFile(file, []byte("null"), 0o600)
 	ana = open(t, c)
@@ -145,7 +145,7 @@ func TestSilentServer(t *testing.T) {
 	defer silent.Close()
 	c := config(t, silent.Addr().String())
 	c.Timeout = 50 * time.Millisecond
-	says(t, open(t, c), "no answer in time. Some networks close this port: then start with --tunnel cloudflared or --tunnel ngrok")
+	says(t, open(t, c), "timed out. Some networks close this port: then start with --tunnel cloudflared or --tunnel ngrok")
 }
 
 func TestCheck(t *testing.T) {

@@ -194,7 +194,7 @@ func TestOnlyThisMachineChangesANode(t *testing.T) {
 	l.want(401, "password", "GET /settings", "", "Authorization", "")
 
 	l.want(200, `"tunnel":true`, "PATCH /settings", `{"tunnel":true}`)
-	visitor := &laptop{T: t, url: l.shows(`can ask at (\S+)`)[1], password: l.password}
+	visitor := &laptop{T: t, url: l.shows(`can query (\S+)`)[1], password: l.password}
 	visitor.want(200, "setosa", "GET /card", "")
 	refused(visitor, "Host", strings.TrimPrefix(l.url, "http://"), "Origin", l.url)
 	l.want(200, `"tunnel":false`, "PATCH /settings", `{"tunnel":false}`)
@@ -278,7 +278,7 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 
 	l.want(200, "", "PUT /files/pets", pets, header...)
 	l.want(200, `"labels":[{"name":"cat","rows":12},{"name":"dog","rows":12}],"pictures":true`, "GET /files/pets", "")
-	l.want(200, "the label of a picture", "PATCH /settings", `{"data":"pets","model":"knn"}`)
+	l.want(200, "the class of an image", "PATCH /settings", `{"data":"pets","model":"knn"}`)
 	l.want(200, `"name":"PETS-2"`, "PUT /files/PETS", pets, header...)
 	l.want(200, `"test":"PETS-2"`, "PATCH /settings", `{"test":"PETS-2"}`)
 	l.want(200, `\npets`, "POST /table/pets", pets, header...)

@@ -13,7 +13,7 @@ import (
 func doctorCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "doctor",
-		Short: "Find out what does not work, and what to do",
+		Short: "Check a node's network, team and model, and suggest fixes",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.client()

@@ -17,7 +17,7 @@ func hintsCommand() *cobra.Command {
 	var a asker
 	cmd := &cobra.Command{
 		Use:   "hints",
-		Short: "Show what to try with your running node",
+		Short: "Print commands to try with your running node",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.client()
@@ -33,13 +33,14 @@ func hintsCommand() *cobra.Command {
 				return err
 			}
 			question, _ := describe.ExampleQuestion(card.Card)
-			showLine("To ask:", question+describe.NodeFlag(c.URL))
-			showLine("To see how good it is:", programName()+" evaluate"+describe.NodeFlag(c.URL))
+			showLine("Predict:", question+describe.NodeFlag(c.URL))
+			showLine("Evaluate the models:", programName()+" evaluate"+describe.NodeFlag(c.URL))
+			showLine("See what leaves this machine:", programName()+" privacy"+describe.NodeFlag(c.URL))
 			showTeamHints(team, card.Name)
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the one started last on this machine)")
+	cmd.Flags().StringVar(&a.node, "node", "", "Query the node at `URL` (default: the one started last on this machine)")
 	return cmd
 }
 
@@ -49,18 +50,18 @@ func showTeamHints(team api.Members, name string) {
 		return
 	}
 	showLine("Teammates paste this to join:", describe.LineToPaste(team.Invitation))
-	fmt.Println("Each can add --name NAME, to choose what the others see.")
+	fmt.Println("They can add --name NAME to choose their name.")
 	if line := caucus.InstallLine(); line != "" {
 		showLine("They need Caucus first:", line)
 	} else {
-		fmt.Println("They need Caucus first: send them the file or the address that you got it from.")
+		fmt.Println("They need Caucus first: send them the binary, or its download link.")
 	}
 	if strings.HasPrefix(team.JoinLink, "http://") {
-		showLine("For teammates in other networks, start ngrok. Or stop your node, and start it with a tunnel:", resume.Restart(name, configs.Settings{"tunnel": "srv.us"}))
+		showLine("For teammates in other networks, run ngrok, or restart with a tunnel:", resume.Restart(name, configs.Settings{"tunnel": "srv.us"}))
 	}
 	if phone := team.Members[0].URL; strings.HasPrefix(phone, "https://") {
-		showLine("To ask from a phone, open:", phone)
+		showLine("Web UI for a phone:", phone)
 	} else if !strings.HasPrefix(phone, "http://127.") {
-		showLine("To ask from a phone in the same Wi-Fi, open:", phone)
+		showLine("Web UI for a phone on the same Wi-Fi:", phone)
 	}
 }

@@ -14,7 +14,7 @@ func inviteCommand(a *asker) *cobra.Command {
 	var password, page, metricsToken, rotate bool
 	cmd := &cobra.Command{
 		Use:   "invite",
-		Short: "Print the line that teammates paste to join",
+		Short: "Print the command that teammates run to join",
 		Example: `  caucus invite
   curl -H "Authorization: Bearer $(caucus invite --password)" localhost:5001/members`,
 		Args: cobra.NoArgs,
@@ -35,10 +35,10 @@ func inviteCommand(a *asker) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&password, "password", false, "print the password of the node instead, for programs")
-	cmd.Flags().BoolVar(&page, "page", false, "print the link to the page of the node instead, for your own browser")
-	cmd.Flags().BoolVar(&metricsToken, "metrics-token", false, "print the read-only token for /metrics instead")
-	cmd.Flags().BoolVar(&rotate, "rotate-password", false, "replace the password and print the new one; the node keeps its identity and team")
+	cmd.Flags().BoolVar(&password, "password", false, "Print the node's API password instead")
+	cmd.Flags().BoolVar(&page, "page", false, "Print your own link to the web UI instead; it contains the password")
+	cmd.Flags().BoolVar(&metricsToken, "metrics-token", false, "Print the read-only token for /metrics instead")
+	cmd.Flags().BoolVar(&rotate, "rotate-password", false, "Replace the password and print the new one; the node keeps its identity and team")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "rotate-password")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "password")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "page")

@@ -1,4 +1,4 @@
-// Command caucus combines the models of several people into one prediction.
+// Command caucus runs and queries the nodes of a peer-to-peer ensemble.
 //
 // Data goes to standard output, messages to standard error.
 package main
@@ -84,7 +84,7 @@ func run(ctx context.Context, args []string) int {
 		err = withCommand(args, err)
 	}
 	if p, ok := errors.AsType[*api.Problem](err); ok && (p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed) {
-		err = fmt.Errorf("%w\nThe node may be too old for that. Then start it again with this version of Caucus", err)
+		err = fmt.Errorf("%w\nThe node may run an older version. Restart it with this version of Caucus", err)
 	}
 	code := 1
 	if e, ok := errors.AsType[*terminal.ExitError](err); ok {
@@ -123,14 +123,14 @@ func newRoot() *cobra.Command {
 	cobra.EnableCommandSorting = false
 	root := &cobra.Command{
 		Use:   "caucus",
-		Short: "Combine the models of several people into one prediction",
-		Long: `Caucus combines the models of several people into one prediction.
+		Short: "A peer-to-peer ensemble",
+		Long: `Caucus is a peer-to-peer ensemble.
 
-Everyone runs a node with their own model. The nodes find each other, every model
-votes, and anyone can ask for the joint answer.`,
-		Example: `  caucus up                          try it: three nodes on this machine
-  caucus serve titanic.csv           run your own node; it prints a line for teammates
-  caucus consensus 5.1 3.5 1.4 0.2   ask all models`,
+Each node serves one model, discovers its peers by gossip, and combines their
+votes into one prediction.`,
+		Example: `  caucus up                          # run a demo team of three nodes
+  caucus serve titanic.csv           # train a model and serve it
+  caucus consensus 5.1 3.5 1.4 0.2   # get the ensemble prediction`,
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -145,17 +145,18 @@ votes, and anyone can ask for the joint answer.`,
 	}
 	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(),
 		asking(inviteCommand), asking(removeCommand), leaveCommand())
-	add("ask", "Ask:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
-	add("learn", "Measure and improve:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
-	add("look", "See what is going on:",
+	add("ask", "Predict:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
+	add("learn", "Evaluate:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
+	add("look", "Inspect:",
 		hintsCommand(), asking(membersCommand), asking(roundsCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
-	add("more", "More:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
+	add("more", "Other:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
 	root.AddCommand(saveExportCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())
 	root.SetGlobalNormalizationFunc(configs.FlagAliases)
 	root.SetFlagErrorFunc(withAdvice)
+	formatFlags(root)
 	return root
 }
 
@@ -168,13 +169,13 @@ func withAdvice(cmd *cobra.Command, err error) error {
 	switch unknown.GetSpecifiedName() {
 	case "port", "p", "host", "listen":
 		if cmd.Flags().Lookup("node") != nil {
-			return fmt.Errorf("%w. To ask the node at a port, type --node localhost:8080", err)
+			return fmt.Errorf("%w. To query the node on a port, use --node localhost:8080", err)
 		}
-		return fmt.Errorf("%w. To choose where a node answers, type: %s serve --listen :8080", err, programName())
+		return fmt.Errorf("%w. To choose a node's address, run: %s serve --listen :8080", err, programName())
 	case "version", "v", "V":
-		return fmt.Errorf("%w. For the version, type: %s version", err, programName())
+		return fmt.Errorf("%w. For the version, run: %s version", err, programName())
 	case "upstream", "llm", "model", "model-file", "join":
-		return fmt.Errorf("%w. It is a setting of your own node: %s serve --%s", err, programName(), unknown.GetSpecifiedName())
+		return fmt.Errorf("%w. It is a flag of another command: %s serve --%s", err, programName(), unknown.GetSpecifiedName())
 	}
 	return err
 }
@@ -187,9 +188,9 @@ func withCommand(args []string, err error) error {
 	}
 	switch first := args[0]; {
 	case first == "status":
-		return fmt.Errorf("there is no command status. To see who is here, type: %s members. If something is wrong: %[1]s doctor", programName())
+		return fmt.Errorf("unknown command status. To list the team, run: %s members. To diagnose problems: %[1]s doctor", programName())
 	case state.Exists(first) || isTableFile(first) || strings.Contains(first, "#join="):
-		return fmt.Errorf("a command is missing. To start a node, type: %s serve %s", programName(), strings.Join(words, " "))
+		return fmt.Errorf("a command is missing. To start a node, run: %s serve %s", programName(), strings.Join(words, " "))
 	}
 	return err
 }

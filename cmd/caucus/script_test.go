@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -44,6 +45,7 @@ func TestScripts(t *testing.T) {
 	t.Parallel()
 	const dead = "http://127.0.0.1:1" // a port that was just freed could go to another test
 	env := map[string]string{"DEAD": dead, "ZERO": flask(t, 0), "ONE": flask(t, 1), "QUIET": quietAddress(t)}
+	env["IRIS"], env["SWAPPED"] = irisApp(t, "feature2"), irisApp(t, "feature0")
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata",
 		RequireExplicitExec: true,
@@ -58,7 +60,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "answers": answers, "eventually": eventually, "keep": keep, "ctrl-c": ctrlC, "numbered": numbered,
-			"made-up": madeUp, "truncate": truncate,
+			"made-up": madeUp, "truncate": truncate, "at-most": atMost,
 		},
 	})
 }
@@ -140,6 +142,34 @@ func flask(t *testing.T, prediction int) string {
 	}))
 	t.Cleanup(srv.Close)
 	return srv.URL
+}
+
+// irisApp is a Flask-style app that classifies Iris by the petal length, which it reads from the given parameter.
+func irisApp(t *testing.T, petalLength string) string {
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		x, err := strconv.ParseFloat(r.FormValue(petalLength), 64)
+		if err != nil || r.URL.Path != "/predict" {
+			w.WriteHeader(http.StatusInternalServerError)
+			return
+		}
+		class, _ := slices.BinarySearch([]float64{2.5, 4.85}, x)
+		fmt.Fprintf(w, `{"prediction": %d}`, class)
+	}))
+	t.Cleanup(srv.Close)
+	return srv.URL
+}
+
+// at-most WORDS FILE...: the files together must not have more words.
+func atMost(ts *testscript.TestScript, _ bool, args []string) {
+	limit, err := strconv.Atoi(args[0])
+	ts.Check(err)
+	text := ""
+	for _, file := range args[1:] {
+		text += ts.ReadFile(file)
+	}
+	if words := len(strings.Fields(text)); words > limit {
+		ts.Fatalf("%d words, and the limit is %d:\n%s", words, limit, text)
+	}
 }
 
 // answers LINE...: put what a person types into the file typed.

@@ -19,8 +19,8 @@ func trainCommand() *cobra.Command {
 	var save string
 	cmd := &cobra.Command{
 		Use:   "train [FILE]",
-		Short: "Train a model, measure it, and save it",
-		Long:  "Train a model, measure it, and save it. These are the kinds for --model, with their --params:\n" + describe.KindsHelp(),
+		Short: "Train, evaluate and save a model",
+		Long:  "Train, evaluate and save a model, without a node.\n\nModel types (--model) and their hyperparameters (--params):\n" + describe.KindsHelp(),
 		Example: `  caucus train titanic.csv --label Survived --save titanic.model
   caucus serve titanic.model`,
 		Args: parseArgs,
@@ -56,6 +56,6 @@ func trainCommand() *cobra.Command {
 		},
 	}
 	settings.TrainFlags(cmd.Flags())
-	cmd.Flags().StringVar(&save, "save", "", "`FILE` to write the model to")
+	cmd.Flags().StringVar(&save, "save", "", "Write the model to `FILE`")
 	return cmd
 }

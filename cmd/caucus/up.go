@@ -23,12 +23,12 @@ func upCommand() *cobra.Command {
 	var noBrowser bool
 	cmd := &cobra.Command{
 		Use:   "up [FILE]",
-		Short: "Try it: run three nodes with different models",
-		Long: `Run three nodes on this machine, each with its own model, and show an example answer.
-They learn from the Iris flowers, or from your own table.
+		Short: "Run a demo team of three nodes on this machine",
+		Long: `Run a demo team on this machine: three nodes (knn, randforest and svm), trained
+on Iris or on your table.
 
-If --data names a folder, each file in it gets a node of its own: so you see how people answer
-together whose rows differ. The folder "flowers" is built in.`,
+If --data is a folder, each file in it gets its own node. The built-in folder
+"flowers" gives each node one Iris species.`,
 		Example: `  caucus up
   caucus up titanic.csv --label Survived
   caucus up --data flowers`,
@@ -47,7 +47,7 @@ together whose rows differ. The folder "flowers" is built in.`,
 		},
 	}
 	settings.UpFlags(cmd.Flags())
-	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "don't open the page in the browser")
+	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "Do not open the web UI in a browser")
 	return cmd
 }
 
@@ -74,12 +74,12 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s vote together on this machine, until you press Ctrl-C:\n\n", map[bool]string{true: "Three models", false: fmt.Sprint(nodes, " models")}[nodes == 3])
+	fmt.Printf("%d nodes run on this machine until you press Ctrl-C:\n\n", nodes)
 	showMembers(team)
 	showLine("For example:", command)
 	fmt.Printf("  %s (%s)\n", clean(answerOf(reply)), clean(reply.Summary))
 	if programName() == terminal.GoRun {
-		showLine(`To type only "caucus", run this first in each terminal:`, install())
+		showLine(`To install the "caucus" command, run in each terminal:`, install())
 	}
 	return nil
 }

@@ -5,10 +5,12 @@
 #     --from-literal=metrics-token="$(openssl rand -hex 16)"
 #   kubectl apply -f configs/kubernetes/caucus.yaml
 #
-# Clients ask http://caucus:5001/consensus. All replicas train on the Iris data: mount a table, and set CAUCUS_DATA.
+# Clients query http://caucus:5001/consensus. All replicas train on the Iris data: mount a table, and set CAUCUS_DATA.
 #
 # To shrink the team, scale it down. "caucus remove" changes the team's token: then put the new one into the Secret, or new pods
 # cannot join. "kubectl exec caucus-0 -- /caucus invite" prints it, after #join=.
+#
+# See docs/guides/deployment.md.
 apiVersion: v1
 kind: Service
 metadata:

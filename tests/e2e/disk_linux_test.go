@@ -34,7 +34,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 		if n.output.find("(You are in)") != "" {
 			n.ready()
 			answer(t, "single 1/1", n)
-		} else if !strings.Contains(n.output.String(), "Check that the disk has room") {
+		} else if !strings.Contains(n.output.String(), "Check the free disk space") {
 			t.Errorf("%s: %s", disk, n.output)
 		}
 		n.stop(syscall.SIGKILL)

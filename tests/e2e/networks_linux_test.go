@@ -168,7 +168,7 @@ func TestThreeHomes(t *testing.T) {
 	ana.enter(newWifi(t))
 	knn = ana.serve("--name", "knn")
 	waitFor(t, "the terminal says what to do", func() bool {
-		return knn.output.find(`(?s)(If svm can be online now, send this line:\s+caucus serve --join "http://`+ana.address+`:5001/#join=\S+"\s.*--tunnel srv.us\s.*Waiting for svm)`) != ""
+		return knn.output.find(`(?s)(If svm should be online, send them this line:\s+caucus serve --join "http://`+ana.address+`:5001/#join=\S+"\s.*--tunnel srv.us\s.*Waiting for svm)`) != ""
 	})
 }
 
@@ -191,7 +191,7 @@ func TestOddAddresses(t *testing.T) {
 	}
 	container.env = []string{"KUBERNETES_SERVICE_HOST=10.0.0.1"}
 	forest := container.serve("--model", "randforest")
-	if forest.output.find("(All others need a tunnel)") == "" {
+	if forest.output.find("(Others need a tunnel)") == "" {
 		t.Error("it does not say that it runs in a container")
 	}
 	forest.stop(syscall.SIGINT)

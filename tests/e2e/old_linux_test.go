@@ -120,7 +120,7 @@ func TestAnOldNodeThatMissedARemoval(t *testing.T) {
 	ana.restart("--name", "ana")
 	waitFor(t, "ana says who has the old link", func() bool {
 		found, err := ana.Doctor(t.Context())
-		return err == nil && strings.Contains(fmt.Sprint(found), "it has an old link")
+		return err == nil && strings.Contains(fmt.Sprint(found), "it has an old token")
 	})
 }
 

@@ -178,12 +178,12 @@ func TestNginx(t *testing.T) {
 			svm = svm.machine.serve("--name", "svm", "--model", "svm")
 			waitFor(t, "the others refuse the removed member", func() bool {
 				found, err := svm.Doctor(t.Context())
-				return err == nil && strings.Contains(fmt.Sprint(found), "your team has a new link")
+				return err == nil && strings.Contains(fmt.Sprint(found), "your team has a new join link")
 			})
 			answer(t, "single 1/1", svm)
 			svm.stop(syscall.SIGINT)
 			svm = svm.machine.serve("--name", "svm", "--model", "svm", "--join", knn.invite)
-			if svm.output.find("(NOT joined: this link is not valid any more)") == "" {
+			if svm.output.find("(NOT joined: this join link is no longer valid)") == "" {
 				t.Error("a removed member joins with the old link")
 			}
 			answer(t, "ok 2/2", knn, forest)

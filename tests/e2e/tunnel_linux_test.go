@@ -90,7 +90,7 @@ func TestTunnelServerComesBack(t *testing.T) {
 	server.Seed[0]++
 	server.Start(t)
 	for _, n := range nodes[:2] {
-		n.prints(`(NOT open: .* has another key than at the first visit)`)
+		n.prints(`(NOT open: the host key of .* has changed)`)
 	}
 	answer(t, "minority 1/3", nodes...)
 	if found, err := nodes[0].Doctor(t.Context()); err != nil || found[0].OK {
@@ -105,7 +105,7 @@ func TestTunnelGoesSilent(t *testing.T) {
 	server.Start(t)
 	knn := home.serve("--tunnel", server.Address)
 	sh(t, "ip route add blackhole HOME", "HOME", home.address)
-	knn.prints(`(no answer in time. Some networks close this port)`)
+	knn.prints(`(timed out. Some networks close this port)`)
 	sh(t, "ip route del blackhole HOME", "HOME", home.address)
 	answer(t, "ok 2/2", newMachine(t).serve("--model", "svm", "--join", knn.invite))
 }

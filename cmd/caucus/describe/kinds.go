@@ -10,9 +10,9 @@ import (
 	"caucus/node/api"
 )
 
-// Kinds describes each kind of model and its settings, for the page and for KindsHelp.
+// Kinds describes each model type and its hyperparameters, for the web UI and for KindsHelp.
 func Kinds() []api.ModelKind {
-	kinds := []api.ModelKind{{Name: train.Auto, About: "a mix of linear, randforest and boost", Params: []api.ModelParam{}}}
+	kinds := []api.ModelKind{{Name: train.Auto, About: "a weighted blend of linear, randforest and boost", Params: []api.ModelParam{}}}
 	for _, name := range algorithms.Kinds() {
 		about, params := algorithms.About(name)
 		kind := api.ModelKind{Name: name, About: about, Params: []api.ModelParam{}}

@@ -16,19 +16,19 @@ import (
 	"caucus/node/question"
 )
 
-// baseline returns a sentence with the score of a constant prediction, to follow the model's own score.
+// baseline returns a line with the score of a constant prediction, to follow the model's own score.
 func baseline(c ml.Card) string {
 	if c.Facts == nil {
 		return ""
 	}
-	text := fmt.Sprintf(" Answering %q for every row would be right in %s of them", c.Facts.Always, Percent(c.Facts.Fixed))
+	text := fmt.Sprintf("Baseline (always %q): %s", c.Facts.Always, Percent(c.Facts.Fixed))
 	if c.Number != nil {
-		text = " Answering the median for every row would be " + OffBy(c.Facts.Fixed)
+		text = "Baseline (always the median): " + OffBy(c.Facts.Fixed)
 	}
 	if c.Facts.NoBetter {
-		text += ": the model is not clearly better than one fixed answer"
+		text += ". The model is not clearly better"
 	}
-	return text + "."
+	return "\n" + plain.Line(text) + "."
 }
 
 // LeftOut says which flag (--drop or --ignore) to suggest for leaving out a column, and which columns that flag lists already.
@@ -38,7 +38,7 @@ type LeftOut struct {
 }
 
 // About returns sentences that describe a model: what it predicts and how well, which features matter most, which
-// algorithms it combines, and how many rows with a rare label it gets right.
+// algorithms it combines, and its recall of a rare class.
 func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	facts := []string{Model(card)}
 	m, ok := model.(*train.Model)
@@ -48,7 +48,7 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	madeOf := ""
 	card.Facts = m.Facts()
 	if m.MadeOf() != "" {
-		madeOf = "It is made of " + m.MadeOf() + "."
+		madeOf = "It uses " + m.MadeOf() + "."
 	}
 	var lines []string
 	switch f := card.Facts; {
@@ -71,21 +71,21 @@ func relies(f *ml.Facts) string {
 	if f.Relies == nil {
 		return ""
 	}
-	return "It relies most on " + question.WithAnd(f.Relied()) + ". "
+	return "Top features: " + question.WithAnd(f.Relied()) + ". "
 }
 
 func leakageWarning(c ml.Card, out LeftOut) string {
 	f := c.Facts
-	names, score, gives, that := question.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "it"
+	names, score, gives, that := question.WithAnd(f.GiveAway), "an accuracy of "+Percent(f.Alone), "gives", "it"
 	if c.Number != nil {
 		score = fmt.Sprintf("an R² of %.2f", f.Alone)
 	}
 	if len(f.GiveAway) > 1 {
 		gives, that = "give", "them"
 	}
-	text := fmt.Sprintf("%s%s alone %s %s", relies(f), names, gives, score)
-	if f.Relies != nil && f.Relies[0].Column == f.GiveAway[0] {
-		text = fmt.Sprintf("It relies most on %s, which alone %s %s", names, gives, score)
+	text := fmt.Sprintf("%s alone %s %s", names, gives, score)
+	if f.Relies != nil && f.Relies[0].Column != f.GiveAway[0] {
+		text = relies(f) + text
 	}
 	return fmt.Sprintf("%s. That is leakage, unless you know %s at prediction time. %s", text, that, out.advice(f.GiveAway))
 }
@@ -112,48 +112,45 @@ func rareCases(r *ml.Rare) string {
 	if r == nil {
 		return ""
 	}
-	text := fmt.Sprintf("It finds %d of %d rare cases (%q).", r.Found, r.Rows, r.Label)
+	text := fmt.Sprintf("Recall of the rare class %q: %d of %d rows.", r.Label, r.Found, r.Rows)
 	if 2*r.Found < r.Rows && r.Ranks {
 		text += " Its probabilities (--probabilities of caucus consensus) still rank the rows."
 	}
 	return text
 }
 
-// Model says what a model predicts, and how well.
+// Model says what a model predicts, and how well. The baseline, if known, is on a second line.
 func Model(c ml.Card) string {
 	what := cmp.Or(c.Target, strings.Join(c.Labels, ", "), "the same as its team")
 	if c.IsPictures() {
-		what = "the label of a picture"
+		what = "the class of an image"
 	}
 	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
-	if c.Kind == train.Auto {
-		text += ", an automatic choice of models"
-	}
 	if c.Number != nil && c.Number.Error > 0 {
-		text += ": it is " + OffBy(c.Number.Error)
+		text += ": " + OffBy(c.Number.Error)
 		// With so few test rows, the standard error of this figure is more than a third of the figure itself.
 		if c.Tested > 0 && c.Tested < 20 {
-			text += fmt.Sprintf(" (a rough figure, from %d cases)", c.Tested)
+			text += fmt.Sprintf(" (a rough estimate from %d rows)", c.Tested)
 		}
 	}
 	if c.Accuracy > 0 {
-		text += " (accuracy " + Accuracy(c.Accuracy, c.Balanced, c.AccuracyRange()) + ")"
+		text += ": accuracy " + Accuracy(c.Accuracy, c.Balanced, c.AccuracyRange())
 	}
 	if c.Later != nil {
-		text += fmt.Sprintf(". It is worse for later dates (%s): %s", c.Later.Column, LaterFigure(c.Later))
+		text += fmt.Sprintf(". It is worse on later dates (%s): %s", c.Later.Column, LaterFigure(c.Later))
 	}
-	return plain.Line(text + "." + baseline(c))
+	return plain.Line(text+".") + baseline(c)
 }
 
 // Accuracy formats an accuracy, with its confidence interval if there is one. If the model is much worse on rare
-// labels, it adds the balanced accuracy, as scikit-learn defines it.
+// classes, it adds the balanced accuracy, as scikit-learn defines it.
 func Accuracy(accuracy, balanced float64, interval []float64) string {
 	text := Percent(accuracy)
 	if len(interval) == 2 {
-		text += fmt.Sprintf(", likely %.0f to %s", 100*interval[0], Percent(interval[1]))
+		text += fmt.Sprintf(" (95%% CI %.0f to %s)", 100*interval[0], Percent(interval[1]))
 	}
 	if balanced > 0 && accuracy-balanced >= 0.05 {
-		text += "; " + Percent(balanced) + " if each label counts the same"
+		text += ", balanced " + Percent(balanced)
 	}
 	return text
 }
@@ -163,18 +160,18 @@ func LaterFigure(l *ml.Later) string {
 	if l.Error > 0 {
 		return OffBy(l.Error)
 	}
-	return Percent(l.Accuracy) + " right"
+	return "accuracy " + Percent(l.Accuracy)
 }
 
-// OffBy formats a mean error as "off by 3.2 on average". It shows two digits, like the model card that teammates get.
-func OffBy(off float64) string { return "off by " + ml.Thousands(ml.Round(off, off)) + " on average" }
+// OffBy formats a mean absolute error as "MAE 3.2". It shows two digits, like the model card that teammates get.
+func OffBy(off float64) string { return "MAE " + ml.Thousands(ml.Round(off, off)) }
 
 // ExampleQuestion returns the command that asks all models about a typical row. The row has values only for the
 // first four columns and for the model's most important features.
 func ExampleQuestion(card ml.Card) (command string, row []string) {
 	command = terminal.Program() + " consensus"
 	if card.IsPictures() {
-		return command + " PICTURE.jpg", nil
+		return command + " IMAGE.jpg", nil
 	}
 	for j, c := range card.Columns {
 		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // the command line parser also takes a leading — or – for "--"

@@ -19,7 +19,7 @@ func MemberNotes(team api.Members) (notes []string) {
 			notes = append(notes, note)
 		}
 		if m.Asks != "" {
-			notes = append(notes, m.Name+" sends the rows to "+m.Asks)
+			notes = append(notes, m.Name+" sends its input rows to "+m.Asks)
 		}
 		for _, note := range m.Notes {
 			if !slices.ContainsFunc(team.Differences, func(d api.Difference) bool { return d.Text == note }) {
@@ -41,7 +41,7 @@ func misfitNotes(members []api.Member) (notes []string) {
 		}
 	}
 	if len(notes) > 1 && online == 1 {
-		return []string{"no teammate's model fits yours, so check your own table. For example, " + notes[0]}
+		return []string{"no teammate's model is compatible with yours, so check your own table. For example, " + notes[0]}
 	}
 	return notes
 }
@@ -67,8 +67,7 @@ func FindingNotes(differences []api.Difference) (notes []string) {
 		}
 	}
 	if len(differences) > 0 {
-		const where = "To see your files side by side, open the tab Team of the page, or run: "
-		notes = append(notes, where+terminal.Program()+" compare")
+		notes = append(notes, "To compare the members' tables, run: "+terminal.Program()+" compare")
 	}
 	return notes
 }

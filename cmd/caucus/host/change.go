@@ -31,7 +31,7 @@ type change struct {
 
 // errTableLeft aborts a settings change if a member first downloaded the table of --hand-out while the change was being
 // prepared. The prepared change would treat rows as secret that the member has by now.
-var errTableLeft = errors.New("a member has just got your table. Try the change again")
+var errTableLeft = errors.New("a member has just downloaded your table. Try the change again")
 
 // setup returns the callbacks behind GET and PATCH /settings. A PATCH that is still queued when ctx ends gets an error.
 func (h *runner) setup(ctx context.Context) server.Setup {
@@ -50,7 +50,7 @@ func (h *runner) setup(ctx context.Context) server.Setup {
 		case h.changes <- c:
 			return <-c.done
 		case <-ctx.Done():
-			return api.NewProblem(http.StatusServiceUnavailable, "your node is stopping. Start it again, and then change it")
+			return api.NewProblem(http.StatusServiceUnavailable, "your node is stopping. Restart it, and then change it")
 		}
 	}
 	return server.Setup{Now: now, Change: ask}
@@ -135,7 +135,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		return err
 	}
 	if back := h.selected.Last.NoLongerDropped(next.next.AsLast(h.selected.Folder), card); back != nil {
-		note := fmt.Sprintf("%s is no longer left out, so others learn of it", strings.Join(back, ", "))
+		note := fmt.Sprintf("%s is no longer dropped, so others can see data about it", strings.Join(back, ", "))
 		h.Terminal.Say("Note: %s", note)
 		next.notes = append(next.notes, note)
 	}
@@ -154,7 +154,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	}
 	asked, err := h.configure(&s.node)
 	if err != nil && c.to.Join != nil && !strings.Contains(*c.to.Join, "#join=") {
-		return nil, fmt.Errorf("%.60q is no invitation. Paste the whole line that you were sent: it has #join= in it", *c.to.Join)
+		return nil, fmt.Errorf("%.60q is not a join link. Paste the whole line that you were sent, including #join=", *c.to.Join)
 	} else if err != nil {
 		return nil, err
 	}
@@ -170,12 +170,12 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
 	if len(typed) > 0 { // no flag is set if the change only joins a team or adopts its table; those print their own messages
-		h.Terminal.Say("\nThe page asks for a change:%s", resume.AsTyped(typed))
+		h.Terminal.Say("\nChange from the web UI:%s", resume.AsTyped(typed))
 	}
 	_, otherTask := request.ChangesTask(last)
 	next, notes := last.Repeat(flags, typed, otherTask)
 	if drop := pastedDrop.FindStringSubmatch(*cmp.Or(c.to.Join, new(""))); drop != nil && typed["drop"] == "" {
-		notes = append(notes, "your team leaves out these columns. Tick them when you bring your table: "+drop[1][1:])
+		notes = append(notes, "your team drops these columns, so exclude them when you upload your table: "+drop[1][1:])
 	}
 	next.Script, next.Name, next.KeepsName = last.Script, h.node.Name(), true
 	if c.to.Name != nil && *c.to.Name != "" {
@@ -221,7 +221,7 @@ func (h *runner) leftBehind(ctx context.Context, request configs.Request, links 
 		}
 		return warning + "Join it anyway?"
 	case request.LeavesTask(last):
-		return fmt.Sprintf("Your node would no longer predict %s from the same columns. That leaves %s behind. Change it anyway?", last.Task.Target, what)
+		return fmt.Sprintf("Your node would no longer predict %s from the same features. That leaves %s behind. Change it anyway?", last.Task.Target, what)
 	}
 	return ""
 }

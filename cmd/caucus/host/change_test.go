@@ -45,12 +45,12 @@ func testALessonNeedsOnlyThePage(t *simulation.T) {
 	name := *teacher.settings().Name
 	teacher.want(200, "It predicts Survived with tree", "PATCH /settings", `{"data":"ship.csv","label":"Survived","drop":["Secret"],"model":"tree"}`)
 	teacher.want(200, "rows leave this machine", "PATCH /settings", `{"hand-out":true}`)
-	teacher.shows("The page asks for a change: --hand-out")
+	teacher.shows("Change from the web UI: --hand-out")
 	if now := teacher.members().Members[0].Name; now != name {
 		t.Errorf("%s has become %s", name, now)
 	}
 
-	teacher.want(400, "not valid", "PATCH /settings", `{"join":"`+ana.address()+"/#join="+strings.Repeat("A", 43)+`"}`)
+	teacher.want(400, "no longer valid", "PATCH /settings", `{"join":"`+ana.address()+"/#join="+strings.Repeat("A", 43)+`"}`)
 	joined := replyOf[api.Setup](ana, "PATCH /settings", joining(teacher, "ana"))
 	if joined.Taken != name || joined.Flowers || *joined.Settings.Model != "auto" || *joined.Settings.Name != "ana" {
 		t.Errorf("%+v", joined)
@@ -77,7 +77,7 @@ func testALessonNeedsOnlyThePage(t *simulation.T) {
 	teacher.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
 	teacher.want(200, `"hand-out":false`, "PATCH /settings", `{"data":"ship-2.csv"}`)
 	teacher.shows(`"hand-out" was for another table`)
-	teacher.want(200, "Secret is no longer left out", "GET /settings", "")
+	teacher.want(200, "Secret is no longer dropped", "GET /settings", "")
 	teacher.want(200, `[{"name":"ship-2.csv","bytes":`+strconv.Itoa(len(ship(100)))+`,"in_use":true}]`, "DELETE /files/ship.csv", "")
 
 	teacher.want(409, "your teammate ana", "PATCH /settings", `{"label":"Fare"}`)
@@ -102,7 +102,7 @@ func testAPastedLineBringsTheProtectionsOfItsTeam(t *simulation.T) {
 	if line := bo.members().Invitation; !strings.Contains(line, ` --drop "+Fare,A Secret" --groups 20 --here --members-only `) {
 		t.Error(line)
 	}
-	newPerson(t, "pat").start().want(200, "bring your table: A Secret", "PATCH /settings", joining(ana, "cy"))
+	newPerson(t, "pat").start().want(200, "upload your table: A Secret", "PATCH /settings", joining(ana, "cy"))
 }
 
 func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {
@@ -143,10 +143,10 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 		`{"test":"other.csv"}`:                  "the test set cannot be used",
 		`{"hand-out":true,"here":true}`:         `"advice":[{"code":"hand_out_or_here"`,
 		`{"name":"../bo"}`:                      "cannot be the name",
-		`{"join":" "}`:                          "no link",
+		`{"join":" "}`:                          "link is missing",
 		`{"join":"` + dead + `","name":"../x"}`: "cannot be the name",
 		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Is that node running?",
-		`{"join":"` + stranger.address() + token + `"}`:             "not valid any more",
+		`{"join":"` + stranger.address() + token + `"}`:             "no longer valid",
 		`{"data":` + string(path) + `}`:                             "cannot be the name",
 		`{"test":"../serve.yaml"}`:                                  "cannot be the name",
 		`{"upstream":"` + dead + `"}`:                               "unknown field",
@@ -196,7 +196,7 @@ func testWhatThePageEndsStaysEnded(t *simulation.T) {
 	if now := l.start().settings(); !reflect.DeepEqual(now, before) || *now.Test != "" {
 		t.Errorf("the next day it has %s", l.want(200, "", "GET /settings", ""))
 	}
-	l.want(400, "is no invitation", "PATCH /settings", `{"join":"hello"}`)
+	l.want(400, "is not a join link", "PATCH /settings", `{"join":"hello"}`)
 }
 
 func TestATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *testing.T) {

@@ -69,7 +69,7 @@ func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 // table builds a data set from the rows and answers. It goes through CSV, so unusable columns are dropped as for a file.
 func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error) {
 	if len(p.answers) != len(p.rows) {
-		return nil, fmt.Errorf("there are %d rows, but %d answers", len(p.rows), len(p.answers))
+		return nil, fmt.Errorf("there are %d rows, but %d target values", len(p.rows), len(p.answers))
 	}
 	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Drop: drop, Layout: table.Layout{Clean: true}}
 	if card.Number != nil {
@@ -97,7 +97,7 @@ func (h *Host) addParentTable(d *draft, drop []string) {
 	}
 	var err error
 	if d.Table, err = d.parent.table(d.Model.Card(), d.droppedFeatures(drop)); err != nil {
-		h.Terminal.Say("Note: the team cannot be measured on your rows: %v", err)
+		h.Terminal.Say("Note: the team cannot be evaluated on your rows: %v", err)
 		return
 	}
 	for _, name := range drop { // labelled rows can have columns that the model lacks
@@ -137,7 +137,7 @@ func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
 		case ok:
 			return question.Rows{Names: names, Values: part}, nil
 		case missing != 0:
-			return question.Rows{}, fmt.Errorf("%d of %d rows have not come", missing, p.lentRows)
+			return question.Rows{}, fmt.Errorf("%d of %d rows were not received", missing, p.lentRows)
 		}
 		return question.Rows{}, io.EOF
 	}
@@ -240,7 +240,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	}
 	own.HeldOut = heldOut
 	config = h.assemble(own, model)
-	config.Setup.Fixed = "A notebook or a script has started this node. Change it there, in caucus.share."
+	config.Setup.Fixed = "This node was started by a notebook or a script. Change it there, in caucus.share."
 	if !sends.rows { // tell the user which data leaves the machine; a parent that sends rows does that itself
 		h.showWhatLeaves(config, own.notLent)
 	}
@@ -259,7 +259,7 @@ func (h *Host) runChild(ctx context.Context, config node.Config, own draft, left
 	} else if config.LentCopy != nil {
 		started.InCopy = config.InCopy()
 	}
-	// Teammates will get a copy of this model. It may have been trained on the hidden test rows of an earlier contest, and
+	// Teammates will get a copy of this model. It may have been trained on the hidden test rows of an earlier competition, and
 	// so reveal them. Record that in the contest's saved state before the node starts.
 	if config.LentCopy != nil {
 		if err := commitContest(config, func() error { return nil }); err != nil {

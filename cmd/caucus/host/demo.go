@@ -51,7 +51,7 @@ func (h *Host) openTeam(data configs.Data) (team []demoNode, err error) {
 			continue
 		}
 		if len(team) == maxDemoNodes {
-			return nil, fmt.Errorf("%s has more than %d files: each gets a node of its own, and so many are too much for one machine", data.File, maxDemoNodes)
+			return nil, fmt.Errorf("%s has more than %d files. Each gets its own node, which is too many for one machine", data.File, maxDemoNodes)
 		}
 		one := data
 		one.File, one.InTeam = filepath.Join(data.File, file.Name()), true
@@ -104,7 +104,7 @@ func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.
 			return err
 		}
 		config := node.Config{Name: s.name, Model: m, Table: s.table, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
-		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
+		config.Setup.Fixed = `"caucus up" is only a demo. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
 		config = h.assemble(draft{Config: config}, configs.Model{Groups: groups.MinRows})
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
@@ -117,7 +117,7 @@ func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.
 		}
 		defer last.Close()
 		if i == 0 && !strings.HasSuffix(last.URL(), ":"+ports[0]) {
-			h.Terminal.Say("Note: another program has port %s. Where an example has that port, use %s.", ports[0], last.URL())
+			h.Terminal.Say("Note: port %s is in use. In the examples, use %s instead.", ports[0], last.URL())
 		}
 		if err := <-last.Joined(); err != nil {
 			return err

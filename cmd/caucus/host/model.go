@@ -50,7 +50,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 		o := serverOptions(m, t)
 		o.Machine = h.Machine
 		if t != nil && !renameLabels(t, m.LabelNames) {
-			h.Terminal.Say("Note: %s has other labels than --label-names, so only its columns are used", m.Data.File)
+			h.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data.File)
 			t = nil
 		}
 		model, err = h.openServer(ctx, m, o, t, joins)
@@ -81,7 +81,7 @@ func LoadModel(m configs.Model) (ml.Model, error) {
 	case pack.Is(b):
 		model, err = pack.Read(b)
 	case lend.IsFile(b):
-		err = errors.New("this is the copy of a teammate, which votes beside your own model. Type: caucus serve YOUR.csv" + shell.Flag("with", m.File))
+		err = errors.New("this is a teammate's exported model, which votes alongside your own. Run: caucus serve YOUR.csv" + shell.Flag("with", m.File))
 	case err != nil:
 	case kind == "caucus":
 		model, err = train.Load(bytes.NewReader(b))
@@ -110,7 +110,7 @@ func readModelFile(path string) ([]byte, error) {
 	case kind == "caucus":
 		maxBytes = train.MaxFile // also enough for a file that holds a whole team
 	}
-	tooLarge := fmt.Errorf("%s is too large: such a model file can have %d MB at most. Take a smaller model", path, maxBytes>>20)
+	tooLarge := fmt.Errorf("%s is too large: the limit for this type of model file is %d MB", path, maxBytes>>20)
 	if info, err := file.Stat(); err == nil && info.Size() > maxBytes {
 		return nil, tooLarge
 	}
@@ -141,10 +141,10 @@ func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, e
 		t, err = dataset.Open(d.File, o)
 	}
 	if (d.File == "YOUR.csv" || d.File == "YOUR-PICTURES/") && err != nil {
-		return nil, errors.New("write the name of your own file in place of " + d.File)
+		return nil, errors.New("replace " + d.File + " with the path of your own data")
 	}
 	if errors.Is(err, fs.ErrNotExist) && h.OpenPage != nil {
-		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the icon of the program", d.File)
+		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the Caucus icon", d.File)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.File, advice.ChooseData)

@@ -16,9 +16,9 @@ import (
 
 func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
 	for start, want := range map[string]string{
-		"\x1f\x8b":   "100 MB at most",
-		"\x08":       "1000 MB at most",
-		`{"learner"`: "1000 MB at most",
+		"\x1f\x8b":   "is 100 MB",
+		"\x08":       "is 1000 MB",
+		`{"learner"`: "is 1000 MB",
 		"\x80":       "This is a pickle",
 	} {
 		path := filepath.Join(t.TempDir(), "huge")

@@ -22,12 +22,12 @@ import (
 
 // switches has the page's explanation of each switch: which data leaves the machine when it is on.
 var switches = map[string]string{
-	"lend":         "Each teammate gets a copy of your model, which votes while you are away, and they may keep it. They pass it on to later members.",
-	"here":         "No question and no labelled row leaves this machine: only your model and lent copies answer you.",
-	"members-only": "Only members of your team get answers from your model, and no guest or phone without the password.",
-	"hand-out": "Everybody with your link gets your table with its answers, except the rows of a hidden test and the columns that you have left out. " +
+	"lend":         "Each teammate gets a copy of your model, which votes while you are offline. They may keep it, and they pass it on to later members.",
+	"here":         "No input and no labelled row leaves this machine: only your model and lent models vote.",
+	"members-only": "Only members of your team get predictions from your model. Guests without the password get none.",
+	"hand-out": "Anyone with your join link gets your table and its target, except the hidden test set and dropped columns. " +
 		"They also get names, ids and phone numbers that your model does not use.",
-	"tunnel": "Everybody on the Internet can reach this node through srv.us, which sees the questions of guests and their answers.",
+	"tunnel": "Anyone on the Internet can reach this node through srv.us, which sees guests' inputs and predictions.",
 }
 
 // pageFields returns a pointer to each field of s, by the name of its flag.
@@ -118,7 +118,7 @@ func (h *runner) addInvitedPrivacy(typed configs.Settings, line string) {
 func checkJoin(to api.Settings, name string) error {
 	switch {
 	case to.Join != nil && strings.Trim(*to.Join, " ,\r\n\t") == "":
-		return errors.New("there is no link to join: paste the line that a teammate has sent")
+		return errors.New("the join link is missing: paste the line that a teammate sent you")
 	case to.Name == nil || *to.Name == "" || *to.Name == name:
 		return nil
 	}

@@ -27,7 +27,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 		return sheet, terminal.WithCode(terminal.ExitUsage, err)
 	}
 	if s.model.Upstream != "" || s.model.LLM != "" {
-		return sheet, terminal.UsageError(`another program must be asked what it predicts. Start the node, and then run "caucus privacy"`)
+		return sheet, terminal.UsageError(`the report needs details from the model server. Start the node, and then run "caucus privacy"`)
 	}
 	if !flags.Changed("model") {
 		s.model.Kind = configs.Given(flags).DefaultKind()
@@ -71,7 +71,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	request := configs.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
 	if last := configs.Choose(h.savedNodes(), request); last != nil && !request.OtherTask(last) {
 		if more := last.SharesBeyond(typed); len(more) > 0 {
-			const text = "Careful: this sheet is only about what you have typed. Your node would also start with%s, as last time, and more would leave."
+			const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
 			ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, resume.AsTyped(more))})
 		}
 	}
@@ -79,7 +79,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	return ofNode, nil
 }
 
-// inspect reads a .caucus file for its privacy sheet.
+// inspect reads a .caucus file for its privacy report.
 func inspect(path, version string) (privacy.File, error) {
 	mail, err := ReadMail(path)
 	if err != nil {
@@ -99,7 +99,7 @@ func inspect(path, version string) (privacy.File, error) {
 func refuseSettings(flags *pflag.FlagSet, file string) error {
 	for _, name := range []string{"drop", "groups", "members-only"} {
 		if flags.Changed(name) {
-			return terminal.UsageError(`--%s cannot change %s: type it behind "caucus export" in a terminal, and save the file again`, name, file)
+			return terminal.UsageError(`--%s cannot change %s: pass it to "caucus export" in a terminal, and export the file again`, name, file)
 		}
 	}
 	return nil

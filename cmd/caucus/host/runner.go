@@ -148,7 +148,7 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	config := p.config
 	config.Port, config.Uploads, config.Setup = h.port, h.files, h.setup(ctx)
 	if os.Getpid() == 1 || config.Token != nil {
-		config.Setup = server.Setup{Fixed: "This node runs in a container, or starts together with others. Change it where it is started, such as in compose.yaml."}
+		config.Setup = server.Setup{Fixed: "This node runs in a container or uses a token file. Change its settings where it is started, such as in compose.yaml."}
 	}
 	if h.node, err = node.Start(ctx, config); err != nil {
 		return err
@@ -165,17 +165,18 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 // announce prints the running node's name and model, and sets up h.screen for it.
 func (h *runner) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
-	h.Terminal.Printf("%s runs until you press Ctrl-C. %s\n", terminal.Clean(n.Name()), strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))
 	if app := h.plan.model.Upstream; app != "" && h.plan.model.File+h.plan.model.LLM == "" {
-		h.Terminal.Printf("Its votes come from the program at %s.\n", terminal.Clean(app))
+		card.Kind += " at " + app
 	}
+	h.Terminal.Printf("%s runs until you press Ctrl-C.\n", terminal.Clean(n.Name()))
+	h.Terminal.Println(strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))
 	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {
-		h.Terminal.Say("Note: the board calls you %s. Type your name on the page, under My node", n.Name())
+		h.Terminal.Say("Note: the leaderboard lists you as %s. You can set your name in the web UI", n.Name())
 	}
 	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
 	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
 	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
-		s.privacyNote = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
+		s.privacyNote = fmt.Sprintf("teammates get centroids (means of %d or more of your rows), but no row. To send none: --groups 0", slices.Min(config.Groups.Rows))
 	}
 	h.screen = s.begin()
 }

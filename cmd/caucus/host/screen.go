@@ -39,6 +39,9 @@ type screen struct {
 	notes  map[string]bool
 	down   map[string]bool // the members last reported as down
 	online map[string]bool // the members online at the last status line; nil before the first line
+
+	classless map[string]time.Time // when each member was first seen without classes, by name
+	recheck   <-chan time.Time     // fires when one of them has had time to adopt the team's classes
 }
 
 // joins reports whether this node joins or rejoins an existing team, so it need not print an invitation.
@@ -51,10 +54,12 @@ const discoveryTimeout = 10 * time.Second
 
 // begin initializes the screen and prints commands to try next.
 func (s *screen) begin() *screen {
-	s.down = map[string]bool{}
+	s.down, s.classless = map[string]bool{}, map[string]time.Time{}
 	s.notes, s.alone = map[string]bool{}, time.After(discoveryTimeout)
-	s.Terminal.Printf("\nTo see what leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
-	s.Terminal.Printf("How to ask, measure, and let in phones or other networks: %s hints%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	s.Terminal.Printf("Next steps: %s hints%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	if !s.Card().IsIris() { // Iris is public
+		s.Terminal.Printf("What leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	}
 	if s.privacyNote != "" && s.joins() {
 		s.Terminal.Say("Note: %s", s.privacyNote)
 	}
@@ -76,6 +81,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 			s.last = ""
 			return &c, nil
 		case <-s.alone:
+		case <-s.recheck:
 		case <-changed:
 			changed = s.Changed()
 		case <-s.Terminal.Logged():
@@ -193,7 +199,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 		if line := caucus.InstallLine(); line != "" && !strings.HasPrefix(link, "http://127.") {
 			s.Terminal.ShowLine("They need Caucus first:", line)
 		}
-		if note := s.LinkNote(); note != "" && s.before != nil {
+		if note := s.LinkNote(); note != "" && s.before != nil && !strings.HasPrefix(link, "http://127.") {
 			s.Terminal.Say("Note: %s", note)
 		}
 		s.last = ""
@@ -203,31 +209,58 @@ func (s *screen) showInvitation(ctx context.Context) {
 
 // newNotes returns the notes about the team that have not been printed yet.
 func (s *screen) newNotes(ctx context.Context) []string {
+	adopting := s.stillAdopting()
 	team := s.Members(ctx)
+	isAlone := len(team.Members) == 1
 	notes := s.teamLeft(team)
 	if team.NewTable != "" {
 		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.restartCommand("", ""))
 		team.Members, team.Differences = team.Members[:1], nil
 	} else if target := s.OthersPredict(ctx); target != "" && s.noData {
-		notes = append(notes, fmt.Sprintf("Your model does not vote here. It knows only Iris flowers, and your team predicts %s.\n"+
+		notes = append(notes, fmt.Sprintf("Your model does not vote here. It is trained on Iris, and your team predicts %s.\n"+
 			"To vote, press Ctrl-C and run this with your own file:\n  %s", plain.Line(target), s.restartCommand("data", "YOUR.csv")+shell.Flag("label", target)))
 		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {
-			notes = append(notes, "Without a file, you can ask your team there: "+team.Members[i].URL)
+			notes = append(notes, "Without a file, you can query your team at "+team.Members[i].URL)
 		}
 		team.Members, team.Differences = team.Members[:1], nil
 	}
+	team = withoutMembers(team, adopting)
 	for _, note := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasPrinted))...) {
 		notes = append(notes, plain.Line(note))
 	}
 	if s.hasOwnTable && s.CanTakeTable() {
 		notes = append(notes, s.tableOffer())
 	}
-	if !s.joins() && len(team.Members) == 1 {
+	if !s.joins() && isAlone {
 		if other := s.neighbour(); other != "" {
 			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.restartCommand("join", other))
 		}
 	}
 	return slices.DeleteFunc(notes, s.seen)
+}
+
+// stillAdopting returns the names of the members that have just joined without classes. A model server takes them from a
+// teammate within seconds, so a warning that it cannot vote would be a false alarm.
+func (s *screen) stillAdopting() (names []string) {
+	for _, name := range s.MembersWithoutClasses() {
+		if s.classless[name].IsZero() {
+			s.classless[name] = time.Now()
+		}
+		if left := discoveryTimeout - time.Since(s.classless[name]); left > 0 {
+			names, s.recheck = append(names, name), time.After(left)
+		}
+	}
+	return names
+}
+
+// withoutMembers returns team without the named teammates, and without the differences that concern only them.
+func withoutMembers(team api.Members, names []string) api.Members {
+	isOther := func(name string) bool { return !slices.Contains(names, name) }
+	team.Members = slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.ID != team.Self && !isOther(m.Name) })
+	team.Differences = slices.DeleteFunc(team.Differences, func(d api.Difference) bool {
+		return len(d.Members) > 0 && !slices.ContainsFunc(d.Members, isOther)
+	})
+	return team
 }
 
 // tableOffer says how to swap the user's table for the handed-out one.
@@ -236,7 +269,7 @@ func (s *screen) tableOffer() string {
 	if len(s.links) > 0 {
 		link = s.links[0].String()
 	}
-	return "Your team hands out a table for its test. To take that table in place of yours, press Ctrl-C and run:\n  " +
+	return "Your team hands out a table for its hidden test. To train on that table instead of yours, press Ctrl-C and run:\n  " +
 		s.restartCommand("data", "") + " --model auto" + shell.Flag("join", link) // the old --model may not suit that table
 }
 
@@ -255,7 +288,7 @@ func (s *screen) teamLeft(team api.Members) []string {
 	if len(names) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("This node has left the team of %s. To go back, join with their link", strings.Join(names[:min(3, len(names))], ", "))}
+	return []string{fmt.Sprintf("This node has left the team of %s. To go back, use their join link", strings.Join(names[:min(3, len(names))], ", "))}
 }
 
 // neighbour returns the address of another node on this machine, or "".

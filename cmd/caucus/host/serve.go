@@ -41,14 +41,14 @@ func (s *Command) SettingFlags(flags *pflag.FlagSet) { configs.Flags(flags, &s.m
 // Flags declares all flags of "caucus serve".
 func (s *Command) Flags(flags *pflag.FlagSet) {
 	s.SettingFlags(flags)
-	flags.StringVar(&s.which, "node", "", "start your node with this `NAME` again, and never a new one")
+	flags.StringVar(&s.which, "node", "", "Restart your saved node `NAME`; never create a new one")
 	flags.BoolVar(&s.child, "child", false, "for programs: print where the node is as JSON, and stop when standard input ends")
 	flags.BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
-	flags.BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the right answer of each row")
+	flags.BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the target of each row")
 	flags.BoolVar(&s.sends.ids, "child-ids", false, "with --child-rows and --id: the next line has the id of each row; lent rows end with theirs")
-	flags.BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a file that says the same as the model, to lend it")
-	flags.IntVar(&s.sends.lentRows, "child-lent-rows", 0, "with --child-rows: the next lines have this many rows, to lend their answers; an empty list ends them")
-	flags.BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the held-out votes of the model")
+	flags.BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a model file that predicts like the model, to lend it")
+	flags.IntVar(&s.sends.lentRows, "child-lent-rows", 0, "with --child-rows: the next lines have this many rows, to lend their predictions; an empty list ends them")
+	flags.BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the model's out-of-fold predictions")
 	flags.BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
 	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-ids", "child-copy", "child-lent-rows", "child-held-out"} {
 		_ = flags.MarkHidden(flag) // cannot fail: the flag is declared above
@@ -62,7 +62,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	request.Dropped = h.OpenPage != nil && flags.Changed("data")
 	var usage error
 	if request.Node != "" && flags.Changed("name") {
-		usage = errors.New("--node starts a node that you have, with its name. Leave out --name, or --node")
+		usage = errors.New("--node starts an existing node under its own name, so it cannot be combined with --name")
 	}
 	usage = cmp.Or(usage, configs.Load(flags))
 	if s.child { // the parent process reads this one's output
@@ -105,7 +105,7 @@ func (h *Host) serve(ctx context.Context, s *Command, flags *pflag.FlagSet, requ
 	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, request, typed)
 	done()
 	if runs, ok := errors.AsType[resume.RunningError](err); ok && (h.OpenPage == nil || runs.Page != "") {
-		h.logEvent(slog.LevelWarn, "this node runs already in another process")
+		h.logEvent(slog.LevelWarn, "this node is already running in another process")
 		if h.OpenPage != nil {
 			h.OpenPage(runs.Page)
 		}

@@ -147,7 +147,7 @@ func TestTheTeacherChangesHerName(t *testing.T) { simulation.Run(t, testTheTeach
 func testTheTeacherChangesHerName(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.start("--data", teacher.write("plants.csv", plants(1)), "--model", "bayes", "--hand-out")
-	teacher.shows("the board calls you")
+	teacher.shows("the leaderboard lists you as")
 	teacher.want(200, `"unnamed":true`, "GET /settings", "")
 	ana := newPerson(t, "ana").serve("--join", teacher.members().JoinLink, "--model", "tree")
 	ana.eventually("GET /board", `"models":2`)

@@ -15,7 +15,7 @@ import (
 )
 
 func TestUpSaysIfAnotherProgramHasItsPort(t *testing.T) {
-	note := regexp.MustCompile(`another program has port 5001\. .* use http://localhost:5002\.`)
+	note := regexp.MustCompile(`port 5001 is in use\. .* use http://localhost:5002 instead`)
 	for name, appAddress := range map[string]string{"taken": "127.0.0.1:5001", "free": "127.0.0.1:8000"} {
 		t.Run(name, func(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {

@@ -106,12 +106,12 @@ func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t
 	return server, nil
 }
 
-// openServer connects to a model server or a language model. t is the table that it has learnt from, or nil.
+// openServer connects to a model server or a language model. t is its training table, or nil.
 func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
 	var model upstream.Nameless
 	var err error
 	if m.LLM != "" && t != nil && t.Columns[0].Picture {
-		return nil, terminal.UsageError("a language model reads rows, and no pictures: leave out --llm, or name a table")
+		return nil, terminal.UsageError("--llm works with tables, not images: remove it, or name a table")
 	}
 	if m.LLM != "" {
 		key := os.Getenv("OPENAI_API_KEY")
@@ -127,7 +127,7 @@ func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Optio
 		model, err = h.openPaired(ctx, m.Upstream, o, t)
 	}
 	if err == nil && !joins && model.Card().Predicts() && len(model.Card().Columns) == 0 {
-		return nil, terminal.UsageError("from what does this model predict? Name its columns, such as --feature-names text")
+		return nil, terminal.UsageError("the model's features are unknown. Name them, as in --feature-names text")
 	}
 	if err != nil || joins || model.Card().Predicts() {
 		return model, err
@@ -135,7 +135,7 @@ func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Optio
 	iris := dataset.Iris()
 	named := model.Named(ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target})
 	if len(named.Card().Labels) == 0 { // the server's columns are not the Iris columns
-		return nil, terminal.UsageError("what does this model predict? Name its labels, such as --label-names no,yes, or add --as number")
+		return nil, terminal.UsageError("the model's classes are unknown. Name them, as in --label-names no,yes. For regression, add --as number")
 	}
 	return named, nil
 }

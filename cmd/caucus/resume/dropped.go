@@ -34,7 +34,7 @@ func (s *Selection) keepDropped(flags *pflag.FlagSet, typed, given configs.Setti
 // warnOfUndropped names the columns that the node keeps now, although it dropped them last time. A new node has no last time,
 // so it goes by the user's other nodes. card describes the model that has started with the settings now.
 func (s *Selection) warnOfUndropped(now *configs.Last, card ml.Card) {
-	columns, what := s.Last.NoLongerDropped(now, card), "--drop no longer has %s"
+	columns, what := s.Last.NoLongerDropped(now, card), "--drop no longer includes %s"
 	if s.isNew && len(s.others) > 0 {
 		// Columns that the model does not use can leave too: in a handed-out table, or in labelled rows.
 		isNoNews := func(name string) bool { return name == card.Target || now.Drops(name) }
@@ -46,7 +46,7 @@ func (s *Selection) warnOfUndropped(now *configs.Last, card ml.Card) {
 	}
 	names := shell.Columns(columns)
 	again := Restart(s.Name, configs.Settings{"drop": strings.Trim(now.Effective["drop"]+","+names, ",")})
-	s.terminal.Say("Note: "+what+", so others can learn of it. To leave it out, press Ctrl-C and run:\n  %s", names, again)
+	s.terminal.Say("Note: "+what+", so others can see data about it. To drop it, press Ctrl-C and run:\n  %s", names, again)
 }
 
 // columnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an

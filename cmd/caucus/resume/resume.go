@@ -16,6 +16,7 @@ import (
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/node/api"
 	"caucus/node/api/shell"
 )
 
@@ -89,7 +90,7 @@ func (s *Selection) noSuchNode(name string) error {
 	for _, l := range s.others {
 		names = append(names, l.NameAmong(s.others))
 	}
-	return fmt.Errorf("--node %s: you have no such node. Yours are: %s", name, cmp.Or(strings.Join(names, ", "), "none so far"))
+	return fmt.Errorf("--node %s: no such node. Your nodes: %s", name, cmp.Or(strings.Join(names, ", "), "none so far"))
 }
 
 func inFolder(name string) func(*configs.Last) bool {
@@ -130,7 +131,7 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 	next, notes := s.Last.Repeat(flags, typed, otherTask)
 	next.Script = s.script
 	if name := typed["name"]; next.KeepsName && name == s.Last.Folder && name != next.Name {
-		notes = append(notes, fmt.Sprintf("%s keeps the name %s, which it got on the page. You can change it there, under My node", name, next.Name))
+		notes = append(notes, fmt.Sprintf("%s keeps the name %s, which was set in the web UI. You can change it there", name, next.Name))
 	}
 	again := maps.Clone(next.Settings)
 	maps.DeleteFunc(again, func(name, value string) bool {
@@ -161,27 +162,40 @@ func (s *Selection) Again(name string) func(setting, value string) string {
 // Save saves the node's settings, and prints what has changed since its last start. Call it after Again.
 func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
 	if err := next.Write(s.Folder, configs.TaskOf(card)); err != nil {
-		s.terminal.Say("Note: you may have to type these settings again the next time: %v", err)
+		s.terminal.Say("Note: saving the settings failed, so repeat them at the next start: %v", err)
 		return
 	}
 	now := configs.ReadLast(s.Folder.Path(""))
 	if changed, back := s.Last.Changes(now); len(changed) > 0 {
-		s.terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(s.Name, back))
+		s.terminal.Say("Your node has changed:%s. To undo this, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(s.Name, back))
 	}
 	s.warnOfUndropped(now, card)
 	all := append(slices.Clone(s.others), now)
 	inTeam := slices.IndexFunc(s.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
-	switch called := now.CalledBy(all); {
+	switch called, stopped := now.CalledBy(all), s.stoppedOthers(); {
 	case len(s.others) == 0:
 	case s.isNew && now.Effective["name"] != "" && !joins && inTeam >= 0:
-		s.terminal.Say("A new node begins, since the name is new. It is not in your team. To get back there, press Ctrl-C and run:\n  %s\n"+
+		s.terminal.Say("A new name creates a new node, which is not in your team. To go back, press Ctrl-C and run:\n  %s\n"+
 			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Effective["name"]}))
+	case len(stopped) == 0 && now.Effective["name"] != "": // the user has named this node, and cannot have meant another
 	case s.isNew:
-		s.terminal.Say("A new node begins. To start it again: %s", Command(called))
-		s.terminal.Say("Your earlier nodes are kept, with their teams and labelled rows. To start one: %s", commands(s.others, all))
+		s.terminal.Say("This is a new node. To restart it: %s", Command(called))
+		if len(stopped) > 0 {
+			s.terminal.Say("Your other nodes are kept. To start one: %s", commands(stopped, all))
+		}
+	case len(stopped) > 0:
+		s.terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(stopped, all))
 	default:
-		s.terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(s.others, all))
+		s.terminal.Say("Starting your node:%s", AsTyped(called))
 	}
+}
+
+// stoppedOthers returns the user's other nodes that are not running.
+func (s *Selection) stoppedOthers() []*configs.Last {
+	running, _ := api.FindRunning(s.machine) // ignore the error: at worst, running nodes are listed too
+	return slices.DeleteFunc(slices.Clone(s.others), func(l *configs.Last) bool {
+		return slices.ContainsFunc(running, func(r api.Running) bool { return r.Password == l.Password })
+	})
 }
 
 // Command returns the "caucus serve" command line with these settings.

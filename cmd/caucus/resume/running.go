@@ -24,11 +24,11 @@ func (s *Selection) showRunning(l *configs.Last) (page string) {
 			where = "Page: " + page
 		}
 	}
-	s.terminal.Println("Your node runs already.", where)
+	s.terminal.Println("Your node is already running.", where)
 	if others := slices.DeleteFunc(slices.Clone(s.others), inFolder(l.Folder)); len(others) > 0 {
 		s.terminal.Say("To start another one: %s", commands(others, s.others))
 	}
-	s.terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
+	s.terminal.Say("To create a new one: %s", Command(configs.Settings{"name": "NAME"}))
 	return page
 }
 
@@ -47,7 +47,7 @@ func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Setting
 		case i >= 0:
 			advice = append(advice, s.stopFirst(s.others[i], typed))
 		default: // the node was started by a notebook or by "caucus up"
-			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and start it again with the new settings", r.Name, r.URL))
+			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and restart it with the new settings", r.Name, r.URL))
 		}
 	}
 	if advice == nil {

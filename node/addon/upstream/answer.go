@@ -67,7 +67,7 @@ func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 			return answer{named: scores}, nil
 		}
 		if !isRow && !slices.ContainsFunc(value, func(x any) bool { return !isWhole(x) }) && len(value) > 0 {
-			return a, refuse("the server answers with %d labels for one row: %.100s", len(value), toJSON(value))
+			return a, refuse("the server returned %d classes for one row: %.100s", len(value), toJSON(value))
 		}
 		for _, x := range value {
 			if x, ok := number(x); ok {
@@ -82,7 +82,7 @@ func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 	case map[string]any:
 		return parseObject(value, card)
 	}
-	return answer{}, refuse("the server answers without a prediction: %.100s", toJSON(value))
+	return answer{}, refuse("the server returned no prediction: %.100s", toJSON(value))
 }
 
 // startsWithLabel reports whether list[0] is the predicted label. That is so for a label with its score, as in ["cat",0.9] or
@@ -166,7 +166,7 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	case scores != nil:
 		return answer{named: scores}, nil
 	}
-	return answer{}, refuse(`the server answers without a prediction: %.100s. Call it so: {"prediction": 1}`, toJSON(value))
+	return answer{}, refuse(`the server returned no prediction: %.100s. Use this format: {"prediction": 1}`, toJSON(value))
 }
 
 // isMetadataKey reports whether a JSON key usually holds something other than the prediction, such as a status or version.

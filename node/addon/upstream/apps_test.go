@@ -60,12 +60,12 @@ func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
 	for app, problem := range map[string]string{
 		"request_body": "", "list_of_rows": "", "embedded_body": "", "list_field": "", "query_list": "", "other_path /flower": "",
 		"json_values": "", "json_data": "", "plain_text": "", "form_values": "", "errors_as_text": "", "trailing_slash /predict/": "",
-		"other_path":          "Write the path of your app in the URL",
+		"other_path":          "Add your app's route to the URL",
 		"request_files":       "its columns are picture",
 		"header_key":          "Invalid API key",
 		"crash":               "Its own terminal shows the error",
-		"template":            "answers with a web page",
-		"template_with_names": "answers with a web page",
+		"template":            "returns a web page",
+		"template_with_names": "returns a web page",
 		"own_names":           "--feature-names",
 		"trailing_slash":      "/predict/; if you trust it",
 	} {

@@ -31,7 +31,7 @@ func findCard(ctx context.Context, base endpoint) (caucus, error) {
 		card.Labels = card.Classes
 	}
 	if !card.Predicts() && !card.TakesFile() || len(card.Columns) == 0 {
-		return caucus{}, refuse("%s has no card", base.Host)
+		return caucus{}, refuse("%s has no model card", base.Host)
 	}
 	return caucus{card.Card}, nil
 }

@@ -58,7 +58,7 @@ type endpoint struct {
 func (c Client) Call(ctx context.Context, address, key string, question, answer any) error {
 	reply, err := c.send(ctx, address, key, question)
 	if err == nil && json.Unmarshal(withoutNaN(reply), answer) != nil {
-		return refuse("the server's answer is not JSON, or not what was asked: %.60q", redactKey(reply, key))
+		return refuse("the server's response is not the expected JSON: %.60q", redactKey(reply, key))
 	}
 	return err
 }
@@ -136,12 +136,12 @@ func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 		return nil, parseRefusal(resp, redactKey(reply, key))
 	case to != nil:
 		to.RawQuery = ""
-		return nil, &refusal{status: resp.StatusCode, reason: fmt.Sprintf("%s sends us to %.200s; if you trust it, use that URL", host, to), kind: explained}
+		return nil, &refusal{status: resp.StatusCode, reason: fmt.Sprintf("%s redirects to %.200s; if you trust it, use that URL", host, to), kind: explained}
 	case len(reply) > maxAnswer:
-		return nil, refuse("the answer of %s is longer than 1 MiB", host)
+		return nil, refuse("the response of %s is larger than 1 MiB", host)
 	case isHTML(reply):
 		return nil, &refusal{
-			reason: `it answers with a web page. Add a route that returns JSON, such as {"prediction": 1}, or use caucus.share`,
+			reason: `it returns a web page. Add a route that returns JSON, such as {"prediction": 1}, or use caucus.share`,
 			kind:   unreadable, hasForm: bytes.Contains(bytes.ToLower(reply), []byte("<form")),
 		}
 	}

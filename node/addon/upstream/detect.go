@@ -52,7 +52,7 @@ func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate,
 	case r := <-found:
 		return r.Val.(*candidate), r.Err
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%s is slow: the node still finds out how to ask it", s.base.Host)
+		return nil, fmt.Errorf("%s is slow: its request format is still being detected", s.base.Host)
 	}
 }
 
@@ -129,7 +129,7 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 }
 
 func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
-	return fmt.Errorf("%s answers, but not like a model server: %w", s.base.Host, s.advise(ctx, no))
+	return fmt.Errorf("%s responds, but not like a model server: %w", s.base.Host, s.advise(ctx, no))
 }
 
 // choose tries the request formats and returns one that works. It prefers one that gets different answers for different
@@ -240,15 +240,15 @@ func (s *Server) wantsCodes(ctx context.Context, refused []candidate, rows []ml.
 	if asRefusal(err) == nil {
 		return nil
 	}
-	const text = "%v. It answers if it gets numbers in place of the words in %s. " +
-		"Let the app turn these words into its codes, or write the codes into the table of --data"
+	const text = "%v. It works if the categories in %s are replaced by numbers. " +
+		"Encode them in the app, or in the table of --data"
 	return &refusal{reason: fmt.Sprintf(text, err, strings.Join(names[:min(len(names), 12)], ", ")), kind: needsCodes}
 }
 
 // advise returns the refusal with advice for the user, if the server's reply does not explain the problem well enough.
 func (s *Server) advise(ctx context.Context, no *refusal) error {
 	if no.kind == explained && no.status == http.StatusBadRequest && s.base.RawQuery == "" {
-		return fmt.Errorf("%w. If it wants a fixed field beside the row, add it to the URL, as in ?model=small", no)
+		return fmt.Errorf("%w. If it needs a constant field besides the features, add it to the URL, as in ?model=small", no)
 	}
 	if no.kind > statusOnly || no.status == 0 || no.busy {
 		return no
@@ -259,12 +259,12 @@ func (s *Server) advise(ctx context.Context, no *refusal) error {
 		return err
 	}
 	if no.kind == noRoute {
-		return refuse("it takes no row at %s. Write the path of your app in the URL, such as %s://%s/api/iris",
+		return refuse("it has no prediction route at %s. Add your app's route to the URL, such as %s://%s/api/iris",
 			cmp.Or(s.base.Path, "/predict"), home.Scheme, home.Host)
 	}
-	const advice = "If it wants other columns, name them with --feature-names or --data"
+	const advice = "If it needs other features, name them with --feature-names or --data"
 	if isNumbered(s.Card().Columns) { // without column names, the model may be one for pictures
-		return fmt.Errorf("%w. If it takes a picture, call its field file or image. %s", no, advice)
+		return fmt.Errorf("%w. If it takes an image, name its field file or image. %s", no, advice)
 	}
 	return fmt.Errorf("%w. %s", no, advice)
 }
@@ -300,7 +300,7 @@ func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ 
 	// While the labels are unknown, an answer cannot be checked against them. One with several words may be an error message,
 	// so reject it if it is long or the same for all rows. Detection runs again once the labels are known.
 	if isSentence := strings.ContainsAny(first.label, " '"); isSentence && !card.Predicts() && g.fields == nil && (!differ || len(first.label) > 60) {
-		return false, refuse("the server answers %.200q", first.label)
+		return false, refuse("the server returned %.200q", first.label)
 	}
 	return differ, nil
 }

@@ -40,7 +40,7 @@ func testAServerThatIsNotUnderstoodGetsFewRequests(t *simulation.T) {
 	}
 	search, row := requests.Swap(0), []ml.Row{numbers(7.77, 3, 6, 2)}
 	for range 20 {
-		if _, err := m.Predict(t.Context(), row); err == nil || !strings.Contains(err.Error(), "Write the path") {
+		if _, err := m.Predict(t.Context(), row); err == nil || !strings.Contains(err.Error(), "Add your app's route") {
 			t.Fatal(err)
 		}
 	}

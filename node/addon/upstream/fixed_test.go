@@ -91,7 +91,7 @@ func TestAnAppThatWantsCodesIsToldSo(t *testing.T) {
 	for field, wantsCodes := range map[string]bool{"shift": true, "another": false} {
 		url := petalApp(t, "", func(_ *http.Request, b map[string]any) (any, bool) { return b[field], true })
 		got := answerOf(t, url, o, ml.Row{ml.Text("day"), ml.Number(3)})
-		if strings.Contains(got, "numbers in place of the words in shift") != wantsCodes {
+		if strings.Contains(got, "categories in shift are replaced by numbers") != wantsCodes {
 			t.Errorf("an app that reads %s as a number: %s", field, got)
 		}
 	}

@@ -69,7 +69,7 @@ func findServing(ctx context.Context, base endpoint) serving {
 	var list struct{ Models []string }
 	err := base.Call(ctx, base.JoinPath("/v1/models").String(), "", nil, &list)
 	if no := asRefusal(err); no != nil && no.status == http.StatusBadRequest {
-		s.hint = fmt.Sprintf("TensorFlow Serving does not tell the names of its models; write the URL like %s/v1/models/NAME", base)
+		s.hint = fmt.Sprintf("TensorFlow Serving does not list its models; write the URL like %s/v1/models/NAME", base)
 	}
 	if len(list.Models) > 0 {
 		s.model = list.Models[0]
@@ -113,7 +113,7 @@ func splitPredictions(answer any, err error, n int) ([]any, error) {
 	}
 	list, ok := answer.([]any)
 	if !ok || len(list) != n {
-		return nil, refuse("the server did not answer with one prediction for each of %d rows", n)
+		return nil, refuse("the server did not return one prediction for each of %d rows", n)
 	}
 	for i := range list {
 		list[i] = []any{list[i]} // wrap it, so that parseAnswer reads [0,1] as one row's scores and not as two labels

@@ -144,7 +144,7 @@ func (g gradio) ask(ctx context.Context, base endpoint, b batch) ([]any, error) 
 	}
 	data, _ := decode(reply.Data).([]any)
 	if err != nil || len(data) == 0 {
-		return nil, cmp.Or(err, refuse("the Gradio app answers without a prediction"))
+		return nil, cmp.Or(err, refuse("the Gradio app returned no prediction"))
 	}
 	outputs := make([]output, min(len(data), 100))
 	for i := range outputs {

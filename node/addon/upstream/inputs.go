@@ -132,7 +132,7 @@ func (f *candidate) declaredInput(j int, in ml.Input) ml.Input {
 
 func (c converter) row(row ml.Row) ([]any, error) {
 	if len(row) != len(c.columns) {
-		return nil, refuse("the model has %d columns, not %d", len(c.columns), len(row))
+		return nil, refuse("the model has %d features, not %d", len(c.columns), len(row))
 	}
 	values := make([]any, len(row))
 	for j, v := range row {

@@ -22,7 +22,7 @@ func (a answer) toPrediction(card ml.Card) ml.Prediction {
 	}
 	x, err := strconv.ParseFloat(strings.TrimSpace(a.label), 64)
 	if err != nil || ml.Number(x).IsUnknown() {
-		return ml.Prediction{Abstain: fmt.Sprintf("the server answers %.100q, and the team predicts a number", a.label)}
+		return ml.Prediction{Abstain: fmt.Sprintf("the server returned %.100q, but the team predicts a number", a.label)}
 	}
 	return ml.Prediction{Number: x, Trained: a.trained}
 }
@@ -30,7 +30,7 @@ func (a answer) toPrediction(card ml.Card) ml.Prediction {
 // toClass converts the answer to a prediction of one of labels. It abstains if the answer matches none.
 func (a answer) toClass(labels []string) ml.Prediction {
 	if len(labels) == 0 {
-		return ml.Prediction{Abstain: "the names of its labels are unknown: join a team that has them, or use --label-names"}
+		return ml.Prediction{Abstain: "its classes are unknown: join a team that has them, or use --label-names"}
 	}
 	if x, err := strconv.ParseFloat(a.label, 64); err == nil && x > 0 && x < 1 && len(labels) == 2 {
 		a = answer{scores: []float64{1 - x, x}} // Keras gives only the probability of the second label
@@ -50,11 +50,11 @@ func (a answer) toClass(labels []string) ml.Prediction {
 	case p.Label >= 0:
 		return p
 	case a.label != "":
-		return ml.Prediction{Abstain: fmt.Sprintf("the server answers %.100s, but the labels are %.200s", a.label, names)}
+		return ml.Prediction{Abstain: fmt.Sprintf("the server returned %.100s, but the classes are %.200s", a.label, names)}
 	case a.named != nil:
-		return ml.Prediction{Abstain: fmt.Sprintf("the server sent the probabilities of other labels than %.200s", names)}
+		return ml.Prediction{Abstain: fmt.Sprintf("the server returned probabilities for other classes than %.200s", names)}
 	}
-	return ml.Prediction{Abstain: fmt.Sprintf("the server sent %d probabilities, but there are %d labels", len(a.scores), len(labels))}
+	return ml.Prediction{Abstain: fmt.Sprintf("the server returned %d probabilities, but there are %d classes", len(a.scores), len(labels))}
 }
 
 // scoresFor returns the answer's scores in the order of labels, or nil if they don't match these labels.

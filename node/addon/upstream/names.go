@@ -33,10 +33,10 @@ const LanguageModel = "llm"
 // maxCompared limits how many teammates Adopt compares a model's predictions with.
 const maxCompared = 5
 
-const namingAdvice = "Name them in the order of your model, with --feature-names"
+const namingAdvice = "Give them in your model's order with --feature-names"
 
 // Adopt gives a model that lacks column or label names those of the first teammate that fits. It returns nil if none does.
-// The note tells the user whose names were adopted, or why none were.
+// The note tells the user whose names were adopted, or why none were. It is empty if the names are proven to fit.
 //
 // A model that gets its columns in the wrong order fails silently, so Adopt compares its predictions with the teammate's.
 // It rejects the names if another column order is clearly better, and warns if the order cannot be confirmed.
@@ -53,13 +53,16 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 			continue // the teammate has no column names either
 		}
 		irisModel, found := asIris(ctx, own, mate.Card)
-		if found == rightOrder {
+		switch found {
+		case proven:
+			return irisModel, ""
+		case rightOrder:
 			return irisModel, adoptionNote(mate.Name, before, irisModel.Card())
 		}
 		named := withNamesOf(ctx, own, mate.Card)
 		after := named.Card()
 		if isNumbered(after.Columns) && !isNumbered(mate.Card.Columns) {
-			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d columns have no names, and %s has others. %s", len(after.Columns), mate.Name, namingAdvice))
+			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d features have no names, and those of %s do not fit. %s", len(after.Columns), mate.Name, namingAdvice))
 		}
 		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && countCommon(after.Columns, mate.Card.Columns) == 0 {
 			continue // the teammate's card adds no names, or describes a different task
@@ -78,13 +81,13 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		case wrongOrder:
 			wrong[columnList(after)] = true
 		}
-		note = fmt.Sprintf("it does not vote: its columns have no names, and their order is not certain. %s. %s has %q",
+		note = fmt.Sprintf("it does not vote: its features have no names, and their order is uncertain. %s. %s has %q",
 			namingAdvice, mate.Name, columnList(after))
 	}
 	for _, mate := range unconfirmed {
 		if named := withNamesOf(ctx, own, mate.Card); !wrong[columnList(named.Card())] {
 			return named, adoptionNote(mate.Name, before, named.Card()) +
-				". Warning: its answers do not confirm this order, and in another one its votes are wrong"
+				". Warning: its predictions do not confirm this order. With a wrong order, its votes are wrong"
 		}
 	}
 	return nil, note
@@ -130,9 +133,9 @@ func adoptionNote(from string, before, after ml.Card) string {
 		if len(names) > 8 {
 			names = append(names[:8], "...")
 		}
-		return fmt.Sprintf("it took the names of its columns from %s: %s. If your model has another order, use --feature-names", from, strings.Join(names, ", "))
+		return fmt.Sprintf("assuming the feature order of %s: %s. To change it, use --feature-names", from, strings.Join(names, ", "))
 	case !slices.Equal(before.Labels, after.Labels):
-		return fmt.Sprintf("it took the names of its labels from %s. If your model numbers them in another way, use --label-names", from)
+		return fmt.Sprintf("assuming the class order of %s. To change it, use --label-names", from)
 	}
 	return ""
 }

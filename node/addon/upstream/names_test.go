@@ -81,7 +81,7 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 		"another order":            {nameless(3, 2, second), []Teammate{ana}, ""},
 		"that of the second":       {nameless(3, 2, second), []Teammate{ana, bo}, "bo: rent, income, age"},
 		"two lesser ones swapped":  {nameless(3, 2, func(x []float64) int { return above(3*x[0], x[2]+10) }), []Teammate{cy}, ""},
-		"a teammate who is unlike": {nameless(3, 2, first), []Teammate{odd}, "Warning: its answers do not confirm"},
+		"a teammate who is unlike": {nameless(3, 2, first), []Teammate{odd}, "Warning: its predictions do not confirm"},
 		"and one who is alike":     {nameless(3, 2, first), []Teammate{odd, ana}, "ana: income, rent, age"},
 		"and one who refutes it":   {nameless(3, 2, second), []Teammate{mute, ana}, ""},
 		"one more column":          {nameless(4, 2, first), []Teammate{ana}, ""},

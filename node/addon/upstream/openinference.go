@@ -132,7 +132,7 @@ func (openInference) batchSize() int { return 1000 }
 
 func (m openInference) ask(ctx context.Context, base endpoint, b batch) ([]any, error) {
 	if len(m.inputs) > 1 && len(m.inputs) != len(b.inputs) {
-		return nil, refuse("the model has %d columns, not %d", len(m.inputs), len(b.inputs))
+		return nil, refuse("the model has %d features, not %d", len(m.inputs), len(b.inputs))
 	}
 	tensors := m.tensors(b)
 	request := map[string]any{"inputs": tensors}

@@ -24,6 +24,7 @@ const (
 	minGain        = 0.08 // a smaller gain from reordering the columns is noise
 	clearGain      = 0.25 // a larger gain always counts; a smaller one must close 60% of the gap to a correlation of 1
 	maxSwaps       = 3
+	provenFit      = 0.9 // with the true Iris classes; allows two errors in 30 rows
 )
 
 // A trial holds test rows and the reference answers that a model with the right column order should reproduce.
@@ -41,6 +42,7 @@ const (
 	unsure                    // there is no evidence for or against the order
 	rightOrder                // the two models' predictions correlate
 	wrongOrder                // another order is clearly better
+	proven                    // the model predicts the true classes, so its features and its classes are in order
 )
 
 // compare checks m's column order by comparing its predictions with mate's on synthetic rows. No real row is sent.
@@ -83,8 +85,11 @@ func asIris(ctx context.Context, own Nameless, team ml.Card) (ml.Model, verdict)
 	// Skip the check for a model that knows only some of the Iris species, since it is often wrong in any column order. Skip
 	// it for a remote model too, since tunnels limit the number of requests.
 	if c := named.Card(); len(c.Labels) == len(iris.Labels) && c.Asks == "" && isPositional(ctx, named) {
-		if _, better := t.betterOrder(ctx, named); better != nil || ctx.Err() != nil {
+		switch fit, better := t.betterOrder(ctx, named); {
+		case better != nil || ctx.Err() != nil:
 			return named, wrongOrder
+		case fit >= provenFit:
+			return named, proven
 		}
 	}
 	return named, rightOrder

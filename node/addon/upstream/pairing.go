@@ -71,6 +71,6 @@ func (s *Server) Pairing() string {
 	if pairs == nil {
 		return ""
 	}
-	return fmt.Sprintf("the server has other names. It gets %s. If that is wrong, name your columns in its order, "+
+	return fmt.Sprintf("the server has other feature names. It gets %s. If that is wrong, list your columns in its order "+
 		"with --feature-names", strings.Join(pairs[:min(len(pairs), 20)], ", "))
 }

@@ -54,8 +54,8 @@ func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, no
 	}
 	best, chance := slices.Index(right, slices.Max(right)), 1/float64(max(len(card.Labels), 2))
 	if tried >= minPictures && float64(right[best])/float64(tried) < chance+(1-chance)/4 {
-		note = fmt.Sprintf("its answers don't fit its folders: it is right for %d of %d of its own pictures. "+
-			"Check the order of its labels (--label-names), and that it has learnt from upright pictures", right[best], tried)
+		note = fmt.Sprintf("it classifies only %d of %d of its own training images correctly. "+
+			"Check its class order (--label-names), and that it was trained on upright images", right[best], tried)
 	}
 	return all[best], note
 }

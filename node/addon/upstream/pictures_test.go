@@ -46,7 +46,7 @@ func TestAnAppWithAnUnknownFieldIsToldOfPictures(t *testing.T) {
 		}
 	})
 	m, err := Open(t.Context(), app.URL, Options{})
-	if err != nil || !strings.Contains(fmt.Sprint(m.Notes()), "call its field file") {
+	if err != nil || !strings.Contains(fmt.Sprint(m.Notes()), "name its field file") {
 		t.Errorf("%v, notes %q", err, m.Notes())
 	}
 }
@@ -110,7 +110,7 @@ func TestAnAppIsTriedOnItsOwnPictures(t *testing.T) {
 			got = append(got, labelOf(t, m, color.Gray{Y: uint8(20 * n)}))
 		}
 		notes := strings.Join(m.Notes(), "")
-		if name == "misfit" && !strings.Contains(notes, "don't fit its folders") || name != "misfit" && (notes != "" || !slices.Equal(got, o.Labels)) {
+		if name == "misfit" && !strings.Contains(notes, "of its own training images correctly") || name != "misfit" && (notes != "" || !slices.Equal(got, o.Labels)) {
 			t.Errorf("%s: %v, notes %q", name, got, notes)
 		}
 	}

@@ -26,7 +26,7 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 		return nil, err
 	}
 	if len(rows[0]) != format.width {
-		return nil, refuse("%s predicts from %d values, not from %d", s.base.Host, format.width, len(rows[0]))
+		return nil, refuse("%s takes %d features, not %d", s.base.Host, format.width, len(rows[0]))
 	}
 	predictions = make([]ml.Prediction, len(rows))
 	converter, values := s.converter(format), make([][]any, len(rows))

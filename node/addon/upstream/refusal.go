@@ -87,7 +87,7 @@ func parseRefusal(resp *http.Response, text []byte) *refusal {
 	if message != "" && no.kind == statusOnly {
 		no.kind = explained
 	}
-	no.reason = fmt.Sprintf("%s refuses the question: %s", resp.Request.URL.Host, cmp.Or(message, resp.Status))
+	no.reason = fmt.Sprintf("%s rejects the request: %s", resp.Request.URL.Host, cmp.Or(message, resp.Status))
 	if message == "" && no.status == http.StatusInternalServerError {
 		no.reason += ". Its own terminal shows the error"
 	}

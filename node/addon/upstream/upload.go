@@ -82,6 +82,6 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, r
 	case wanted == nil && len(no.missing) == 1:
 		return s.tryUploads(ctx, no.missing)
 	}
-	return nil, retryable, fmt.Errorf("%s takes no picture at %s: %w. Write the path of your app in the URL, and call the field file or image",
+	return nil, retryable, fmt.Errorf("%s accepts no image at %s: %w. Add your app's route to the URL, and name the field file or image",
 		s.base.Host, cmp.Or(s.base.Path, "/predict"), no)
 }

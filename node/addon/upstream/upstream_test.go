@@ -183,7 +183,7 @@ func TestTheMostTellingAnswerIsShown(t *testing.T) {
 				return
 			}
 			fmt.Fprint(w, `{"error":"no features"}`)
-		}, "the server answers tulip"},
+		}, "the server returned tulip"},
 		"TensorFlow Serving": {func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/models" {
 				w.WriteHeader(http.StatusBadRequest)

@@ -155,7 +155,7 @@ func (v verification) scoreOrder(labels []string) []string {
 // warnings describes what verify has found: the cause, and the flag that fixes it.
 func (s *Server) warnings(f *candidate) (notes []string) {
 	if f.ignoresRow {
-		return []string{"the server gives the same answer to every test row, even an invalid one, so it seems to ignore its input. " +
+		return []string{"the server seems to ignore its input: every test row, even an invalid one, gets the same prediction. " +
 			"Remove example values from the URL, or give its field names with --feature-names"}
 	}
 	card := s.cardOf(f)
@@ -181,15 +181,15 @@ func (s *Server) orderWarning(f *candidate) string {
 	case s.ordered || f.order == rightOrder:
 		return ""
 	case f.betterOrder != nil:
-		return "the server reads columns by position, and fits your table clearly better in another order. " +
-			"Give the order that it was trained with, perhaps" + listFlag("feature-names", ml.Names(f.betterOrder))
+		return "the server reads features by position, and scores clearly better on your table in another order. " +
+			"Give its training order, perhaps" + listFlag("feature-names", ml.Names(f.betterOrder))
 	case !isNumbered(f.columns):
 		return s.Pairing()
 	case f.order == wrongOrder:
-		return "the server reads columns by position, and predicts your table far worse than a single column does. " +
-			"Check the order of its columns (--feature-names) and classes (--label-names)"
+		return "the server reads features by position, and predicts your table far worse than a single feature does. " +
+			"Check the order of its features (--feature-names) and classes (--label-names)"
 	case f.order == untried && s.table != nil && len(s.byPosition(f)) > 1:
-		return "the server gets unnamed columns in your table's order, which is not verified. Confirm or change it with --feature-names"
+		return "the feature order is not verified: the server gets your table's order. Confirm or change it with --feature-names"
 	}
 	return ""
 }

@@ -75,7 +75,7 @@ func TestVerification(t *testing.T) {
 		"a value in the URL":         {waitApp("wait", soundModel), "?items=1", "leaves []", "the URL sets items"},
 		"other field names":          {waitApp("minutes", soundModel), "", "stays []", "ignore its input"},
 		"another column order":       {waitApp("feature0", soundModel), "", "stays []", `--feature-names "wait,items,spend"`},
-		"no order helps":             {waitApp("feature1", inverted), "", "stays []", "worse than a single column"},
+		"no order helps":             {waitApp("feature1", inverted), "", "stays []", "worse than a single feature"},
 		"another class order":        {waitApp("wait", scoredModel(50, true)), "", "leaves []", `--label-names "stays,leaves"`},
 		"and a threshold":            {waitApp("wait", scoredModel(20, true)), "", "leaves []", "--label-names"},
 	} {

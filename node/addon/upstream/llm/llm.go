@@ -127,12 +127,12 @@ func (m *Model) Named(team ml.Card) ml.Model {
 // Predict asks the language model about each row.
 func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	if !m.card.Predicts() {
-		return nil, errors.New("the language model does not know the labels yet: join a team that has them, or use --label-names")
+		return nil, errors.New("the language model's classes are unknown: join a team that has them, or use --label-names")
 	}
 	select {
 	case <-m.startLoading():
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%s is still being loaded; ask again in a minute", m.model)
+		return nil, fmt.Errorf("%s is still loading; retry in a minute", m.model)
 	}
 	if err := m.reserve(len(rows)); err != nil {
 		return nil, err
@@ -156,7 +156,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 		}
 		label := findLabel(m.card.Labels, text)
 		if answers[i].Label = label; label < 0 {
-			answers[i] = ml.Prediction{Abstain: fmt.Sprintf("the language model answers %.100q, which is none of the labels", text)}
+			answers[i] = ml.Prediction{Abstain: fmt.Sprintf("the language model returned %.100q, which is not a known class", text)}
 		}
 		return nil
 	})
@@ -170,7 +170,7 @@ func (m *Model) reserve(rows int) error {
 	now := time.Now()
 	m.calls = slices.DeleteFunc(m.calls, func(t time.Time) bool { return now.Sub(t) > time.Minute })
 	if len(m.calls)+rows > m.card.MaxRows {
-		return fmt.Errorf("the language model answers at most %d rows a minute: %d now would be too many after %d in the last minute",
+		return fmt.Errorf("the language model is limited to %d rows a minute: %d more would exceed that, after %d in the last minute",
 			m.card.MaxRows, rows, len(m.calls))
 	}
 	m.calls = append(m.calls, slices.Repeat([]time.Time{now}, rows)...)
@@ -218,9 +218,9 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 func explain(err error) error {
 	switch status, _ := upstream.Refused(err); status {
 	case http.StatusUnauthorized:
-		return errors.New("the language model's server does not accept the key: check it")
+		return errors.New("the language model's server rejects the API key: check it")
 	case http.StatusTooManyRequests:
-		return errors.New("the language model's server takes no more questions for now: there were too many, or no credit is left")
+		return errors.New("the language model's server refuses further requests: the rate limit is reached, or no credit is left")
 	}
 	return err
 }
@@ -336,5 +336,5 @@ func numberIn(text string) ml.Prediction {
 			return ml.Prediction{Number: x}
 		}
 	}
-	return ml.Prediction{Abstain: fmt.Sprintf("the language model answers %.100q, which is not one number", text)}
+	return ml.Prediction{Abstain: fmt.Sprintf("the language model returned %.100q, which is not one number", text)}
 }

@@ -127,8 +127,8 @@ func TestWhatALanguageModelMeans(t *testing.T) {
 
 func TestLanguageModelProblems(t *testing.T) {
 	for status, want := range map[int]string{
-		http.StatusUnauthorized:        "does not accept the key",
-		http.StatusTooManyRequests:     "no more questions for now",
+		http.StatusUnauthorized:        "rejects the API key",
+		http.StatusTooManyRequests:     "the rate limit is reached",
 		http.StatusForbidden:           "no such model", // not always the key
 		http.StatusNotFound:            "no such model",
 		http.StatusInternalServerError: "no such model",
@@ -181,7 +181,7 @@ func TestOllamaLoadsItsModelOnce(t *testing.T) {
 	impatient, cancel := context.WithCancel(t.Context())
 	cancel()
 	row := []ml.Row{{ml.Text("male"), ml.Number(40)}}
-	if _, err := m.Predict(impatient, row); err == nil || !strings.Contains(err.Error(), "still being loaded") {
+	if _, err := m.Predict(impatient, row); err == nil || !strings.Contains(err.Error(), "still loading") {
 		t.Errorf("while it loads: %v", err)
 	}
 	close(loaded)
