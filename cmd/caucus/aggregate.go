@@ -26,12 +26,14 @@ const howToAggregate = "Write the URLs and the numbers like this: localhost:5001
 func aggregateCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "aggregate [URL...] [NUMBER...]",
-		Short: "Ask model servers about an Iris flower, without a node",
-		Long: `Ask model servers about an Iris flower, and print what most of them say. It works
-with apps that answer at /predict, such as Flask apps, and needs no node. It asks for
-what you leave out: three URLs, and the four numbers.
+		Short: "Take a majority vote of Iris model servers, without a node",
+		Long: `Send one Iris row to model servers, such as Flask apps with a /predict route,
+and print the majority vote. No node is needed.
 
-For other data, start one node for each app: caucus serve --upstream URL`,
+Without arguments, it prompts for three URLs and four feature values. To enter
+the features first, type a number at the first prompt.
+
+For other data, start one node per server: "caucus serve --upstream URL".`,
 		Example: "  caucus aggregate localhost:5001 localhost:5002 localhost:5003 5.1 3.5 1.4 0.2",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			defer exitOnInterrupt(cmd.Context())()
@@ -57,21 +59,46 @@ func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 	if len(row) != 0 && len(row) != irisFeatures {
 		return fmt.Errorf("an Iris flower has 4 numbers, not %d. %s", len(row), howToAggregate)
 	}
+	var err error
 	names := urls
 	if urls == nil {
 		names = []string{"KNN", "RandForest", "SVM"}
-		for _, name := range names {
-			url, err := prompt(in, "Enter the base URL for the "+name+" model: ")
-			if err != nil {
-				return err
-			}
-			urls = append(urls, url)
+		if urls, row, err = promptURLs(in, names, row); err != nil {
+			return err
 		}
 	}
+	if row, err = promptFeatures(in, row); err != nil {
+		return err
+	}
+	return printMajority(ctx, names, urls, row)
+}
+
+// promptURLs reads the URL of each named model. If row is empty and the first input is a number, the user is giving the
+// features first, as the original script wanted them. Then it reads the whole row before the URLs, and returns it too.
+func promptURLs(in *bufio.Reader, names []string, row ml.Row) (urls []string, _ ml.Row, _ error) {
+	for len(urls) < len(names) {
+		text, err := prompt(in, "Enter the base URL for the "+names[len(urls)]+" model: ")
+		if err != nil {
+			return nil, nil, err
+		}
+		x, err := strconv.ParseFloat(text, 64)
+		if err != nil || urls != nil || row != nil {
+			urls = append(urls, text)
+			continue
+		}
+		if row, err = promptFeatures(in, ml.Row{ml.Number(x)}); err != nil {
+			return nil, nil, err
+		}
+	}
+	return urls, row, nil
+}
+
+// promptFeatures reads the features that row lacks.
+func promptFeatures(in *bufio.Reader, row ml.Row) (ml.Row, error) {
 	for len(row) < irisFeatures {
 		text, err := prompt(in, fmt.Sprintf("Enter the value of feature %d: ", len(row)+1))
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if x, err := strconv.ParseFloat(text, 64); err == nil {
 			row = append(row, ml.Number(x))
@@ -79,7 +106,7 @@ func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 			fmt.Println("Invalid input. Please enter a numerical value.")
 		}
 	}
-	return printMajority(ctx, names, urls, row)
+	return row, nil
 }
 
 // printMajority asks all servers at once. Only the result goes to standard output, where scripts read it.
