@@ -5,7 +5,7 @@ MARKS_current = not pretrained
 MARKS_oldest = not current
 MARKS_pretrained = pretrained
 
-.PHONY: help up build wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page images joint owners contest peers peers-lock bench test-compose
+.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page images joint owners contest peers peers-lock bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -15,6 +15,9 @@ up: ## start three nodes in this terminal
 
 build: ## build bin/caucus for this machine
 	CGO_ENABLED=0 go build -tags nomsgpack -trimpath -ldflags "-s -w -X caucus.Repository=$$(python3 python/tools/binary.py 2>/dev/null)" -o bin/caucus ./cmd/caucus
+
+docs: ## generate the references of the CLI, the settings and the metrics in docs/reference
+	go test ./cmd/caucus ./node/server -run Reference -update
 
 wheel: PLATFORMS = $(shell go env GOOS)/$(shell go env GOARCH)
 wheel: release ## build the Python package for this machine into dist

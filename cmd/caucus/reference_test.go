@@ -1,0 +1,218 @@
+package main
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+)
+
+var update = flag.Bool("update", false, "rewrite the generated pages in docs/reference")
+
+const generated = "<!-- Generated from the code by \"make docs\". Do not edit. -->\n\n"
+
+func TestReferenceIsCurrent(t *testing.T) {
+	for name, want := range map[string]string{"cli.md": cliReference(), "settings.md": settingsReference()} {
+		path := filepath.Join("..", "..", "docs", "reference", name)
+		if *update {
+			must(0, os.MkdirAll(filepath.Dir(path), 0o755))
+			must(0, os.WriteFile(path, []byte(want), 0o644))
+		}
+		got, _ := os.ReadFile(path) // a missing page is out of date, too
+		if strings.ReplaceAll(string(got), "\r\n", "\n") != want {
+			t.Errorf("docs/reference/%s is out of date. To renew it, run: make docs", name)
+		}
+	}
+}
+
+func cliReference() string {
+	root := newRoot()
+	root.InitDefaultCompletionCmd()
+	commands := slices.DeleteFunc(slices.Clone(root.Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
+	page := generated + "# CLI reference\n\n" + markdown(root.Long) + "Data goes to standard output, and messages to standard error. " +
+		"`caucus COMMAND --help` prints a command's section of this page.\n\n| Command | Description |\n| --- | --- |\n"
+	for _, c := range commands {
+		page += fmt.Sprintf("| [`%s`](#caucus-%[1]s) | %s |\n", c.Name(), inline(c.Short))
+	}
+	for _, c := range commands {
+		page += "\n" + strings.TrimSpace(commandReference(c)) + "\n"
+	}
+	return page + fmt.Sprintf(exitCodes, terminal.ExitUsage, terminal.ExitNoQuorum, terminal.ExitNotJoined, terminal.ExitInterrupted)
+}
+
+const exitCodes = `
+## Exit codes
+
+| Code | Meaning |
+| --- | --- |
+| 0 | Success |
+| 1 | Any other failure |
+| %d | Usage error: an invalid flag, argument or setting |
+| %d | No votes, or fewer than the quorum |
+| %d | The join link or its token is invalid |
+| %d | Interrupted |
+`
+
+func commandReference(c *cobra.Command) string {
+	usage, about := c.UseLine(), cmp.Or(c.Long, c.Short+".")
+	if c.HasSubCommands() { // completion, whose own help only points to that of each shell
+		var names []string
+		for _, sub := range c.Commands() {
+			names = append(names, sub.Name())
+		}
+		usage, about = c.CommandPath()+" "+strings.Join(names, "|"), c.Short+"."
+	}
+	text := "## " + c.CommandPath() + "\n\n" + markdown(about) + textBlock(usage)
+	if len(c.Aliases) > 0 {
+		text += "Aliases: `" + strings.Join(c.Aliases, "`, `") + "`\n\n"
+	}
+	if c.Example != "" {
+		text += "Examples:\n\n" + textBlock(regexp.MustCompile(`(?m)^  `).ReplaceAllString(c.Example, ""))
+	}
+	if c.Name() == "join" { // its description refers to the flags of serve
+		return text
+	}
+	for _, group := range flagGroups(c) {
+		list := ""
+		for _, f := range visibleFlags(group.flags) {
+			syntax, description, byDefault := describeFlag(f)
+			if byDefault != "" {
+				description += " (default: " + byDefault + ")"
+			}
+			list += fmt.Sprintf("- `%s`: %s\n", syntax, description)
+		}
+		if list != "" {
+			text += group.title + ":\n\n" + list + "\n"
+		}
+	}
+	return text
+}
+
+const settingsIntro = `# Settings reference
+
+These are the settings of "caucus serve". Each is a flag, an environment variable, and a key in the YAML file of --config.
+
+## Precedence
+
+A setting comes from the first of these that has it:
+
+1. The command line.
+2. The environment. An empty variable counts as unset.
+3. The --config file.
+4. The node's last start, which is saved in its state directory.
+5. The default.
+
+An empty flag, as in --tunnel=, clears a saved value. These settings are never saved: %s.
+
+Changing --data resets the saved values of %s.
+
+## Formats
+
+A list is comma-separated, or a sequence in YAML. Turn a Boolean off with "--lend=false", "CAUCUS_LEND=false" or "lend: false".
+An unknown YAML key is an error. A relative path in the file is looked up in the working directory, and then next to the file.
+On the command line, --target is an alias of --label, and --port of --listen.
+`
+
+const otherVariables = `
+## Other environment variables
+
+| Variable | Description |
+| --- | --- |
+| "CAUCUS_STATE_DIR" | Directory for the nodes' keys, settings and data (default: "caucus" in the user's configuration directory) |
+| "OPENAI_API_KEY" | API key for --llm |
+| "NO_COLOR" | If set, the output has no colours |
+`
+
+func settingsReference() string {
+	settings := pflag.NewFlagSet("", pflag.ContinueOnError)
+	configs.Flags(settings, new(configs.Model), new(configs.Node))
+	unsaved, perTable := []string{"--join"}, []string{}
+	for _, f := range visibleFlags(settings) {
+		if configs.IsForOneStart(f.Name) {
+			unsaved = append(unsaved, "--"+f.Name)
+		}
+		if configs.IsPerTable(f.Name) {
+			perTable = append(perTable, "--"+f.Name)
+		}
+	}
+	page := generated + withCode(fmt.Sprintf(settingsIntro, strings.Join(unsaved, ", "), strings.Join(perTable, ", ")))
+	for _, group := range flagGroups(serveCommand()) {
+		page += "\n## " + group.title + "\n\n| Flag | Environment variable | YAML key | Default | Description |\n| --- | --- | --- | --- | --- |\n"
+		for _, f := range visibleFlags(group.flags) {
+			if settings.Lookup(f.Name) == nil {
+				continue
+			}
+			syntax, description, byDefault := describeFlag(f)
+			if byDefault == "" && f.Value.Type() == "bool" {
+				byDefault = "false"
+			}
+			key := "`" + f.Name + "`"
+			if f.Name == "config" {
+				key = "none"
+			}
+			page += fmt.Sprintf("| `%s` | `%s` | %s | %s | %s |\n", syntax, configs.EnvName(f.Name), key, cmp.Or(byDefault, "none"), description)
+		}
+	}
+	return page + withCode(otherVariables)
+}
+
+func visibleFlags(set *pflag.FlagSet) (flags []*pflag.Flag) {
+	set.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			flags = append(flags, f)
+		}
+	})
+	return flags
+}
+
+var defaultInUsage = regexp.MustCompile(` \(default: (.*)\)$`)
+
+// describeFlag returns how a flag is typed, and its description and default in Markdown. The default may be empty.
+func describeFlag(f *pflag.Flag) (syntax, description, byDefault string) {
+	value, description := pflag.UnquoteUsage(f)
+	if found := defaultInUsage.FindStringSubmatch(description); found != nil {
+		description, byDefault = strings.TrimSuffix(description, found[0]), found[1]
+	} else if !slices.Contains([]string{"", "false", "0", "0s", "[]"}, f.DefValue) {
+		byDefault = f.DefValue
+	}
+	if syntax = strings.TrimSpace("--" + f.Name + " " + value); f.Shorthand != "" {
+		syntax = "-" + f.Shorthand + ", " + syntax
+	}
+	return syntax, inline(description), inline(byDefault)
+}
+
+// markdown converts a help text. A paragraph with an indented line keeps its layout.
+func markdown(help string) (text string) {
+	isIndented := regexp.MustCompile(`(?m)^\s`)
+	for paragraph := range strings.SplitSeq(strings.TrimSpace(help), "\n\n") {
+		if isIndented.MatchString(paragraph) {
+			text += textBlock(paragraph)
+		} else {
+			text += inline(strings.ReplaceAll(paragraph, "\n", " ")) + "\n\n"
+		}
+	}
+	return strings.ReplaceAll(text, "```\n\n```text\n", "\n") // merge neighbouring blocks
+}
+
+func textBlock(text string) string { return "```text\n" + text + "\n```\n\n" }
+
+var quotedOrFlag = regexp.MustCompile(`"([^"\n]+)"|(\B--[a-z][a-z-]*=?)|(https?://[\w./]*\w)`)
+
+// withCode sets quoted words, flags and URLs as code.
+func withCode(text string) string { return quotedOrFlag.ReplaceAllString(text, "`$1$2$3`") }
+
+// inline converts one line of help to Markdown.
+func inline(text string) string {
+	return strings.NewReplacer("|", `\|`, " * ", " `*` ").Replace(withCode(text))
+}
