@@ -84,14 +84,14 @@ func (d delegate) NotifyAlive(n *memberlist.Node) error {
 		return nil
 	}
 	d.c.mu.Lock()
-	_, heard := d.c.known[id]
+	_, isKnown := d.c.known[id]
 	k := d.c.entry(id)
 	if k.met {
 		d.c.mu.Unlock()
 		return nil
 	}
 	defer d.c.unlockAndNotify()
-	if !heard { // wait before dialling: a new node dials all members itself (see exchange)
+	if !isKnown { // wait before dialling: a new node dials all members itself (see exchange)
 		k.nextDial = time.Now().Add(d.c.config.Pace)
 	}
 	if url := parseMetadata(n).URL; url != "" && len(k.urls) < maxURLs && !slices.Contains(k.urls, url) {

@@ -111,8 +111,8 @@ const (
 	topicNews  = "cluster/news" // announces new metadata; release 0.1.0 gets it only by gossip, which can be slow
 )
 
-// forGood is the body of a topicBye message from a node that leaves the team permanently.
-const forGood = "for good"
+// leavePermanently is the body of a topicBye message from a node that leaves the team permanently.
+const leavePermanently = "for good"
 
 // New returns a cluster with this node as its only member. Mount it at GET /gossip, then call Start.
 func New(config Config) (*Cluster, error) {
@@ -280,18 +280,18 @@ func (c *Cluster) Close() error { return c.Shutdown(time.Now()) }
 // requests on Drained topics until the deadline, and ends all sessions. It takes at most 2 s longer than that.
 func (c *Cluster) Shutdown(deadline time.Time) error {
 	c.handOverRecords()
-	c.sayBye("")
+	c.announceLeave("")
 	if c.answering.Load() > 0 && time.Now().Before(deadline) {
 		for c.answering.Load() > 0 && time.Now().Before(deadline) {
 			time.Sleep(10 * time.Millisecond)
 		}
 		time.Sleep(10 * time.Millisecond) // the last reply is queued just after its handler has returned
-		c.sayBye("")                      // this round trip shows that the replies before it have arrived
+		c.announceLeave("")               // this round trip shows that the replies before it have arrived
 	}
 	return c.stop()
 }
 
-func (c *Cluster) sayBye(how string) {
+func (c *Cluster) announceLeave(how string) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	var asking sync.WaitGroup

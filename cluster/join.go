@@ -169,7 +169,7 @@ func (c *Cluster) Leave() error {
 	c.forgetAll() // do this before the rest, or a crash after the token change leaves the node waiting for a team that refuses it
 	token := identity.NewToken()
 	c.config.Folder.SetToken(token, 0) // set it now, or a dial in progress could rejoin; adoptToken reports a failed save
-	c.sayBye(forGood)
+	c.announceLeave(leavePermanently)
 	err := c.adoptToken("", token, 0)
 	c.forgetAll() // again, since a member may have connected meanwhile
 	return err

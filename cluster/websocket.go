@@ -68,13 +68,13 @@ func (vs *pendingConns) enter(v pendingConn) {
 			same = append(same, other)
 		}
 	}
-	crowd := vs.all
+	candidates := vs.all
 	if len(same) > maxPerAddress {
-		crowd = same
+		candidates = same
 	} else if len(vs.all) <= maxPending {
 		return
 	}
-	oldest := crowd[0]
+	oldest := candidates[0]
 	oldest.conn.Close()
 	vs.all = slices.DeleteFunc(vs.all, func(other pendingConn) bool { return other == oldest })
 }

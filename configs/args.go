@@ -51,7 +51,7 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 		case name == "data" && fs.Changed(name) && state.Exists(Given(fs)[name]) && state.Exists(word):
 			return fmt.Errorf(twoTables, word)
 		case fs.Changed(name):
-			return oneTooMany(word)
+			return unexpectedArgument(word)
 		default:
 			_ = fs.Set(name, word) // these flags accept any text
 		}
@@ -70,7 +70,7 @@ func takeLink(fs *pflag.FlagSet, words []string, joins bool) error {
 	isLink := err == nil || strings.Contains(strings.Join(words, ""), "#join=")
 	switch {
 	case !isLink && !joins:
-		return oneTooMany(words[0])
+		return unexpectedArgument(words[0])
 	case missing != nil:
 		return fmt.Errorf("this command cannot join a team. Try: caucus serve --join %q", text)
 	}
@@ -83,7 +83,7 @@ const twoTables = `%s is a second table, but a model is trained on one. Combine 
   to add rows:                    pandas.concat([first, second])
 If the second is a test set, run: caucus serve FIRST --test SECOND`
 
-func oneTooMany(word string) error {
+func unexpectedArgument(word string) error {
 	return fmt.Errorf(`unexpected argument %s. Quote names with spaces, as in "my data.csv" or --name "Ana Lee". Name the target column with --label`, word)
 }
 

@@ -107,7 +107,7 @@ func ReadLast(folder string) *Last {
 	var f found
 	old := readJSON(folder, foundFile, &f) != nil
 	unread := l.readTyped(folder, f.Pending)
-	l.notes = leftOut("the saved settings", unread)
+	l.notes = ignoredNote("the saved settings", unread)
 	damaged := unread != nil || !old && len(l.typed) == 0
 	if old && l.WasServed() {
 		f.Lines = []string{lineOf(l.typed, false)}
@@ -122,7 +122,7 @@ func ReadLast(folder string) *Last {
 	var lost error
 	if path := l.typed["config"]; path != "" {
 		l.file, lost = readSettings(path)
-		l.notes = append(l.notes, leftOut("the config file", lost)...)
+		l.notes = append(l.notes, ignoredNote("the config file", lost)...)
 	}
 	l.restore(f.Backup, damaged, lost != nil)
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // ignore the error: the port is only used to match join links
@@ -272,8 +272,8 @@ func readSettings(path string) (Settings, error) {
 	return s, err
 }
 
-// leftOut returns a note saying that a saved file or setting is ignored because of err. It returns nil if err is nil.
-func leftOut(what string, err error) []string {
+// ignoredNote returns a note saying that a saved file or setting is ignored because of err. It returns nil if err is nil.
+func ignoredNote(what string, err error) []string {
 	if err == nil {
 		return nil
 	}

@@ -162,7 +162,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			next.Settings[name] = fs.Lookup(name).DefValue
 			notes = append(notes, fmt.Sprintf("the setting %q was for another table or model, so it is off now. Set it again if you want it (--%[1]s)", name))
 		} else if err := set(fs, name, all[name]); err != nil {
-			notes = append(notes, leftOut("the setting "+name, err)...)
+			notes = append(notes, ignoredNote("the setting "+name, err)...)
 		} else if _, ok := l.typed[name]; ok || name == "drop" && lostAColumn {
 			next.Settings[name] = all[name]
 		}

@@ -27,8 +27,8 @@ func (n *Node) doctor() []api.Finding {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second) // a language model may need 15 s
 	defer cancel()
 	here, missing := n.others()
-	in, standing := n.status(here, missing)
-	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: standing}}
+	in, status := n.status(here, missing)
+	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: status}}
 	if len(here) == 0 {
 		if in { // after a failed join, the invitation would lead to a separate team with only this node
 			found[1].Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation

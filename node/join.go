@@ -137,12 +137,12 @@ func CheckLinks(ctx context.Context, c Config) error {
 	return checkLinks(ctx, d, c.Join, d.checkJoin)
 }
 
-func checkLinks(ctx context.Context, d discovery, links []identity.Link, knock func(context.Context, identity.Link) error) (problems error) {
+func checkLinks(ctx context.Context, d discovery, links []identity.Link, checkJoin func(context.Context, identity.Link) error) (problems error) {
 	for _, link := range links {
-		err := tryLink(ctx, d.machine, link, knock)
+		err := tryLink(ctx, d.machine, link, checkJoin)
 		if !isAccepted(err) {
 			if found, ok := d.redirect(ctx, link, err); ok {
-				err = knock(ctx, found)
+				err = checkJoin(ctx, found)
 			}
 		}
 		if isAccepted(err) {

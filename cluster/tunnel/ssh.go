@@ -28,8 +28,8 @@ func (s server) run(ctx context.Context, t *Tunnel) error {
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
-	ctx, hangUp := context.WithCancel(ctx)
-	defer hangUp()
+	ctx, disconnect := context.WithCancel(ctx)
+	defer disconnect()
 	context.AfterFunc(ctx, func() { conn.Close() })
 
 	client, err := s.login(idleTimeoutConn{conn, c.Timeout}, c)

@@ -82,22 +82,22 @@ func (s *Server) serve(ctx context.Context, raw net.Conn, config *ssh.ServerConf
 	if !ok {
 		return
 	}
-	shell, wishes, err := first.Accept()
+	shell, shellRequests, err := first.Accept()
 	if err != nil {
 		return
 	}
-	go ssh.DiscardRequests(wishes)
+	go ssh.DiscardRequests(shellRequests)
 	for request := range requests {
 		request.Reply(true, nil)
 		if request.Type != "tcpip-forward" {
 			continue
 		}
-		door, err := s.listenFor(conn.Permissions.Extensions["key"])
+		listener, err := s.listenFor(conn.Permissions.Extensions["key"])
 		if err != nil {
 			return
 		}
-		s.accept(ctx, door, func(visitor net.Conn) { pass(visitor, conn) })
-		io.WriteString(shell, strings.ReplaceAll(cmp.Or(s.Prints, "80: URL/\r\n"), "URL", "http://"+door.Addr().String()))
+		s.accept(ctx, listener, func(client net.Conn) { pass(client, conn) })
+		io.WriteString(shell, strings.ReplaceAll(cmp.Or(s.Prints, "80: URL/\r\n"), "URL", "http://"+listener.Addr().String()))
 	}
 }
 
@@ -113,14 +113,14 @@ func (s *Server) listenFor(key string) (net.Listener, error) {
 	} else if s.listeners == nil {
 		s.listeners = map[string]net.Listener{}
 	}
-	door, err := net.Listen("tcp", address)
+	listener, err := net.Listen("tcp", address)
 	if err == nil {
-		s.listeners[key] = door
+		s.listeners[key] = listener
 	}
-	return door, err
+	return listener, err
 }
 
-func pass(visitor net.Conn, to ssh.Conn) {
+func pass(client net.Conn, to ssh.Conn) {
 	node, requests, err := to.OpenChannel("forwarded-tcpip", ssh.Marshal(struct {
 		Host     string
 		Port     uint32
@@ -133,8 +133,8 @@ func pass(visitor net.Conn, to ssh.Conn) {
 	defer node.Close()
 	go ssh.DiscardRequests(requests)
 	go func() {
-		io.Copy(node, visitor)
+		io.Copy(node, client)
 		node.CloseWrite()
 	}()
-	io.Copy(visitor, node)
+	io.Copy(client, node)
 }

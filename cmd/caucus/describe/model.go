@@ -55,9 +55,9 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	case f == nil:
 		lines = []string{madeOf}
 	case f.GiveAway != nil:
-		lines = []string{leakageWarning(card, out), rareCases(f.Rare), madeOf}
+		lines = []string{leakageWarning(card, out), rareClassRecall(f.Rare), madeOf}
 	default:
-		lines = []string{relies(f) + madeOf, rareCases(f.Rare)}
+		lines = []string{topFeatures(f) + madeOf, rareClassRecall(f.Rare)}
 	}
 	for _, line := range lines {
 		if line != "" {
@@ -67,7 +67,7 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	return facts
 }
 
-func relies(f *ml.Facts) string {
+func topFeatures(f *ml.Facts) string {
 	if f.Relies == nil {
 		return ""
 	}
@@ -85,7 +85,7 @@ func leakageWarning(c ml.Card, out LeftOut) string {
 	}
 	text := fmt.Sprintf("%s alone %s %s", names, gives, score)
 	if f.Relies != nil && f.Relies[0].Column != f.GiveAway[0] {
-		text = relies(f) + text
+		text = topFeatures(f) + text
 	}
 	return fmt.Sprintf("%s. That is leakage, unless you know %s at prediction time. %s", text, that, out.advice(f.GiveAway))
 }
@@ -108,7 +108,7 @@ func Advice(model ml.Model, out LeftOut) []advice.Advice {
 	return []advice.Advice{out.advice(m.Facts().GiveAway)}
 }
 
-func rareCases(r *ml.Rare) string {
+func rareClassRecall(r *ml.Rare) string {
 	if r == nil {
 		return ""
 	}

@@ -124,7 +124,7 @@ func (s *screen) show(ctx context.Context, line string) {
 	for _, note := range notes {
 		s.Terminal.Say("Note: %s", terminal.Lines(note))
 	}
-	s.Terminal.Println(terminal.Clean(s.whoCame(ctx)+line), "Page:", s.PageLink())
+	s.Terminal.Println(terminal.Clean(s.newlyOnline(ctx)+line), "Page:", s.PageLink())
 	s.last = line
 }
 
@@ -142,8 +142,8 @@ func (s *screen) outageNotes(ctx context.Context) (notes []string) {
 	return notes
 }
 
-// whoCame names the members that came online since the last call. The first call returns "".
-func (s *screen) whoCame(ctx context.Context) string {
+// newlyOnline names the members that came online since the last call. The first call returns "".
+func (s *screen) newlyOnline(ctx context.Context) string {
 	before := s.online
 	s.online = map[string]bool{}
 	var names []string

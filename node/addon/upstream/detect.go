@@ -138,7 +138,7 @@ func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
 func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ *candidate, refused []candidate, reason *refusal) {
 	var same []*candidate
 	var retryable *candidate
-	learnt := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
+	ignoreFieldErrors := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
 	for i := 0; i < len(all); i++ {
 		g := all[i]
 		differ, err := s.test(ctx, &g, rows)
@@ -166,8 +166,8 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 		if reason == nil || no.kind > reason.kind {
 			reason = no
 		}
-		if next := g.describedBy(no, s.Card().Columns); next != nil && !learnt {
-			learnt = true
+		if next := g.describedBy(no, s.Card().Columns); next != nil && !ignoreFieldErrors {
+			ignoreFieldErrors = true
 			all = slices.Insert(all, i+1, withFixedFields(s.base.URL, next)...)
 		}
 	}

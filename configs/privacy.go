@@ -63,15 +63,15 @@ func (l *Last) restore(backup Settings, damaged, configLost bool) {
 			return (strictest[name] != "" || name == "drop" || name == "hand-out" || name == "answers") && !has(name)
 		})
 	}
-	mended := ""
+	restored := ""
 	for _, name := range slices.Sorted(maps.Keys(backup)) {
 		if !has(name) && (damaged || configLost && (strictest[name] != "" || name == "drop" || name == "answers")) {
 			l.typed[name] = backup[name]
-			mended += fmt.Sprintf(" --%s=%s", name, backup[name])
+			restored += fmt.Sprintf(" --%s=%s", name, backup[name])
 		}
 	}
-	if mended != "" {
-		l.notes = append(l.notes, fmt.Sprintf(note, mended))
+	if restored != "" {
+		l.notes = append(l.notes, fmt.Sprintf(note, restored))
 	}
 }
 
