@@ -10,7 +10,7 @@
 //  3. The new node opens a session with everybody it heard of: directly if the other one can
 //     be called, else through a member that relays. The two introduce themselves, so no list is
 //     exchanged again. Only then do they count as members, so gossip alone cannot invent one.
-//  4. Names and URLs are kept in the state folder. After a restart, and whenever a member is
+//  4. Names and URLs are kept in the state directory. After a restart, and whenever a member is
 //     missing, the node calls these URLs. So no link is needed the next day.
 //  5. In another network, members have other URLs. Config.Nearby finds them on this machine and in
 //     the local network. Whoever is there must still prove the token.

@@ -47,7 +47,7 @@ func HasHadToken(folder *state.Folder, token identity.Token) bool {
 	return token == own || slices.Contains(tags, tagOf(own)) && slices.Contains(tags, tagOf(token))
 }
 
-// MemberURLs returns the URLs of all members that are saved in a state folder.
+// MemberURLs returns the URLs of all members that are saved in a state directory.
 func MemberURLs(folder *state.Folder) (urls []string) {
 	for _, saved := range savedContacts(folder) {
 		urls = append(urls, saved.URLs...)
@@ -118,7 +118,7 @@ func (c *Cluster) saveOrWarn() {
 	}
 }
 
-// KeepContacts sets a predicate for members that are never forgotten, however long they are away. Call it before Start.
+// KeepContacts sets a predicate for members that are never forgotten, however long they are offline. Call it before Start.
 func (c *Cluster) KeepContacts(of func(identity.ID) bool) { c.isPinned = of }
 
 // save writes the contacts if they changed. It drops members that were last seen over 30 days before the most recently seen

@@ -103,7 +103,7 @@ func (c *Cluster) dialMissing() time.Duration {
 			k.lastSeen, k.tokenChanged = now, false
 		}
 		_, alive := c.alive[id]
-		// Back off from 10 s to 5 minutes, the longer the member is away.
+		// Back off from 10 s to 5 minutes, the longer the member is offline.
 		away := min(now.Sub(k.lastSeen), now.Sub(c.started))
 		call, pause := c.connect, min(max(4*c.config.Pace, away/10), 5*time.Minute)
 		if len(connected) == 0 || alive && !here { // retry sooner: this node's tunnel may be down, and then nobody can dial in

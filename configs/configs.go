@@ -32,7 +32,7 @@ const defaultModel = "knn"
 
 // Data says which table to train on.
 type Data struct {
-	File   string // empty: the Iris flowers
+	File   string // empty: Iris
 	Label  string
 	As     string // "number" or "labels": how to predict a numeric label column
 	TeamAs string // the team's value of As; used if As is empty and the column allows it
@@ -120,7 +120,7 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	if n.tokenFile == "" {
 		return c, nil
 	}
-	// A join link with its own token leads to another team than that of --token-file. Use a separate state folder for it, so
+	// A join link with its own token leads to another team than that of --token-file. Use a separate state directory for it, so
 	// that the node keeps both memberships.
 	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) {
 		c.StateRoot, err = m.Folder("joined")

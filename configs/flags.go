@@ -39,7 +39,7 @@ const (
 	oneStart                       // the value applies to this run only: it is not saved, and does not select a saved node
 )
 
-// table lists all settings, bound to the fields of m and n. A new setting needs a row here and, if the web page is to
+// table lists all settings, bound to the fields of m and n. A new setting needs a row here and, if the web UI is to
 // change it, a field with the same JSON name in api.Settings.
 func table(m *Model, n *Node) []setting {
 	c := &n.config

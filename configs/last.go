@@ -19,17 +19,17 @@ import (
 	"caucus/ml"
 )
 
-// Last is what a node's state folder says about its last start.
+// Last is what a node's state directory says about its last start.
 type Last struct {
-	Folder    string   // the name of the state folder
-	Path      string   // the path of the state folder
+	Folder    string   // the name of the state directory
+	Path      string   // the path of the state directory
 	Name      string   // the name that teammates saw; empty before 0.5.0
 	KeepsName bool     // Name stays the same when the model changes
 	Effective Settings // all settings in effect, including the --config file and the default kind of model
 	Task      Task
 	Labelled  bool // the node has stored labelled rows
 	Token     identity.Token
-	Password  string // the web page's password; also used to find this node in the list of running nodes
+	Password  string // the web UI's password; also used to find this node in the list of running nodes
 	Teammates []Teammate
 	TeamTasks func() []Task // loads what each teammate predicts; lazy, because that is slow in a large team
 	Running   bool          // the node is running; set by a caller that finds the folder locked
@@ -54,7 +54,7 @@ type Teammate struct {
 	Typed    []string // those of its URLs that the user has typed
 }
 
-// Files in a node's state folder.
+// Files in a node's state directory.
 const (
 	lastFile  = "serve.yaml"
 	oldFile   = "serve.json" // release 0.1.0 saved its settings here: ["--model=svm","--name=ana"]
@@ -101,7 +101,7 @@ func ReadAll(root string) (nodes []*Last) {
 
 var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 
-// ReadLast reads a state folder, which may be empty or in use by a running node.
+// ReadLast reads a state directory, which may be empty or in use by a running node.
 func ReadLast(folder string) *Last {
 	l := &Last{Folder: filepath.Base(folder), Path: filepath.Clean(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
 	var f found
@@ -209,7 +209,7 @@ func (l *Last) readTeam(folder string) {
 	}
 }
 
-// TeacherLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state folder. It uses
+// TeacherLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state directory. It uses
 // only URLs that the user has typed.
 func TeacherLinks(folder string) (links []identity.Link) {
 	var cards map[string]struct {
@@ -244,7 +244,7 @@ func (l *Last) TeamLabels() (labels []string) {
 	return slices.DeleteFunc(labels, func(label string) bool { return label == "" })
 }
 
-// readTasks returns the prediction task of a node and of each teammate, from the model cards saved in its state folder.
+// readTasks returns the prediction task of a node and of each teammate, from the model cards saved in its state directory.
 func readTasks(folder string) map[identity.ID]Task {
 	var cards map[identity.ID]struct{ Card ml.Card }
 	_ = readJSON(folder, "cards.json", &cards)

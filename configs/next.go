@@ -22,7 +22,7 @@ type Next struct {
 	Settings  // the settings that the user typed, at this start or an earlier one
 	Script    Script
 	Name      string   // the name that teammates see
-	KeepsName bool     // Name stays the same when the model changes; set for nodes managed from the page
+	KeepsName bool     // Name stays the same when the model changes; set for nodes managed from the web UI
 	Effective Settings // all settings in effect, including environment variables
 	kind      string   // the default kind of model, if the user chose none
 	ended     Settings // entries of the --config file that are overridden; see found.Ended
@@ -41,7 +41,7 @@ func (n Next) Write(folder *state.Folder, task Task) error {
 	return err
 }
 
-// Written returns the text of the settings in a state folder. It is nil before the first start.
+// Written returns the text of the settings in a state directory. It is nil before the first start.
 func Written(folder *state.Folder) []byte {
 	var f found
 	if readJSON(folder.Path(""), foundFile, &f) == nil && f.Pending != "" {
@@ -95,7 +95,7 @@ func (f found) flushPending(folder *state.Folder) {
 	_ = folder.WriteOrRetry(foundFile, text)
 }
 
-// AsLast presents the running node's settings as those of a previous start, so that a change made on the web page can build
+// AsLast presents the running node's settings as those of a previous start, so that a change made in the web UI can build
 // on them without rereading the environment.
 func (n Next) AsLast(folder *state.Folder) *Last {
 	l := ReadLast(folder.Path(""))

@@ -16,10 +16,10 @@ import (
 	"caucus/ml"
 )
 
-// strictest has the privacy switches with their most private values. A node falls back on them if its settings are lost.
+// strictest has the privacy flags with their most private values. A node falls back on them if its settings are lost.
 var strictest = Settings{"members-only": "true", "here": "true", "groups": "0"}
 
-// OnlyPrivacy reports whether a command line only sets privacy switches or turns sharing off. Call it before Load.
+// OnlyPrivacy reports whether a command line only sets privacy flags or turns sharing off. Call it before Load.
 func OnlyPrivacy(fs *pflag.FlagSet) bool {
 	switches, others := 0, 0
 	fs.Visit(func(f *pflag.Flag) {
@@ -75,7 +75,7 @@ func (l *Last) restore(backup Settings, damaged, configLost bool) {
 	}
 }
 
-// Inherit copies the privacy switches and dropped columns (except the label) from the user's other nodes with the same
+// Inherit copies the privacy flags and dropped columns (except the label) from the user's other nodes with the same
 // table, if that table is new to this node. Settings in given take precedence. It returns the settings that it changed.
 func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settings {
 	taken, now := Settings{}, Given(fs)

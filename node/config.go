@@ -28,7 +28,7 @@ import (
 // Config describes a node. Only Model is required.
 type Config struct {
 	Machine     *machine.Machine             // network and disk; the default is this computer
-	Name        string                       // name of the node and its state folder; the default is like ana-knn
+	Name        string                       // name of the node and its state directory; the default is like ana-knn
 	DisplayName string                       // overrides the name that other members see
 	Model       ml.Model                     // the model that votes
 	Params      map[string]string            // Model's hyperparameters as the user typed them, shown in a student's GET /tries
@@ -49,11 +49,11 @@ type Config struct {
 	Nearby      bool                         // find teammates by mDNS; ignored if Listen is a loopback address
 	Join        []identity.Link              // members to join; one that answers is enough
 	Token       *identity.Token              // the team's token if it is set from outside, as in Compose
-	StateRoot   string                       // parent of all state folders; the default is in the user's home
-	Folder      *state.Folder                // the state folder, if it is open already; the node closes it
+	StateRoot   string                       // parent of all state directorys; the default is in the user's home
+	Folder      *state.Folder                // the state directory, if it is open already; the node closes it
 	Port        *Port                        // an open port to reuse; if set, the caller must close both Port and Folder
-	Setup       server.Setup                 // lets the page change the node's settings
-	Uploads     *uploads.Store               // files uploaded from the web page; nil means the store in the state folder
+	Setup       server.Setup                 // lets the web UI change the node's settings
+	Uploads     *uploads.Store               // files uploaded from the web UI; nil means the store in the state directory
 	LabelsFrom  []string                     // whose labelled rows to learn from: "me", "members" (all), or members' names
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
 	HiddenTest  hiddentest.Config            // the node's hidden test, and the training table that it gives to members or got from one
@@ -91,7 +91,7 @@ func (c Config) restartCommand(setting, value string) string {
 	return fmt.Sprintf("restart this node with --%s=%s", setting, value)
 }
 
-// OpenFolder opens the node's state folder: the first one for c.Name that no other running node uses.
+// OpenFolder opens the node's state directory: the first one for c.Name that no other running node uses.
 func (c Config) OpenFolder() (*state.Folder, error) {
 	m := c.Machine.OrThis()
 	if c.StateRoot == "" {

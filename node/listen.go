@@ -68,4 +68,4 @@ func isOwnLink(link identity.Link, folder *state.Folder, lastPort string) bool {
 	return isOfTeam && strings.HasSuffix(link.URL, ":"+lastPort) && !slices.Contains(cluster.MemberURLs(folder), link.URL)
 }
 
-const portFile = "port" // file in the state folder with the port of the last start
+const portFile = "port" // file in the state directory with the port of the last start

@@ -82,7 +82,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
 	n.onClose(func() error {
 		stop()
-		started.working.Wait() // joining writes to the state folder, which is closed later
+		started.working.Wait() // joining writes to the state directory, which is closed later
 		return nil
 	})
 	if n.public, err = n.findAddresses(background, c); err != nil {
@@ -109,7 +109,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	return n, nil
 }
 
-// openFolder opens the state folder unless c has it already, and gives it the node's name and the team's token.
+// openFolder opens the state directory unless c has it already, and gives it the node's name and the team's token.
 func (n *Node) openFolder(c *Config) (err error) {
 	if c.Folder == nil {
 		if c.Folder, err = c.OpenFolder(); err != nil {
@@ -213,7 +213,7 @@ func (n *Node) Worth() api.Worth { return n.team.Now().Worth() }
 // URL returns the address of the node on this machine.
 func (n *Node) URL() string { return n.url }
 
-// PageLink returns the local URL of the page, with the password.
+// PageLink returns the local URL of the web UI, with the password.
 func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Password() }
 
 // Joined returns a channel that receives the result of the first attempt to join.

@@ -65,7 +65,7 @@ func newTurn() *turn {
 
 type connKey struct{}
 
-// OpenPort starts listening on the node's HTTP port. The state folder, c.Folder, must be open.
+// OpenPort starts listening on the node's HTTP port. The state directory, c.Folder, must be open.
 func OpenPort(c Config) (*Port, error) {
 	c.Machine = c.Machine.OrThis()
 	listener, err := listen(c)

@@ -22,7 +22,7 @@ import (
 	"github.com/gofrs/flock"
 )
 
-// Folder is the state folder of one node. Only one running node can use it.
+// Folder is the state directory of one node. Only one running node can use it.
 type Folder struct {
 	name     atomic.Pointer[string] // atomic, so that Name need not wait for mu, which is held during disk writes
 	password atomic.Pointer[string] // atomic for the same reason
@@ -131,7 +131,7 @@ type Secrets struct {
 	Password string
 }
 
-// Peek reads the secrets of a state folder without locking it, so it works while the node runs.
+// Peek reads the secrets of a state directory without locking it, so it works while the node runs.
 func Peek(path string) (Secrets, error) {
 	f := &Folder{path: path}
 	if err := f.read(); err != nil {

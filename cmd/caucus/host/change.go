@@ -22,7 +22,7 @@ import (
 	"caucus/node/server"
 )
 
-// A change is a request from the web page to change the node's settings.
+// A change is a request from the web UI to change the node's settings.
 type change struct {
 	to        api.Settings
 	confirmed bool
@@ -56,7 +56,7 @@ func (h *runner) setup(ctx context.Context) server.Setup {
 	return server.Setup{Now: now, Change: ask}
 }
 
-// watch prints status updates and applies changes from the page, until ctx ends or the node fails.
+// watch prints status updates and applies changes from the web UI, until ctx ends or the node fails.
 func (h *runner) watch(ctx context.Context) error {
 	for {
 		c, err := h.screen.watch(ctx, h.changes)
@@ -181,7 +181,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	if c.to.Name != nil && *c.to.Name != "" {
 		next.Name = *c.to.Name
 	}
-	h.selected.Last, s.model.Yes = last, h.asked // like --yes CODE: the user agrees only to the warning that the page showed last
+	h.selected.Last, s.model.Yes = last, h.asked // like --yes CODE: the user agrees only to the warning that the web UI showed last
 	s.model.HasDialog = c.to.Test != nil || c.to.HandOut != nil
 	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
 	if err == nil {

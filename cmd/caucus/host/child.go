@@ -32,7 +32,7 @@ import (
 type parentSends struct {
 	rows, answers, ids, file bool
 	lentRows                 int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
-	heldOut                  bool // the held-out votes arrive later, while the node runs
+	heldOut                  bool // the out-of-fold predictions arrive later, while the node runs
 }
 
 // fromParent is the data that the parent process sends on standard input.
@@ -162,7 +162,7 @@ type childStarted struct {
 // shownName is the state file with the name that teammates see for a notebook's node. The default is the folder's name.
 const shownName = "shown-name"
 
-// openChildFolder opens the state folder of a notebook's node. If that starts a new team, it returns the names of the
+// openChildFolder opens the state directory of a notebook's node. If that starts a new team, it returns the names of the
 // stopped notebook nodes that already have teammates, so that the user can go back to one.
 func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, err error) {
 	before, _ := os.ReadDir(config.StateRoot) // the folder does not exist before the first start

@@ -1,4 +1,4 @@
-// Package host starts a node, and starts it again whenever its settings change. The terminal, the page and the
+// Package host starts a node, and starts it again whenever its settings change. The terminal, the web UI and the
 // simulated teams of package simulation all start nodes through it.
 //
 //	flags, environment, serve.yaml ──┐
@@ -7,7 +7,7 @@
 //
 // serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
 // hiddentest.go open its model and its test, and assemble.go puts them together. policy.go decides which copy of
-// the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the page.
+// the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the web UI.
 // child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.
 package host
 
@@ -27,7 +27,7 @@ type Host struct {
 	Log      *slog.Logger // logger for the nodes; nil: the default logger
 	Version  string       // the program's version
 
-	PageTunnel  string            // SSH tunnel service to use when the user makes the node public from the web page
+	PageTunnel  string            // SSH tunnel service to use when the user makes the node public from the web UI
 	OpenPage    func(link string) // if set, Serve calls it to open the node's page in a browser
 	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
 

@@ -20,7 +20,7 @@ import (
 	"caucus/node/api"
 )
 
-// switches has the page's explanation of each switch: which data leaves the machine when it is on.
+// switches has the web UI's explanation of each switch: which data leaves the machine when it is on.
 var switches = map[string]string{
 	"lend":         "Each teammate gets a copy of your model, which votes while you are offline. They may keep it, and they pass it on to later members.",
 	"here":         "No input and no labelled row leaves this machine: only your model and lent models vote.",
@@ -40,7 +40,7 @@ func pageFields(s *api.Settings) map[string]any {
 	return fields
 }
 
-// setFlags sets flags from a PATCH /settings body. File names refer to uploads, so the page cannot name other local files.
+// setFlags sets flags from a PATCH /settings body. File names refer to uploads, so the web UI cannot name other local files.
 func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	now, typed := h.shown.Load().Settings, configs.Settings{}
 	if to.Join != nil {

@@ -26,8 +26,8 @@ import (
 	"caucus/node/server"
 )
 
-// A runner runs the node of "caucus serve", and starts it again whenever the page changes its settings. The port and
-// the state folder stay open meanwhile. Only one goroutine starts nodes and prints.
+// A runner runs the node of "caucus serve", and starts it again whenever the web UI changes its settings. The port and
+// the state directory stay open meanwhile. Only one goroutine starts nodes and prints.
 type runner struct {
 	*Host
 	selected *resume.Selection
@@ -37,7 +37,7 @@ type runner struct {
 	plan   *plan // the plan of the running node
 	node   *node.Node
 	screen *screen
-	asked  string // the hidden-test change that the web page last asked the user to confirm (a hiddentest.Question.Code)
+	asked  string // the hidden-test change that the web UI last asked the user to confirm (a hiddentest.Question.Code)
 
 	changing sync.Mutex
 	changes  chan change
@@ -51,7 +51,7 @@ type plan struct {
 	model  configs.Model
 	flags  *pflag.FlagSet
 	next   configs.Next     // the settings to save for the next start
-	typed  configs.Settings // the settings that the user changed on the web page
+	typed  configs.Settings // the settings that the user changed in the web UI
 	label  string           // the column to predict, as its file spells it; may be empty
 	notes  []string         // the messages printed while the plan was made
 	advice []advice.Advice  // the advice in notes
@@ -71,7 +71,7 @@ func (p *plan) files() []string {
 // the user passed this time, without those saved from the last run.
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
-	recording := *h.Host // a copy of the Host that also records its messages for the web page
+	recording := *h.Host // a copy of the Host that also records its messages for the web UI
 	recording.Terminal = h.Terminal.With(terminal.Listener{
 		Progress: h.setProgress,
 		Printed:  func(text string) { p.notes = append(p.notes, h.files.StripDir(strings.TrimPrefix(text, "Note: "))) },
@@ -176,7 +176,7 @@ func (h *runner) announce() {
 	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
 	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
 	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
-		s.privacyNote = fmt.Sprintf("teammates get centroids (means of %d or more of your rows), but no row. To send none: --groups 0", slices.Min(config.Groups.Rows))
+		s.privacyNote = fmt.Sprintf("teammates get centroids of your table: means of %d or more rows, but no row (--groups 0 sends none)", slices.Min(config.Groups.Rows))
 	}
 	h.screen = s.begin()
 }

@@ -120,7 +120,7 @@ func (h *Host) serve(ctx context.Context, s *Command, flags *pflag.FlagSet, requ
 	}
 	r := &runner{Host: h, selected: p, files: uploads.Open(h.Machine, p.Folder), changes: make(chan change)}
 	// After a start by double-click, name the node after the user only. The default name includes the kind of model, which
-	// the user is about to change on the web page.
+	// the user is about to change in the web UI.
 	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" {
 		next.Name, next.KeepsName = h.Machine.Owner, true
 	}

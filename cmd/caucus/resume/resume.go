@@ -27,12 +27,12 @@ type RunningError struct {
 
 func (RunningError) Error() string { return "your node is still starting in another window" }
 
-// A Selection is the node that "caucus serve" has chosen among the user's nodes, with its state folder open.
+// A Selection is the node that "caucus serve" has chosen among the user's nodes, with its state directory open.
 type Selection struct {
 	machine  *machine.Machine
 	terminal *terminal.Terminal
 
-	root   string // the directory that holds all state folders
+	root   string // the directory that holds all state directorys
 	Folder *state.Folder
 	Last   *configs.Last
 	others []*configs.Last
@@ -42,7 +42,7 @@ type Selection struct {
 	script configs.Script // the non-interactive command lines that have started this node, including this one
 }
 
-// Find opens the state folder of the requested node. Only trying a folder's lock tells whether its node is running. Find
+// Find opens the state directory of the requested node. Only trying a folder's lock tells whether its node is running. Find
 // tries as few locks as possible, since a script may be starting the other nodes at the same time.
 func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs.Request, typed configs.Settings) (*Selection, error) {
 	s := &Selection{machine: m, terminal: t, root: root, others: configs.ReadAll(root)}
@@ -97,7 +97,7 @@ func inFolder(name string) func(*configs.Last) bool {
 	return func(l *configs.Last) bool { return l.Folder == name }
 }
 
-// openNew opens the first unused state folder: node, node-2, and so on.
+// openNew opens the first unused state directory: node, node-2, and so on.
 func (s *Selection) openNew() (*state.Folder, error) {
 	for n, name := 2, "node"; ; n, name = n+1, fmt.Sprint("node-", n) {
 		if slices.ContainsFunc(s.others, inFolder(name)) {

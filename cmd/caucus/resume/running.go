@@ -17,7 +17,7 @@ import (
 // page.
 func (s *Selection) showRunning(l *configs.Last) (page string) {
 	where := "It is still starting."
-	running, _ := api.FindRunning(s.machine) // ignore the error: only the page's link is missing then
+	running, _ := api.FindRunning(s.machine) // ignore the error: only the web UI's link is missing then
 	for _, r := range running {
 		if l.Password == r.Password {
 			page = r.URL + "/#password=" + r.Password
