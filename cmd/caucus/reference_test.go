@@ -60,7 +60,7 @@ const exitCodes = `
 | 1 | Any other failure |
 | %d | Usage error: an invalid flag, argument or setting |
 | %d | No votes, or fewer than the quorum |
-| %d | The join link or its token is invalid |
+| %d | Not joined: the join link or its token is invalid |
 | %d | Interrupted |
 `
 
@@ -116,6 +116,7 @@ A setting comes from the first of these that has it:
 An empty flag, as in --tunnel=, clears a saved value. These settings are never saved: %s.
 
 Changing --data resets the saved values of %s.
+In an interactive terminal, dropped columns that the new table also has stay dropped.
 
 ## Formats
 
