@@ -84,7 +84,7 @@ func run(ctx context.Context, args []string) int {
 		err = withCommand(args, err)
 	}
 	if p, ok := errors.AsType[*api.Problem](err); ok && (p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed) {
-		err = fmt.Errorf("%w\nThe node may run an older version. Restart it with this version of Caucus", err)
+		err = fmt.Errorf("%w\nThe node may be too old for this command. Restart it with this version of Caucus", err)
 	}
 	code := 1
 	if e, ok := errors.AsType[*terminal.ExitError](err); ok {

@@ -87,7 +87,7 @@ func TestNodesThatAreTooOld(t *testing.T) {
 		var sent atomic.Bool
 		caucus := playNode(t, c.version, func(q api.Table) any { sent.Store(true); return sayYes(q) })
 		putFile(t, "new.csv", "id,x\n1,2\n")
-		if out := caucus(c.code, c.command); sent.Load() == strings.Contains(out, "older version") {
+		if out := caucus(c.code, c.command); sent.Load() == strings.Contains(out, "too old") {
 			t.Errorf("%+v: rows were sent: %v\n%s", c, sent.Load(), out)
 		}
 	}

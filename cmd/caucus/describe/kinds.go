@@ -28,9 +28,9 @@ func Kinds() []api.ModelKind {
 func KindsHelp() string {
 	var text strings.Builder
 	for _, kind := range Kinds() {
-		fmt.Fprintf(&text, "\n%s: %s\n", kind.Name, kind.About)
+		fmt.Fprintf(&text, "\n  %s: %s\n", kind.Name, kind.About)
 		for _, param := range kind.Params {
-			fmt.Fprintf(&text, "  %s (default: %s)\n      %s\n", param.Name, cmp.Or(param.Default, "automatic"), param.About)
+			fmt.Fprintf(&text, "    %s (default: %s)\n      %s\n", param.Name, cmp.Or(param.Default, "automatic"), param.About)
 		}
 	}
 	return text.String()

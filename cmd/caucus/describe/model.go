@@ -57,7 +57,7 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	case f.GiveAway != nil:
 		lines = []string{leakageWarning(card, out), rareClassRecall(f.Rare), madeOf}
 	default:
-		lines = []string{topFeatures(f) + madeOf, rareClassRecall(f.Rare)}
+		lines = []string{topFeatures(f), madeOf, rareClassRecall(f.Rare)}
 	}
 	for _, line := range lines {
 		if line != "" {

@@ -176,7 +176,7 @@ func (h *runner) announce() {
 	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
 	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
 	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
-		s.privacyNote = fmt.Sprintf("teammates get centroids of your table: means of %d or more rows, but no row (--groups 0 sends none)", slices.Min(config.Groups.Rows))
+		s.privacyNote = fmt.Sprintf("teammates get centroids of your table, each the mean of %d or more rows (--groups 0 sends none)", slices.Min(config.Groups.Rows))
 	}
 	h.screen = s.begin()
 }

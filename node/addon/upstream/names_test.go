@@ -85,14 +85,21 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 		"and one who is alike":     {nameless(3, 2, first), []Teammate{odd, ana}, "ana: income, rent, age"},
 		"and one who refutes it":   {nameless(3, 2, second), []Teammate{mute, ana}, ""},
 		"one more column":          {nameless(4, 2, first), []Teammate{ana}, ""},
-		"flowers":                  {nameless(4, 3, func(x []float64) int { return classify(x[2]) }), []Teammate{flowers}, "di: sepal_length"},
+		"flowers, often wrong":     {nameless(4, 3, func(x []float64) int { return min(classify(x[2]), 1) }), []Teammate{flowers}, "di: sepal_length"},
 		"flowers in another order": {nameless(4, 3, func(x []float64) int { return classify(x[0]) }), []Teammate{flowers}, ""},
-		"a server":                 {server("feature2"), []Teammate{flowers}, "di: sepal_length"},
 		"a server in disorder":     {server("feature1"), []Teammate{flowers}, ""},
 	} {
 		named, note := Adopt(t.Context(), test.model, test.mates)
 		if (named != nil) != (test.took != "") || !strings.Contains(note, test.took) || !strings.Contains(note, "--feature-names") {
 			t.Errorf("%s: named %v, and %s", name, named != nil, note)
+		}
+	}
+
+	// A model that predicts the true Iris classes needs no warning.
+	for _, model := range []Nameless{nameless(4, 3, func(x []float64) int { return classify(x[2]) }), server("feature2")} {
+		named, note := Adopt(t.Context(), model, []Teammate{flowers})
+		if named == nil || named.Card().Columns[0].Name != "sepal_length" || note != "" {
+			t.Errorf("%T: named %v, and %s", model, named != nil, note)
 		}
 	}
 }

@@ -143,7 +143,7 @@ func TestLanguageModelProblems(t *testing.T) {
 	}
 
 	m, ask := chat(t, titanic, func(w http.ResponseWriter, _ *http.Request) { say(w, "survived") })
-	if _, err := m.Predict(t.Context(), make([]ml.Row, 31)); err == nil || !strings.Contains(err.Error(), "at most 30 rows a minute") {
+	if _, err := m.Predict(t.Context(), make([]ml.Row, 31)); err == nil || !strings.Contains(err.Error(), "limited to 30 rows a minute") {
 		t.Errorf("31 at once: %v", err)
 	}
 	for i := range 31 {
