@@ -111,7 +111,7 @@ func TestATunnelsRefusalIsNotBlamedOnTheLink(t *testing.T) {
 		{403, "", "ERR_NGROK_727", "account has reached its monthly limit"},
 		{404, "ERR_NGROK_3200", "", "tunnel is offline"},
 		{502, "ERR_NGROK_8012", "", "is not running"},
-		{403, "", "This is for members", "link is no longer valid"},
+		{403, "", "This is for members", "link is not valid"},
 	} {
 		simulation.RunCase(t, c.header+c.body, func(t *simulation.T) {
 			t.Local.Serve("127.0.0.1:80", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
