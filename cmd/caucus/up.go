@@ -75,6 +75,9 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 		return err
 	}
 	fmt.Printf("%d nodes run on this machine until you press Ctrl-C:\n\n", nodes)
+	for i := range team.Members {
+		team.Members[i].Range = nil // with confidence intervals, the table is wider than 80 columns
+	}
 	showMembers(team)
 	showLine("For example:", command)
 	fmt.Printf("  %s (%s)\n", clean(answerOf(reply)), clean(reply.Summary))
