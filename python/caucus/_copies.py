@@ -7,6 +7,7 @@ import time
 import urllib.parse
 import warnings
 from collections.abc import Iterator
+from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
@@ -121,7 +122,7 @@ def save(node: Any, file: Any, is_unnamed: bool, not_lent: str, inputs: list[str
     try:
         reply = node.ask("/export?" + urllib.parse.urlencode({"name": path.stem if is_unnamed else ""}))
     except RuntimeError as e:
-        if "lends nothing" not in str(e):
+        if getattr(e.__context__, "code", None) != HTTPStatus.CONFLICT:  # the status for a node that lends nothing
             raise
         raise RuntimeError(f"There is nothing to export: {not_lent or NOT_ASKED}") from None
     write_export(path, base64.b64decode(reply["file"]), inputs)

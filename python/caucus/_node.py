@@ -311,7 +311,7 @@ class Node(contextlib.AbstractContextManager):
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
             text = json.loads(text)["error"] if text.startswith("{") else f"{self.url} is not a Caucus node: {e}"
-            raise RuntimeError(in_python(text)) from None
+            raise RuntimeError(in_python(text)) from None  # _copies.save reads the status in __context__
         except OSError as e:
             raise RuntimeError(f"no node responds at {self.url}: {e}") from None
 
