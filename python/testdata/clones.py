@@ -76,7 +76,7 @@ class Clones(unittest.TestCase):
     def test_other_libraries_are_cloned_only_if_asked(self) -> None:
         for model in Saving(), make_pipeline(StandardScaler(), Saving()), VotingClassifier([("net", Saving())]):
             self.assertEqual(self.counted(model.fit(X, Y)), 0)
-            self.assertRegex(self.said.getvalue(), "fitting Saving again.*\n.*held_out=True")
+            self.assertRegex(self.said.getvalue(), "refitting Saving might.*\n.*held_out=True")
 
     def test_a_module_beside_the_notebook_is_found(self) -> None:
         pathlib.Path("own_steps.py").write_text("def double(rows):\n    return 2 * rows\n")
