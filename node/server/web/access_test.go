@@ -55,20 +55,25 @@ func (p *page) expectShortTabs(who string, tabs ...string) {
 	}
 }
 
-// expectAccessible runs axe-core on what is shown now, in light and dark mode.
-func (p *page) expectAccessible(where string) {
+// violations runs axe-core on what is shown now, and returns its serious and critical findings.
+func (p *page) violations() string {
 	p.t.Helper()
 	if p.eval("typeof axe") == "undefined" {
 		p.eval("(() => {" + headless.Axe(p.t) + "\n})()")
 	}
+	p.eval(`(window.found = undefined, axe.run({preload: false, resultTypes: ["violations"]}).then(({violations}) => violations
+		.filter(({impact}) => impact === "serious" || impact === "critical")
+		.flatMap(({id, nodes}) => nodes.map(({target, failureSummary}) => id + " at " + target + ": " + failureSummary)),
+		(problem) => [problem]).then((lines) => { window.found = lines; }))`)
+	p.wait("window.found")
+	return p.eval(`found.join("\n")`)
+}
+
+func (p *page) expectAccessible(where string) {
+	p.t.Helper()
 	for _, theme := range []string{"dark", "light"} {
-		p.eval(fmt.Sprintf(`(window.found = undefined, document.documentElement.dataset.theme = %q,
-			axe.run({preload: false, resultTypes: ["violations"]}).then(({violations}) => violations
-				.filter(({impact}) => impact === "serious" || impact === "critical")
-				.flatMap(({id, nodes}) => nodes.map(({target, failureSummary}) => id + " at " + target + ": " + failureSummary)),
-			(problem) => [problem]).then((lines) => { window.found = lines; }))`, theme))
-		p.wait("window.found")
-		if found := p.eval(`found.join("\n")`); found != "" {
+		p.eval(fmt.Sprintf("document.documentElement.dataset.theme = %q", theme))
+		if found := p.violations(); found != "" {
 			p.t.Errorf("%s, in %s mode:\n%s", where, theme, found)
 		}
 	}
@@ -130,6 +135,9 @@ func TestTheDemoIsShortAndAccessible(t *testing.T) {
 	p.see(".member-details", "Remove")
 	p.expectAccessibleTabs("demo", "ask", "file", "test", "team", "recent")
 
+	p.resize(390, 844)
+	p.expectAccessibleTabs("phone", "team")
+
 	p.press("#invite", kb.Enter)
 	p.holds(`!document.getElementById("invitation").innerText.includes("Privacy")`) // this node has no switch for a tunnel
 	p.clean()
@@ -138,6 +146,10 @@ func TestTheDemoIsShortAndAccessible(t *testing.T) {
 	guest.see("#node", "Team of 3 predicts species")
 	guest.expectShortTabs("guest", "ask", "file")
 	guest.expectAccessibleDialog("#unlock")
+	guest.eval(`document.getElementById("node").style.color = "#ddd"`)
+	if found := guest.violations(); !strings.Contains(found, "color-contrast at #") {
+		t.Errorf("axe-core does not notice pale text: %q", found)
+	}
 }
 
 func TestAClassIsShortAndAccessible(t *testing.T) {

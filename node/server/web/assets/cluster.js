@@ -7,6 +7,15 @@ const shownRounds = 10;
 const shownValues = 6; // of a question
 const mostChips = 10; // labels; of more, people choose from a list
 
+/**
+ * roundSummary shows the first clause of a round's summary, and folds the whole of a longer one.
+ * @param {string} summary
+ */
+function roundSummary(summary) {
+  const [start] = summary.split(/[,;:] /), full = el("p", null, prose(sentence(summary)));
+  return start === summary ? full : el("details", null, el("summary", null, sentence(start)), full);
+}
+
 /** showRounds adds the rounds that are new. The list has the newest first. */
 export function showRounds(rounds) {
   const list = byId("rounds");
@@ -17,7 +26,7 @@ export function showRounds(rounds) {
     list.insertBefore(el("li", { id: `round-${round.id}` },
       el("time", { datetime: round.time, class: "muted" }, timeOrDay(round.time)),
       round.label ? tag(labels.length ? round.label : grouped(round.label)) : el("span", null, "no prediction"),
-      el("span", null, prose(sentence(round.summary)), " ", el("small", { class: "muted" }, round.row ? Object.entries(round.row).slice(0, shownValues).map(([name, value]) => `${name} ${value}`).join(", ") : `Requested on ${round.asked}.`)),
+      el("div", null, roundSummary(round.summary), " ", el("small", { class: "muted" }, round.row ? Object.entries(round.row).slice(0, shownValues).map(([name, value]) => `${name} ${value}`).join(", ") : `Requested on ${round.asked}.`)),
       round.mine && el("div", { class: "inline small" }, `${truthName()}:`, picker(round.id))), isLate ? older ?? null : list.firstChild);
   }
   while (list.children.length > shownRounds) list.lastChild.remove();

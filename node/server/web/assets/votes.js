@@ -15,7 +15,7 @@ export function voteTable(votes, counted) {
   if (votes.length > few) sorted.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
   const layout = votes.length > few ? "dense" : votes.some((vote) => vote.name.length > longName) ? "long" : "";
   const isFolded = votes.length > mostShown && !showsAll;
-  return el("div", { class: `votes ${layout} ${isFolded ? "folded" : ""}`, id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Prediction", ""] : ["Member", "Prediction", term("Weight")], sorted.map((vote) => [
+  return el("div", { class: `votes ${layout} ${isFolded ? "folded" : ""}`, id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Prediction", el("span", { class: "visually-hidden" }, "Weight")] : ["Member", "Prediction", term("Weight")], sorted.map((vote) => [
     [member(vote.name), !vote.name.includes(vote.model) && (layout !== "dense" || vote.name.length <= longName) && below(vote.model)],
     says(vote),
     counted && votes.length > 1 && vote.outcome === "ok" && [
