@@ -150,7 +150,7 @@ func TestAStudentAsksHerClassOnlyOnRequest(t *testing.T) {
 	p.look("the map is offered")
 	p.click("#to-test")
 	p.see("#ranking .own", "ana")
-	p.see("#worth", "only when you ask")
+	p.see("#worth", "only when you request")
 	p.look("the scoreboard is folded")
 	p.do(chromedp.SendKeys(chromedp.CSS("#scores summary"), "\r"))
 	p.see("#scoreboard", "teacher")

@@ -76,7 +76,7 @@ function draw() {
   const all = [...team.members, ...team.absent ?? []], [self] = all;
   const format = scoreFormat(all.map(({ error }) => error));
   const heads = ["Name", "Model", "Status", "URL", "Latency", task.isNumber ? "MAE" : "Accuracy", "Weight"];
-  const online = `${all.filter(({ state }) => state !== "offline").length} of ${all.length} online`;
+  const online = `${all.filter((m) => m.state !== "offline" || m.from_file).length} of ${all.length} online`;
   keepNames(all);
   fill("members-online", online);
   teamSize.textContent = all.length > 1 ? online : "No teammates yet";
