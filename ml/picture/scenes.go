@@ -60,7 +60,7 @@ type pair struct {
 // Scenes groups near-duplicates among pictures of one label: rotated, mirrored or shifted copies, or frames of one video. It
 // returns each picture's group as the index of the group's first picture. A set of more than leafSize pictures is split into
 // parts, and only pictures in the same part are compared. For its accuracy, see
-// docs/development/decisions/how-often-a-note-is-true.md.
+// docs/development/decisions/diagnostics.md.
 func Scenes(pictures []*Descriptor, leafSize int) []int {
 	const (
 		copyByEmbedding, copyByRings, stillClose = 0.35, 0.25, 0.8 // thresholds for pair.ratio
