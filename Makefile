@@ -23,7 +23,7 @@ docs: ## generate the references of the CLI, the settings, the metrics and the P
 wheel: PLATFORMS = $(shell go env GOOS)/$(shell go env GOARCH)
 wheel: release ## build the Python package for this machine into dist
 
-release: ## build the programs and Python packages for Linux, macOS and Windows into dist, with checksums and licences
+release: ## build the binaries and Python packages for Linux, macOS and Windows into dist, with checksums and licences
 	rm -rf dist
 	python3 python/tools/release.py $(PLATFORMS)
 
@@ -65,7 +65,7 @@ fuzz: ## run each fuzz target in turn: make fuzz [FOR=5m] [ONLY=FuzzPack]
 		go test -run '^$$' -fuzz "^$$name\$$" -fuzztime $(or $(FOR),5m) -fuzzminimizetime 20x "$$(dirname "$$file")" || exit 1; \
 	done
 
-faults: ## play random faults for half an hour: kills, splits, new addresses; needs Linux and root
+faults: ## inject random faults for half an hour: kills, partitions, new addresses; needs Linux and root
 	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./tests/e2e
 
 many: ## simulate 250 members, which needs 10 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
@@ -88,19 +88,19 @@ lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflow
 lint-python: ## check Python with flake8 and mypy; needs uv
 	python/tools/stack current .ci/lint-python
 
-lint-page: ## check the JavaScript of the page; needs eslint and tsc, as in .ci/packages
+lint-page: ## check the JavaScript of the web UI; needs eslint and tsc, as in .ci/packages
 	.ci/lint-page
 
 images: ## take the screenshots of the web UI in docs/images again; needs Chromium
 	go test -tags full,images -count=1 -run TestImages ./node/server/web
 
-joint: ## measure joint answers of people whose rows differ, with the tables of a folder: make joint TABLES=FOLDER [FOR=anyone] [LEND=1]
+joint: ## measure the ensemble's accuracy when members have different rows: make joint TABLES=FOLDER [FOR=anyone] [LEND=1]
 	go run ./bench/joint -for=$(FOR) -lend=$(or $(LEND),0) $(TABLES)
 
-owners: ## measure whether owners of rows are better off together than alone: make owners TABLES=FOLDER [LEND=1] [MAIL=1] [ROWS=30] [ALIKE=1] [SWAP=1]
+owners: ## compare the ensemble with each owner's model on that owner's rows: make owners TABLES=FOLDER [LEND=1] [MAIL=1] [ROWS=30] [ALIKE=1] [SWAP=1]
 	go run ./bench/owners -lend=$(or $(LEND),0) -mail=$(or $(MAIL),0) -rows=$(or $(ROWS),300) -alike=$(or $(ALIKE),0) -swap=$(or $(SWAP),0) $(TABLES)
 
-contest: build ## compare a team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
+contest: build ## compare a competition team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
 	PYTHONPATH=python CAUCUS_BIN="$(CURDIR)/bin/caucus" python3 bench/contest.py $(TABLES) $(if $(WITHOUT_ID),--without-id)
 
 peers: ## compare with AutoGluon, Flower, stacking and MLServer, and rewrite docs/concepts/comparison.md; needs uv: make peers TABLES="FOLDER..." [ONLY=caucus] [SPLITS=1]
@@ -116,5 +116,5 @@ bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 1h -run TestAWholeLesson -v ./tests/simulation/laptop
 	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./tests/e2e | grep 'want\|FAIL'
 
-test-compose: ## play docker-compose.yml as a user would (needs Docker with Compose v2)
+test-compose: ## run docker-compose.yml as a user would (needs Docker with Compose v2)
 	go test -tags compose -count=1 -timeout 15m -run TestCompose -v ./tests

@@ -60,7 +60,7 @@ func Run(t *testing.T, test func(*T)) {
 	RunAlone(t, test)
 }
 
-// RunAlone is like Run, but not parallel. Tests with pictures need it: all nodes in the test binary share one decoding
+// RunAlone is like Run, but not parallel. Tests with images need it: all nodes in the test binary share one decoding
 // queue, and synctest does not let one simulated world wake another.
 func RunAlone(t *testing.T, test func(*T)) {
 	synctest.Test(t, func(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package laptop runs "caucus serve" on a simulated host, as a person would: with a command line, a terminal and a page.
+// Package laptop runs "caucus serve" on a simulated host, as a person would: with a command line, a terminal and a web UI.
 package laptop
 
 import (
@@ -56,7 +56,7 @@ func New(t *simulation.T, name string) *Laptop {
 // ErrKilled is what Serve returns if the program was killed while it started.
 var ErrKilled = errors.New("the program was killed")
 
-// Serve runs "caucus serve" with args, after stopping any earlier run. It returns nil once the terminal shows the page's
+// Serve runs "caucus serve" with args, after stopping any earlier run. It returns nil once the terminal shows the web UI's
 // link, or the program's error if it ends before that.
 func (l *Laptop) Serve(args ...string) error {
 	if err := l.start(args); err != nil {
@@ -191,7 +191,7 @@ func (l *Laptop) Terminal() string { return l.screen.String() }
 // API returns a client of the node, with its password.
 func (l *Laptop) API() *api.Client { return api.NewClient(l.URL, l.Password).On(l.Browser.Machine) }
 
-// Send sends a request such as "PATCH /settings" as the page does. headers are pairs of a name and a value.
+// Send sends a request such as "PATCH /settings" as the web UI does. headers are pairs of a name and a value.
 func (l *Laptop) Send(request string, body io.Reader, headers ...string) (status int, reply string, err error) {
 	method, path, _ := strings.Cut(request, " ")
 	r, err := http.NewRequest(method, l.URL+path, body)
@@ -212,7 +212,7 @@ func (l *Laptop) Send(request string, body io.Reader, headers ...string) (status
 	return got.StatusCode, string(text), err
 }
 
-// OpenEvents subscribes to the node's events, as the page does when it opens. The stream is empty if the node does not respond.
+// OpenEvents subscribes to the node's events, as the web UI does when it opens. The stream is empty if the node does not respond.
 func (l *Laptop) OpenEvents() io.ReadCloser {
 	r, err := http.NewRequest(http.MethodPost, l.URL+"/events", nil)
 	if err != nil {

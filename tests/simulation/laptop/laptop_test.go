@@ -16,7 +16,7 @@ import (
 	"caucus/tests/simulation/laptop"
 )
 
-// The stories trust that a record has all that leaves, so here something must be in it.
+// The scenarios assume that a record has all that leaves, so here something must be in it.
 func TestAQuestionIsRecordedBeforeItIsEncrypted(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")

@@ -14,7 +14,7 @@ import (
 	"caucus/tests/simulation/laptop"
 )
 
-// A lesson is a class whose students and phones reach only the teacher's tunnel. Everybody has the page open.
+// A lesson is a class whose students and phones reach only the teacher's tunnel. Everybody has the web UI open.
 type lesson struct {
 	*simulation.T
 	teacher  *laptop.Laptop
@@ -61,7 +61,7 @@ func (l *lesson) check(err error) {
 	}
 }
 
-// loans makes up a table with six columns of numbers, two of words, and the answer.
+// loans makes up a table with six numeric features, two categorical ones, and the target.
 func loans(rows int) []byte {
 	random, text := rand.New(rand.NewPCG(1, 2)), []byte("age,income,debt,rate,months,children,job,home,repaid\n")
 	jobs, homes := []string{"office", "trade", "farm", "school", "none"}, []string{"rented", "owned", "family"}
@@ -108,7 +108,7 @@ func (l *lesson) addPhones(n int) {
 	}
 }
 
-// allTry lets one student after the other choose a new model on her page. Her first model was try 1.
+// allTry lets one student after the other choose a new model in her web UI. Her first model was submission 1.
 func (l *lesson) allTry(try int) {
 	models := []api.Settings{{Model: new("logistic")}}
 	for depth := 2; depth < 10; depth++ {

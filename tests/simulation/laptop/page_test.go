@@ -15,7 +15,7 @@ import (
 	"caucus/tests/simulation"
 )
 
-// A page sends the requests of the web page in a class. TestAGuestSendsFewRequests in node/server/web holds a real
+// A page sends the requests of the web UI in a class. TestAGuestSendsFewRequests in node/server/web holds a real
 // browser to the same list.
 type page struct {
 	ctx           context.Context
@@ -58,13 +58,13 @@ func (p *page) listen() {
 	for lines := bufio.NewScanner(events); lines.Scan(); {
 		if lines.Text() == "event:board" && lines.Scan() {
 			var board *api.Board
-			_ = json.Unmarshal([]byte(strings.TrimPrefix(lines.Text(), "data:")), &board) // a damaged board stays nil
+			_ = json.Unmarshal([]byte(strings.TrimPrefix(lines.Text(), "data:")), &board) // a damaged leaderboard stays nil
 			p.board.Store(board)
 		}
 	}
 }
 
-// tries returns how many tries the page shows for a member.
+// tries returns how many submissions the web UI shows for a member.
 func (p *page) tries(name string) int {
 	if board := p.board.Load(); board != nil {
 		for _, entry := range board.Entries {

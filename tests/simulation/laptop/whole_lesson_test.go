@@ -34,7 +34,7 @@ func TestAWholeLesson(t *testing.T) {
 	})
 }
 
-// TestALessonWithRequests measures what rounds cost in a tunnel: between two tries, each student asks for two predictions.
+// TestALessonWithRequests measures what rounds cost in a tunnel: between two submissions, each student asks for two predictions.
 func TestALessonWithRequests(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		l := newLesson(t, 1000)
@@ -56,7 +56,7 @@ func (l *lesson) allAsk() {
 	}
 }
 
-// drawMap asks about a grid of two columns, as the page does.
+// drawMap asks about a grid of two columns, as the web UI does.
 func (l *lesson) drawMap() {
 	const side = 48
 	var rows [][]any

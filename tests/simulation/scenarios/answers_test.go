@@ -14,7 +14,7 @@ func question(colour string) *api.Features {
 	return &api.Features{ByName: map[string]ml.Value{"size": ml.Number(48), "age": ml.Number(44), "colour": ml.Text(colour)}}
 }
 
-// ask asks the team a question with a planted value.
+// ask requests a prediction for a row with a planted value.
 func (s *scenario) ask(p *person, words []string) {
 	s.planted++
 	value, here := fmt.Sprint("asked-", s.planted, "-by-", p.Name), slices.Contains(words, "here")
@@ -24,7 +24,7 @@ func (s *scenario) ask(p *person, words []string) {
 	s.consensus(p, value, here)
 }
 
-// consensus asks the team, and checks that the answer names every member that is missing.
+// consensus asks the team, and checks that the reply names every member that is missing.
 func (s *scenario) consensus(p *person, colour string, here bool) (api.Consensus, bool) {
 	q := api.Question{Features: question(colour), Options: api.Options{Wait: "all", Timeout: "10s", Here: here}}
 	if !p.hasTable() {
@@ -54,10 +54,10 @@ func (s *scenario) consensus(p *person, colour string, here bool) (api.Consensus
 	return answer, true
 }
 
-// weights has how much each vote on one question counts, by the name of its member.
+// weights has how much each vote on one row counts, by the name of its member.
 type weights map[string]float64
 
-// keepsWeights reports whether a step is only a restart, a question, or time.
+// keepsWeights reports whether a step is only a restart, a request, or time.
 func keepsWeights(s step) bool {
 	return slices.Contains([]string{"wait", "calm", "asks", "stops", "is-killed"}, s.verb) || s.verb == "types" && len(s.words) == 0
 }

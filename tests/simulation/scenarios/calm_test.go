@@ -54,7 +54,7 @@ func (s *scenario) noteAbsence(p *person) {
 	}
 }
 
-// calm mends all single cuts and disks, waits a minute, and checks all rules.
+// calm repairs all single cuts and disks, waits a minute, and checks all rules.
 func (s *scenario) calm(*person, []string) {
 	wasLong := s.isBackLate || !s.cutSince.IsZero() && time.Since(s.cutSince) > longCut
 	s.isBackLate = false
@@ -99,7 +99,7 @@ func (s *scenario) calm(*person, []string) {
 	s.checkAnswers(teams)
 }
 
-// checkReconnects lets each person ask or open the page. Within 10 s, her node must have all members whose address it can dial.
+// checkReconnects lets each person predict or open the web UI. Within 10 s, her node must have all members whose address it can dial.
 func (s *scenario) checkReconnects() {
 	for _, p := range s.running() {
 		s.members(p) // updates p.token
@@ -192,7 +192,7 @@ func (s *scenario) checkVersions(p *person, team api.Members) {
 	}
 }
 
-// checkCard checks that a node has the newest card of a member that is online, and a copy just if that member lends.
+// checkCard checks that a node has the newest card of a member that is online, and a lent model only if that member lends.
 func (s *scenario) checkCard(p, owner *person, listed api.Member) {
 	if got, want := string(keptCardOf(p, listed.ID).Card), string(keptCardOf(owner, listed.ID).Card); got != want || got == "" {
 		s.broken("a node has an old card", "%s has of %s\n%s\nand not\n%s", p.Name, owner.Name, got, want)
@@ -205,9 +205,9 @@ func (s *scenario) checkCard(p, owner *person, listed api.Member) {
 	}
 }
 
-// checkCopies checks that a node keeps no copy on its disk but those that it lists.
+// checkCopies checks that a node keeps no lent model on its disk but those that it lists.
 func (s *scenario) checkCopies(p *person, team api.Members) {
-	files, _ := os.ReadDir(filepath.Join(p.Home, "nodes", p.Name, "lent")) // a missing folder means no copies
+	files, _ := os.ReadDir(filepath.Join(p.Home, "nodes", p.Name, "lent")) // a missing folder means no lent models
 	for _, file := range files {
 		i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.ID == file.Name() })
 		if i < 0 || team.Members[i].State != api.Offline && !s.person(team.Members[i].Name).lends() {
@@ -236,7 +236,7 @@ func (s *scenario) checkStranger(p *person, team api.Members) {
 	}
 }
 
-// checkTaught checks that a node knows of the labelled rows of its teammates, and has them if it learns from them.
+// checkTaught checks that a node knows of the labelled rows of its teammates, and has them if it uses them.
 func (s *scenario) checkTaught(p *person, team api.Members) {
 	labels, _ := get[api.Labels](s, p, "/labels")
 	least := 0
@@ -262,7 +262,7 @@ func (s *scenario) checkTaught(p *person, team api.Members) {
 	}
 }
 
-// checkVote checks that a member's vote is what its own node says now: a copy must be the newest one.
+// checkVote checks that a member's vote is what its own node says now: a lent model must be the newest one.
 func (s *scenario) checkVote(p *person, vote api.Vote) {
 	if p.settings["with"] == vote.Name && p.settings.isOn("here") && !s.person(vote.Name).lends() {
 		return // only the file may answer

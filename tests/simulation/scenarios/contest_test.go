@@ -16,7 +16,7 @@ import (
 	"caucus/tests/simulation/laptop"
 )
 
-// A contestModel is what a person believes about the rows that she has handed out, and about the marks of her class.
+// A contestModel is what a person believes about the rows that she has handed out, and about the scores of her class.
 type contestModel struct {
 	hasUsed      map[string]bool // the files that her node has had
 	hasKeptATest bool            // perhaps; then teammates do not get her labelled rows
@@ -27,12 +27,12 @@ type contestModel struct {
 	hiddenAnswers []string
 	isUnwatched   bool // rows may have left that hasLeft lacks
 
-	board []string        // the members that had a mark for hiddenNow; nil after she has changed her team
+	board []string        // the members that had a score for hiddenNow; nil after she has changed her team
 	marks map[string]bool // all that she was ever shown: the number of a test and a member
 
 	table   string               // what she handed out last
 	test    string               // the columns of the test, and its file
-	figures map[string]api.Entry // by name: the marks on that test of the members who have not started again since a calm
+	figures map[string]api.Entry // by name: the scores on that test of the members who have not started again since a calm
 	answers map[string]string    // of the hidden rows, by size
 	edited  int                  // hidden rows that were corrected, deleted or restored since figures was set
 	rows    int                  // the size of the test at that time
@@ -52,7 +52,7 @@ func (s *scenario) checkHandedOut(p *person) {
 		c.hasUsed = with(c.hasUsed, "own")
 	}
 	if !p.settings.isOn("hand-out") {
-		if fileName(p.settings["test"]) == "c" { // her own model learns the rows of the other tests
+		if fileName(p.settings["test"]) == "c" { // her own model is trained on the rows of the other tests
 			for _, r := range s.file(p, "c").rows {
 				c.hiddenAnswers = append(c.hiddenAnswers, r.answer)
 			}
@@ -164,7 +164,7 @@ func (s *scenario) take(p *person) (csv string, ok bool) {
 	return string(t.CSV), true
 }
 
-// checkMarks checks that no mark is lost. After a calm minute, those that are shown count as confirmed.
+// checkMarks checks that no score is lost. After a calm minute, those that are shown count as confirmed.
 func (s *scenario) checkMarks(p *person, isCalm bool) {
 	c := &p.contest
 	if board, ok := get[*api.Board](s, p, "/board"); ok && p.settings.isOn("hand-out") {
@@ -205,7 +205,7 @@ func (s *scenario) checkMarks(p *person, isCalm bool) {
 	}
 }
 
-// marked returns the ids of those on a board who have been measured. A copy may be from a file, and go with that.
+// marked returns the ids of those on a leaderboard who have a score. A lent model may be from a file, and go with that.
 func marked(board *api.Board, withCopies bool) (ids []string) {
 	for i := 0; board != nil && i < len(board.Entries); i++ {
 		if e := board.Entries[i]; e.Tries > 0 && (withCopies || e.Rank > 0 && !strings.Contains(e.Note, "its lent model")) {

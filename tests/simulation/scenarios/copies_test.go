@@ -67,10 +67,10 @@ func (s *scenario) askedPath(p *person) string {
 	return p.path("asked")
 }
 
-// fileSettings are typed only with a working disk, since the scenario reads them back from the state folder.
+// fileSettings are typed only with a working disk, since the scenario reads them back from the state directory.
 var fileSettings = []string{"answers", "id", "allow-guessing", "with"}
 
-// addFileSettings adds the settings that a node has saved, and that the page does not show.
+// addFileSettings adds the settings that a node has saved, and that the web UI does not show.
 func (p *person) addFileSettings(now settings) settings {
 	saved := configs.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
 	for _, name := range fileSettings {
@@ -80,7 +80,7 @@ func (p *person) addFileSettings(now settings) settings {
 	return now
 }
 
-// lends reports whether teammates get a copy of the person's model or answers.
+// lends reports whether teammates get a copy of the person's model or predictions.
 func (p *person) lends() bool {
 	if p.settings["answers"] == "" {
 		return p.settings.isOn("lend") && p.settings["model"] != "knn"
@@ -89,7 +89,7 @@ func (p *person) lends() bool {
 	return p.settings.isOn("lend") && (!isClosed || p.settings.isOn("allow-guessing"))
 }
 
-// hearEnd notes that a node has heard that the copies which an owner signed before a time are void.
+// hearEnd notes that a node has heard that the lent models which an owner signed before a time are void.
 func (p *person) hearEnd(owner *person, until time.Time) {
 	if p.deadUntil == nil {
 		p.deadUntil = map[*person]time.Time{}
@@ -99,7 +99,7 @@ func (p *person) hearEnd(owner *person, until time.Time) {
 	}
 }
 
-// checkNoCopyIsBack checks, after each step, that a node has no copy that it knows to be taken back or replaced.
+// checkNoCopyIsBack checks, after each step, that a node has no lent model that it knows to be taken back or replaced.
 func (s *scenario) checkNoCopyIsBack(p *person) {
 	if !p.Runs() || len(p.deadUntil) == 0 {
 		return
@@ -112,7 +112,7 @@ func (s *scenario) checkNoCopyIsBack(p *person) {
 	}
 }
 
-// copyOf returns when an owner signed the copy that votes in a team, or the zero time.
+// copyOf returns when an owner signed the lent model that votes in a team, or the zero time.
 func copyOf(team api.Members, owner *person) time.Time {
 	if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.Name == owner.Name }); i >= 0 {
 		return team.Members[i].Copy
@@ -120,7 +120,7 @@ func copyOf(team api.Members, owner *person) time.Time {
 	return time.Time{}
 }
 
-// checkPassedOn checks, after a calm minute, that a node has the copies of absent owners that its teammates have, or names
+// checkPassedOn checks, after a calm minute, that a node has the lent models of absent owners that its teammates have, or names
 // these owners as missing. It also notes what the node has heard by now.
 func (s *scenario) checkPassedOn(p *person, teams map[*person]api.Members) {
 	together := online(teams[p])
@@ -198,7 +198,7 @@ func TestRowsAreMatchedByIDAmongThoseWhoAgree(t *testing.T) {
 		ana ranks bo`)
 }
 
-// Cy lends to Bo and Di, and Di goes to sleep with that copy. Each of the other scenarios goes on from here.
+// Cy lends to Bo and Di, and Di goes to sleep with that model. Each of the other scenarios goes on from here.
 const cyHasLent = `
 	bo types data=shared model=tree
 	cy types data=shared model=linear lend=true join=bo

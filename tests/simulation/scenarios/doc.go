@@ -10,13 +10,15 @@
 // While it is played, the test records what Caucus told each person. These rules must hold:
 //
 //  1. After a quiet minute, all who can reach each other list the same members. They have each other's newest model card,
-//     model copy and labelled rows, as far as their privacy settings allow (calm_test.go).
-//  2. An answer names every member that is missing. A restart changes no weight (answers_test.go).
-//  3. What Caucus reported as saved is never lost: labelled rows, settings (settings_test.go) and contest scores
+//     lent model and labelled rows, as far as their privacy settings allow (calm_test.go).
+//  2. A reply names every member that is missing. A restart changes no weight (answers_test.go).
+//  3. What Caucus reported as saved is never lost: labelled rows, settings (settings_test.go) and hidden-test scores
 //     (contest_test.go).
 //  4. Planted secret values never appear in outgoing plaintext (secrets_test.go). Rows and columns that were kept
 //     back are not shared without the user's consent (contest_test.go).
 //  5. A change that is refused has changed nothing, and sent nothing (settings_test.go, secrets_test.go).
+//  6. A replaced or withdrawn lent model never returns (copies_test.go).
+//  7. Each recent round reaches its connected audience, and nobody else (rounds_test.go).
 //
 // steps_test.go lists the steps, and generate_test.go makes a scenario from a seed. "go test" plays a few seeds, and the
 // scenarios of found_test.go. "make simulate" plays new seeds for ten minutes. It shrinks a failing scenario to the fewest steps

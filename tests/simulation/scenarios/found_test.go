@@ -319,7 +319,7 @@ func TestAFileWithTheNameOfAnEarlierMemberGetsItsOwnMark(t *testing.T) {
 	`)
 }
 
-// A student behind a tunnel calls seldom after so long, but her question brings the teacher back.
+// A student behind a tunnel calls seldom after so long, but her request brings the teacher back.
 func TestAStudentAtHomeFindsHerTeacherAfterABreak(t *testing.T) {
 	play(t, `
 		ana is-at-home

@@ -110,7 +110,7 @@ func (w *writer) delay() string   { return w.pick("2ms", "10ms", "40ms", "120ms"
 func (w *writer) model() string   { return "model=" + w.pick("tree", "tree", "linear", "linear", "knn") }
 func (w *writer) onOrOff() string { return w.pick("=true", "=false") }
 
-// change changes settings on the page or in the terminal. Now and then it has a dead link, too.
+// change changes settings in the web UI or in the terminal. Now and then it has a dead link, too.
 func (w *writer) change(who string, settings ...string) {
 	w.step(who, w.pick("clicks", "types"), strings.Join(settings, " "), w.maybe(0.1, "join=nowhere"), w.maybe(0.3, "yes"))
 }
@@ -172,7 +172,7 @@ func (w *writer) useTeam(who string) {
 	}
 }
 
-// hurry makes news follow each other so closely that they can overtake each other. Lenders also tell each new exam.
+// hurry makes news follow each other so closely that they can overtake each other. Lenders also announce each new validation.
 func (w *writer) hurry(who string) {
 	for range 2 + w.IntN(3) {
 		if w.chance(0.7) {

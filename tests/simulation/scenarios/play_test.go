@@ -44,8 +44,8 @@ type scenario struct {
 	weights    map[*person]weights    // weights at the last "calm" step; nil after a step that may change them
 	cutSince   time.Time              // zero while all lines work
 	isBackLate bool                   // since the last calm, a node has started that was off for longer than longCut
-	hasMoved   bool                   // somebody has gone to another team, where the copies of the old one are not passed on
-	planted    int                    // counts the values that were planted in questions and labelled rows
+	hasMoved   bool                   // somebody has gone to another team, where the lent models of the old one are not passed on
+	planted    int                    // counts the values that were planted in requests and labelled rows
 
 	rounds    []round
 	firstTags map[string]string // for the tag of each token that a removal has made, see teamOf
@@ -67,15 +67,15 @@ type person struct {
 	link        string   // the join link that the node showed last
 	isJoining   bool     // the node keeps trying a link, so its team may change at any time
 	settings    settings // the last confirmed settings; nil before the first start
-	unsure      settings // were asked for, and the program was killed or could not write them down
+	unsure      settings // were asked for, and the process was killed or could not write them down
 	read        []row    // training and test rows, as they were at the last start
 	isEdited    bool     // a file has changed since then
 	labelled    []int    // how many labelled rows it has; several counts if it was killed while they changed
 	undone      []int    // the value of labelled before the last rows were added
-	neverSent   []string // values that were planted in questions with --here
+	neverSent   []string // values that were planted in requests with --here
 	contest     contestModel
 	mayHaveLent bool
-	deadUntil   map[*person]time.Time // the node has heard that an owner's copies from before this time are void
+	deadUntil   map[*person]time.Time // the node has heard that an owner's lent models from before this time are void
 
 	offSince time.Time // when her node stopped; zero while it runs
 }
@@ -171,7 +171,7 @@ func (p *person) token() string {
 	return token
 }
 
-// storedToken returns that of the state folder. A teammate may have changed it since the person was last seen.
+// storedToken returns that of the state directory. A teammate may have changed it since the person was last seen.
 func (p *person) storedToken() string {
 	secrets, _ := state.Peek(filepath.Join(p.Home, "nodes", p.Name)) // the first time there is none
 	return secrets.Token.String()

@@ -19,10 +19,10 @@ func record(p *simulation.Process, _ *host.Host) { p.Record() }
 // A secret must be in no byte that a node sends.
 type secret struct{ what, bytes string }
 
-// gzipStart begins a lent copy. Nothing else that leaves is packed without being encrypted, too.
+// gzipStart begins a lent model. Nothing else that leaves is packed without being encrypted, too.
 const gzipStart = "\x1f\x8b\x08\x00\x00\x00\x00\x00"
 
-// ownCopy is looked for only in what is packed. A node passes on the copies of others, and its own has a word of its table.
+// ownCopy is looked for only in what is packed. A node passes on others' lent models, and its own has a category of its table.
 const ownCopy = "its own copy that is not lent"
 
 // secrets returns what must not leave while a node has these settings.
@@ -47,7 +47,7 @@ func (s *scenario) secrets(p *person, now settings) (all []secret) {
 		if !p.contest.hasUsed[name] && fileName(now["data"]) != name && (name != "own" || now["test"] == "") {
 			all = append(all, secret{"a word of a table that is not in use", markOf(p, name)})
 		}
-		if !now.isOn("lend") && !p.contest.hasKeptATest { // the copy of a student has the words of her teacher
+		if !now.isOn("lend") && !p.contest.hasKeptATest { // a student's model has her teacher's categories
 			all = append(all, secret{ownCopy, markOf(p, name)})
 		}
 	}

@@ -150,12 +150,12 @@ func (s *scenario) commandLine(p *person, asked settings) []string {
 	return args
 }
 
-// click changes settings on the page.
+// click changes settings in the web UI.
 func (s *scenario) click(p *person, words []string) {
 	s.members(p)
 	token := p.token()
 	asked, saysYes := s.wish(p, words)
-	asked.deleteAll([]string{"labels-from", "answers", "id", "allow-guessing"}) // the page does not have them
+	asked.deleteAll([]string{"labels-from", "answers", "id", "allow-guessing"}) // the web UI does not have them
 	body, request, mustWork := s.pageBody(p, asked), "PATCH /settings", s.mustWork(p, asked, saysYes)
 	_, err := laptop.Call[api.Setup](p.Laptop, request, body)
 	for tries := 0; statusOf(err) == http.StatusConflict && saysYes && tries < 3; tries++ {
@@ -292,7 +292,7 @@ func (p *person) doubt(asked settings) {
 	maps.Copy(p.unsure, asked)
 }
 
-// checkRefused checks that the page has left a node as it was. What it has sent is checked after each step.
+// checkRefused checks that the web UI has left a node as it was. What it has sent is checked after each step.
 func (s *scenario) checkRefused(p *person, link, token string) {
 	if now, ok := s.settingsOf(p); ok && !maps.Equal(now, p.settings) {
 		s.broken("a refused change has changed settings", "%s has %v, and had %v", p.Name, now, p.settings)

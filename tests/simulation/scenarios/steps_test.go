@@ -25,11 +25,11 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"tunnels":    (*scenario).openTunnel,
 
 	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
-	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
+	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" confirms all prompts.
 	// In the terminal there are also answers=asked|none, id=id|none, allow-guessing=true, and with=PERSON|none for an exported file.
 	"types":      (*scenario).typeCommand,          // stops the node, and types "caucus serve" with some settings
-	"clicks":     whileRunning((*scenario).click),  // changes settings on the page
-	"renames":    whileRunning((*scenario).rename), // takes another name on the page, and then the old one
+	"clicks":     whileRunning((*scenario).click),  // changes settings in the web UI
+	"renames":    whileRunning((*scenario).rename), // takes another name in the web UI, and then the old one
 	"rotates":    whileRunning((*scenario).rotatePassword),
 	"stops":      func(_ *scenario, p *person, _ []string) { p.Stop() },
 	"is-killed":  func(_ *scenario, p *person, _ []string) { p.Kill() },
@@ -47,7 +47,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"labels":  whileRunning((*scenario).label),        // ana labels 5|undo|clear
 	"edits":   (*scenario).edit,                       // ana edits sort|shuffle|delete|add|answers|ages|unit|case|swap|undo
 
-	// The network. A calm mends single cuts. Islands and delays stay.
+	// The network. A calm repairs single cuts. Islands and delays stay.
 	"cuts":     func(s *scenario, p *person, words []string) { s.cut(p, words[0], s.t.Cut) },
 	"mutes":    func(s *scenario, p *person, words []string) { s.cut(p, words[0], s.t.CutOneWay) },
 	"lags":     (*scenario).lag,          // ana lags bo 300ms
@@ -154,7 +154,7 @@ func (s *scenario) moveToIsland(p *person, words []string) {
 	s.connectIslands(p)
 }
 
-// connectIslands mends the lines of a person to all on the same island, and cuts the others.
+// connectIslands restores the links of a person to all on the same island, and cuts the others.
 func (s *scenario) connectIslands(p *person) {
 	for _, other := range s.people {
 		if other.island == p.island {
@@ -180,7 +180,7 @@ func (s *scenario) remove(p *person, words []string) {
 	other := s.person(words[0])
 	s.members(p)
 	before := p.token()
-	wasInTeam := s.meetings[[2]*person{p, other}].token == before // a non-member can only be taken off a board
+	wasInTeam := s.meetings[[2]*person{p, other}].token == before // a non-member can only be taken off a leaderboard
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)

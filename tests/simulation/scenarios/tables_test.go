@@ -13,7 +13,7 @@ import (
 
 // A layout says what the tables of a scenario look like.
 type layout struct {
-	numbers bool // the answer is a number, and no label
+	numbers bool // the task is regression
 	ids     bool // the first column numbers the rows
 
 	threeClasses bool // two of them together have under half of the rows

@@ -12,7 +12,7 @@ import (
 	"caucus/node/api"
 )
 
-// A keptLoan is what the owner of a copy has signed last, as a node keeps it.
+// A keptLoan is what the owner of a lent model has signed last, as a node keeps it.
 type keptLoan struct {
 	Team  string // a tag
 	Model []byte // nil if the loan has ended
@@ -39,7 +39,7 @@ func tagOf(token string) string {
 // teamOf names a team by the tag of its first token.
 func (s *scenario) teamOf(tag string) string { return cmp.Or(s.firstTags[tag], tag) }
 
-// checkCopiesAreOfTeam checks that each copy on a node was lent to its team, or that the owner has come along.
+// checkCopiesAreOfTeam checks that each model copy on a node was lent to its team, or that the owner has come along.
 func (s *scenario) checkCopiesAreOfTeam(p *person, team api.Members) {
 	for _, m := range team.Members[1:] {
 		loan := keptLoanOf(p, m.ID)
