@@ -20,17 +20,17 @@ const (
 func (c Card) Check() error {
 	switch {
 	case len(c.Columns) > MaxColumns || len(c.Labels) > MaxColumns:
-		return fmt.Errorf("it has %d columns and %d labels: %d are the most", len(c.Columns), len(c.Labels), MaxColumns)
+		return fmt.Errorf("it has %d features and %d classes; the limit is %d", len(c.Columns), len(c.Labels), MaxColumns)
 	case c.IsPictures() && !c.TakesFile() && slices.ContainsFunc(c.Columns, isFileColumn):
-		return errors.New("it wants the look of a picture, and its file too")
+		return errors.New("it asks for both an image's embedding and its file")
 	case c.Number != nil && len(c.Labels) > 0:
-		return errors.New("it predicts a number, and labels too")
+		return errors.New("it claims both regression and classification")
 	case !c.Number.IsValid():
-		return errors.New("the numbers that it predicts are too large")
+		return errors.New("its target range is too large")
 	case !c.Facts.IsValid():
-		return errors.New("what it has measured about its model is out of range")
+		return errors.New("its validation scores are out of range")
 	case !c.Later.IsValid():
-		return errors.New("its figures for later dates are out of range")
+		return errors.New("its scores from a time-based split are out of range")
 	}
 	return CheckRanges(c.Columns)
 }
@@ -39,10 +39,10 @@ func (c Card) Check() error {
 func CheckRanges(columns []Column) error {
 	for _, c := range columns {
 		if !(max(math.Abs(c.Min), math.Abs(c.Max), math.Abs(c.Typical)) < maxNumber) {
-			return fmt.Errorf("the numbers of the column %.60q are too large", c.Name)
+			return fmt.Errorf("the values of the feature %.60q are too large", c.Name)
 		}
 		if c.IsOverfull() {
-			return fmt.Errorf("the column %.60q has too many parts of dates, or words for unknown values", c.Name)
+			return fmt.Errorf("the feature %.60q has too many date parts or missing-value markers", c.Name)
 		}
 	}
 	return nil
@@ -90,9 +90,9 @@ func Names(columns []Column) []string {
 func (c Card) UnknownColumnNote(name string) string {
 	names := Names(c.Columns)
 	if like := phrase.Similar(name, names); like != "" {
-		return fmt.Sprintf("unknown column %.100q: did you mean %s?", name, like)
+		return fmt.Sprintf("unknown feature %.100q: did you mean %s?", name, like)
 	}
-	return fmt.Sprintf("unknown column %.100q%s", name, oneOf(names))
+	return fmt.Sprintf("unknown feature %.100q%s", name, oneOf(names))
 }
 
 // Check returns a warning for the user if v looks like a mistake, or "" if it looks fine.
@@ -105,19 +105,19 @@ func (c *Column) Check(v Value) string {
 		if ok && !math.IsNaN(k) || len(c.Values) == MaxCategories || c.Hidden > 0 { // v is known, or c.Values may be incomplete
 			return ""
 		}
-		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, oneOf(c.Values))
+		return fmt.Sprintf("unknown category %.100q for %s%s", v, c.Name, oneOf(c.Values))
 	}
 	switch x, ok := c.number(v); {
 	case math.IsNaN(x) && table.IsInfinite(v.String()):
-		return fmt.Sprintf("%s is infinite (%v), and counts as unknown", c.Name, v)
+		return fmt.Sprintf("%s is infinite (%v), and is treated as missing", c.Name, v)
 	case !ok && c.Date != "":
-		return fmt.Sprintf("%s is a %s, such as %s, not %.100q", c.Name, table.DateWord(c.Date), c.Example(), v)
+		return fmt.Sprintf("%s must be a %s, such as %s, not %.100q", c.Name, table.DateWord(c.Date), c.Example(), v)
 	case c.Date != "" && c.isAmbiguousDate(v, x):
-		return fmt.Sprintf("%s: %v was read as %s. You can also write dates as in 2006-12-31", c.Name, v, table.Date(x).Format("2 January 2006"))
+		return fmt.Sprintf("%s: %v was read as %s. ISO dates such as 2006-12-31 are unambiguous", c.Name, v, table.Date(x).Format("2 January 2006"))
 	case !ok:
-		return fmt.Sprintf("%s is a number, not %.100q", c.Name, v)
+		return fmt.Sprintf("%s must be a number, not %.100q", c.Name, v)
 	case c.isOutOfBounds(x):
-		return fmt.Sprintf("%s is usually from %v to %v, not %v", c.Name, Number(c.Min), Number(c.Max), v)
+		return fmt.Sprintf("%s ranges from %v to %v in the training data, far from %v", c.Name, Number(c.Min), Number(c.Max), v)
 	}
 	return ""
 }

@@ -76,7 +76,7 @@ func (c Column) IsFreeText() bool { return c.Text && len(c.Values) == 0 && c.Hid
 // to 1% of the wrong type.
 func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) {
 	if len(row) != len(e.columns) {
-		return nil, nil, fmt.Sprintf("the row has %d values, and this model needs %d", len(row), len(e.columns))
+		return nil, nil, fmt.Sprintf("the row has %d values, but this model has %d features", len(row), len(e.columns))
 	}
 	x = make([]float64, 0, e.width)
 	known, wrongType, far := false, 0, 0
@@ -110,7 +110,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 	case wrongType > len(row)/100 || far > len(row)/10:
 		return nil, nil, problem
 	case !known:
-		return x, words, "no known value was given"
+		return x, words, "all of its features are missing"
 	}
 	return x, words, ""
 }
@@ -123,16 +123,16 @@ func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	if c.Text {
 		x, ok := e.category(column, v)
 		if !ok {
-			return math.NaN(), c.Name + " is a number here, and this model reads it as a text"
+			return math.NaN(), c.Name + " is a number, but this model expects a category"
 		}
 		return x, ""
 	}
 	x, ok := c.number(v)
 	switch {
 	case !ok && c.Date != "":
-		return math.NaN(), fmt.Sprintf("%s is no %s here, such as %s", c.Name, table.DateWord(c.Date), c.rounded().Example())
+		return math.NaN(), fmt.Sprintf("%s is not a %s such as %s", c.Name, table.DateWord(c.Date), c.rounded().Example())
 	case !ok:
-		return math.NaN(), c.Name + " is a text here, and this model reads it as a number"
+		return math.NaN(), c.Name + " is text, but this model expects a number"
 	case c.isOutOfBounds(x):
 		if redacted := c.rounded(); redacted.isOutOfBounds(x) {
 			const far = "%s %v is far outside the training data (%v to %v)"

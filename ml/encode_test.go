@@ -22,12 +22,12 @@ func TestUnusualRows(t *testing.T) {
 	}{
 		{"usual", ml.Number(1), ml.Text("female"), ml.Number(29), ""},
 		{"one value is known", ml.Value{}, ml.Text("male"), ml.Value{}, ""},
-		{"nothing is known", ml.Value{}, ml.Value{}, ml.Value{}, "no known value was given"},
+		{"nothing is known", ml.Value{}, ml.Value{}, ml.Value{}, "all of its features are missing"},
 		{"numbers as texts", ml.Text("1"), ml.Text("Female "), ml.Text("29"), ""},
 		{"a new word", ml.Number(1), ml.Text("unknown"), ml.Text("NA"), ""},
 		{"somewhat older", ml.Number(1), ml.Text("male"), ml.Number(110), ""},
-		{"a text for a number", ml.Number(1), ml.Text("male"), ml.Text("old"), "Age is a text here, and this model reads it as a number"},
-		{"a number for a text", ml.Number(1), ml.Number(0), ml.Number(29), "Sex is a number here, and this model reads it as a text"},
+		{"a text for a number", ml.Number(1), ml.Text("male"), ml.Text("old"), "Age is text, but this model expects a number"},
+		{"a number for a text", ml.Number(1), ml.Number(0), ml.Number(29), "Sex is a number, but this model expects a category"},
 		{"another unit", ml.Number(1), ml.Text("male"), ml.Number(10_000), "Age 10000 is far outside the training data (21 to 69)"},
 	} {
 		got := ask(t, m, ml.Row{test.class, test.sex, test.age})[0]
@@ -101,12 +101,12 @@ func TestNotesForTheAsker(t *testing.T) {
 		want   string
 	}{
 		{"sex", ml.Text("female"), ""},
-		{"Sex", ml.Text("femal"), `unknown word "femal" for Sex: choose one of male, female`},
-		{"Sex", ml.Text("x"), `unknown word "x" for Sex: choose one of male, female`},
-		{"Sex", ml.Number(1), `unknown word "1" for Sex: choose one of male, female`},
-		{"Agee", ml.Number(1), `unknown column "Agee": did you mean Age?`},
+		{"Sex", ml.Text("femal"), `unknown category "femal" for Sex: choose one of male, female`},
+		{"Sex", ml.Text("x"), `unknown category "x" for Sex: choose one of male, female`},
+		{"Sex", ml.Number(1), `unknown category "1" for Sex: choose one of male, female`},
+		{"Agee", ml.Number(1), `unknown feature "Agee": did you mean Age?`},
 		{"Age", ml.Text("old"), `Age is a number, not "old"`},
-		{"Age", ml.Number(1e6), "Age is usually from 21 to 69, not 1000000"},
+		{"Age", ml.Number(1e6), "Age ranges from 21 to 69 in the training data, far from 1000000"},
 	} {
 		got := card.UnknownColumnNote(test.column)
 		if i := card.Find(test.column); i >= 0 {

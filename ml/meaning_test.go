@@ -50,10 +50,10 @@ func TestWhatCellsMean(t *testing.T) {
 		{like("453%d"), "2024-02-01", 45323, ""},
 		{like("1,00%d"), "1.003", 1.003, ""},
 		{like("%d.5"), "25,000", 25000, ""},
-		{each(2, "Keine Angabe"), "keine angabe", math.NaN(), `60 cells are none, such as "Keine Angabe"`},
+		{each(2, "Keine Angabe"), "keine angabe", math.NaN(), `60 cells are something else, such as "Keine Angabe"`},
 		{each(5, "Prefer\u00a0not to say"), "40", 40, ""},
 		{func(n int) string { return each(5, "Refused")(n / 4) }, "Refused", math.NaN(), ""},
-		{each(7, "3 Sq. Meter"), "40", 40, "cells in sq. meter count as unknown"},
+		{each(7, "3 Sq. Meter"), "40", 40, "cells in sq. meter are treated as missing"},
 		{each(7, "45 years"), "30 years", 30, ""},
 		{each(7, "inf"), "-Infinity", math.NaN(), "x has infinite values (inf)"},
 	} {
@@ -66,10 +66,10 @@ func TestWhatCellsMean(t *testing.T) {
 			t.Errorf("%s: no note says %q: %q", test.asked, test.note, table.Notes)
 		}
 	}
-	if _, err := dataset.Read(strings.NewReader(column(func(int) string { return fmt.Sprint(100+rand.IntN(900), "/87") })), dataset.Options{}); !strings.Contains(fmt.Sprint(err), `/87" are not one number`) {
+	if _, err := dataset.Read(strings.NewReader(column(func(int) string { return fmt.Sprint(100+rand.IntN(900), "/87") })), dataset.Options{}); !strings.Contains(fmt.Sprint(err), `/87" hold several numbers`) {
 		t.Errorf("two numbers in a cell: %v", err)
 	}
-	if note := (&ml.Column{Name: "age"}).Check(ml.Parse("inf")); note != "age is infinite (inf), and counts as unknown" {
+	if note := (&ml.Column{Name: "age"}).Check(ml.Parse("inf")); note != "age is infinite (inf), and is treated as missing" {
 		t.Errorf("the note for inf is %q", note)
 	}
 }
@@ -226,7 +226,7 @@ func TestOddCellsAmongFewDifferentNumbers(t *testing.T) {
 			}
 			return fmt.Sprintf("%d.5,%c", 4+i%5, 'a'+i%2)
 		})
-		if table := read(t, file, dataset.Options{}); table.Columns[0].Text || !hasNote(table, "count as unknown") {
+		if table := read(t, file, dataset.Options{}); table.Columns[0].Text || !hasNote(table, "are treated as missing") {
 			t.Errorf("%q in %d rows: %+v, %q", odd, rows, table.Columns[0], table.Notes)
 		}
 	}
@@ -237,7 +237,7 @@ func TestLeftOutCellsWithDigitsAreShown(t *testing.T) {
 		file := madeUp("cell,x,label", 28, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf(form+",%.2f,%d", i+1, i%12, r.Float64(), i%2)
 		})
-		if table := read(t, file, dataset.Options{}); hasNote(table, "write a number as in") != shown {
+		if table := read(t, file, dataset.Options{}); hasNote(table, "write numbers like") != shown {
 			t.Errorf("%s: %q", form, table.Notes)
 		}
 	}

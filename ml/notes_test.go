@@ -15,7 +15,7 @@ func TestTheSameNoteForManyColumnsIsOneNote(t *testing.T) {
 	for j := range 24 {
 		names += fmt.Sprint(",q", j)
 	}
-	for want, odd := range map[string]string{"means unknown": "-999", "are none": "about 5", "infinite": "inf", "they count as 0.5": "<0.5", "not one number": ""} {
+	for want, odd := range map[string]string{"means missing": "-999", "are something else": "about 5", "infinite": "inf", "they are read as 0.5": "<0.5", "hold several numbers": ""} {
 		table := read(t, madeUp(names+",x", 100, func(i int, r *rand.Rand) string {
 			line := fmt.Sprint(i % 2)
 			for j := range 24 {
@@ -43,7 +43,7 @@ func TestMinusOneOnAScaleIsNoCode(t *testing.T) {
 	} {
 		cells := strings.Fields(values)
 		table := read(t, madeUp("x,y", 90, func(i int, _ *rand.Rand) string { return fmt.Sprint(cells[i%len(cells)], ",", i%2) }), dataset.Options{})
-		if hasNote(table, "means unknown") != isCode {
+		if hasNote(table, "means missing") != isCode {
 			t.Errorf("%s: %q", values, table.Notes)
 		}
 	}

@@ -53,8 +53,8 @@ func TestNumberOrLabels(t *testing.T) {
 		{"14 in 26 rows", tiny, "", true, ""},
 		{"14 in 26 rows", tiny, dataset.AsLabels, false, ""},
 		{"prices", prices, dataset.AsLabels, false, "y has too many distinct numbers for classification"},
-		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.AsNumber, false, "y cannot be predicted as a number: it holds texts"},
-		{"the same price", column(func(int) string { return "5" }), dataset.AsNumber, false, "at least two different numbers"},
+		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.AsNumber, false, "y cannot be a regression target: it holds text"},
+		{"the same price", column(func(int) string { return "5" }), dataset.AsNumber, false, "at least two distinct values"},
 		{"a wrong word", grades, "price", false, `choose number or labels`},
 	} {
 		table, err := dataset.Read(strings.NewReader(c.csv), dataset.Options{Label: "y", As: c.as})

@@ -112,7 +112,7 @@ func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
 	})
 	for file, note := range map[string]string{byChance: "", children: "", visits("shop_id", code): "for a shop_id that it knows"} {
 		table := read(t, file, dataset.Options{})
-		if got := fitted(t, table, "randforest").Card().Accuracy; got < 0.95 || !hasNote(table, note) || hasNote(table, "held out") {
+		if got := fitted(t, table, "randforest").Card().Accuracy; got < 0.95 || !hasNote(table, note) || hasNote(table, "same fold") {
 			t.Errorf("accuracy %.2f, and the notes %q", got, table.Notes)
 		}
 	}

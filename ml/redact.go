@@ -132,7 +132,7 @@ func (c Card) Redactor(redacted Card) func(string) string {
 	}
 	found, err := regexp.Compile(`(^|[^\pL\d])(?:` + strings.Join(secrets, "|") + `)($|[^\pL\d])`)
 	if err != nil { // too many secrets for one regexp: replace the whole message
-		return func(string) string { return "its model cannot answer this row" }
+		return func(string) string { return "its model cannot predict this row" }
 	}
 	found.Longest()
 	return func(text string) string { // two passes: in "a b", the match of a consumes the space that the match of b needs

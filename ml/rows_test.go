@@ -39,7 +39,7 @@ func TestTotalsAreNoRows(t *testing.T) {
 		"with commas":    slices.Concat(plain, []string{fmt.Sprintf("all,2024,%q,%q", ml.Thousands(fmt.Sprint(all[0])), ml.Thousands(fmt.Sprint(all[1])))}),
 	} {
 		table := read(t, "group,year,a,b\n"+strings.Join(rows, "\n"), dataset.Options{})
-		if table.Len() != len(plain) || hasNote(table, "the sum of other rows") != (name != "") {
+		if table.Len() != len(plain) || hasNote(table, "totals of other rows") != (name != "") {
 			t.Errorf("totals %s: %d rows, %q", name, table.Len(), table.Notes)
 		}
 	}
@@ -86,11 +86,11 @@ func TestNotesNameTheCause(t *testing.T) {
 		names, label, want string
 		line               line
 	}{
-		{"zinc,y", "y", `"ND". They count as unknown. If that means too small`, func(i int, r *rand.Rand) string {
+		{"zinc,y", "y", `"ND". They are treated as missing. If that means below the detection limit`, func(i int, r *rand.Rand) string {
 			return either(i, "ND", 1+r.Float64()) + fmt.Sprint(",", i%2)
 		}},
-		{"x,mood", "mood", "If -99 means unknown", func(i int, r *rand.Rand) string { return fmt.Sprint(r.Float64(), ",", either(i, "-99", 1+i%5)) }},
-		{"age,pulse,ill", "ill", "join them into one): age", func(i int, r *rand.Rand) string {
+		{"x,mood", "mood", "If -99 means missing", func(i int, r *rand.Rand) string { return fmt.Sprint(r.Float64(), ",", either(i, "-99", 1+i%5)) }},
+		{"age,pulse,ill", "ill", "merge them into one): age", func(i int, r *rand.Rand) string {
 			return []string{fmt.Sprint(r.IntN(90), ",,"), fmt.Sprint(",", r.IntN(90), ",", r.IntN(2))}[i%2]
 		}},
 		{"x,ill,visit_complete", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",", min(i%7, 2)) }},

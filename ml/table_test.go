@@ -151,7 +151,7 @@ func TestOneLabel(t *testing.T) {
 	if c := table.Constant; len(c) != 1 || c[0].Name != "place" || c[0].Values[0] != "hill" {
 		t.Errorf("the columns that are the same in every row are %+v", c)
 	}
-	if !strings.Contains(fmt.Sprint(table.Notes), "All your rows are rose. You need teammates who have others.") {
+	if !strings.Contains(fmt.Sprint(table.Notes), "All your rows have the class rose. You need teammates with other classes.") {
 		t.Errorf("the notes are %q", table.Notes)
 	}
 	for _, kind := range train.Kinds() {
@@ -192,12 +192,12 @@ func TestBrokenFiles(t *testing.T) {
 		{"LIBSVM", "1 3:1 4:0.5\n0 1:1 2:1 7:1\n", "LIBSVM"},
 		{"printed", "  a  b  c  label\n" + strings.Repeat("0  1  2  3  x\n", 9) + "\n[60 rows x 4 columns]\n", "to_csv"},
 		{"sparse Weka", "@relation r\n@attribute a numeric\n@data\n{0 1}\n", "sparse rows"},
-		{"notes tell the cause", "a,label\n1,x\n1,y\n", "learn from\nNote: The target is label. For another target: --label NAME\nNote: Not used by the model (the same in every row): a."},
+		{"notes tell the cause", "a,label\n1,x\n1,y\n", "feature is left\nNote: The target is label. For another target: --label NAME\nNote: Not used as features (constant): a."},
 		{"one cell too many", "a,b,label\n1,2,x\n3,4,5,y\n", "line 3 has 4 cells"},
 		{"two problems", "a,b,label\n1\n3,4,5,y\n", "line 3 has 4 cells"},
 		{"many problems", "a,b,label\n" + strings.Repeat("1\n", 1000), "first 10 problems"},
-		{"empty label", "a,b,label\n1,2,\n3,4,\n", "label cannot be predicted: it is empty"},
-		{"empty cells", "a,b,label\n" + strings.Repeat(",,x\n,,y\n", 5), "no column is left"},
+		{"empty label", "a,b,label\n1,2,\n3,4,\n", "label cannot be the target: it is empty"},
+		{"empty cells", "a,b,label\n" + strings.Repeat(",,x\n,,y\n", 5), "no usable feature is left"},
 		{"only empty cells", "a,b,c\n,,\n,,\n", "no rows"},
 		{"too many columns", strings.Repeat("a,", 20_000) + "a\n" + strings.Repeat("1,", 20_000) + "1\n", "20001 columns"},
 		{"ten million cells", "a,b,label\n" + strings.Repeat("1,", 10_000_000), "line 2 is longer than 4 MB"},

@@ -88,5 +88,5 @@ func testFalseLabels(t *simulation.T) {
 		found, err := clientOf(ana).Doctor(t.Context())
 		return fmt.Sprint(err == nil && strings.Contains(fmt.Sprint(found), "40 labelled rows of liar"))
 	})
-	eventually(t, "yes ok 3/3: 2 of 3 say yes, liar says no", consensus(ana, "Age=29"))
+	eventually(t, "yes ok 3/3: 2 of 3 predict yes, liar predicts no", consensus(ana, "Age=29"))
 }

@@ -33,10 +33,10 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 	}{
 		"nothing": {names, "", "", usual},
 		"a unit": {
-			names, "Another unit?", "built=1990&heating=gas",
+			names, "If the units differ", "built=1990&heating=gas",
 			func(area float64, heating int, rent float64) string { return usual(10.76*area, heating, rent) },
 		},
-		"a name": {"built,size,heating,rent", "give it one name", whole + "&size=70", usual},
+		"a name": {"built,size,heating,rent", "use one name", whole + "&size=70", usual},
 		"words": {
 			names, "use the same values", "built=1990&area=70",
 			func(area float64, heating int, rent float64) string {
@@ -91,7 +91,7 @@ func testAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *simulation.T) {
 	})
 	n := runAll(t, t.TempDir(), owner(t, "ana", ana), owner(t, "bo", bo))[0]
 	got := get(n, "/consensus?area=70&heating=gas")
-	if !strings.Contains(got, "Another unit?") || !strings.Contains(got, "numbers in the other") ||
+	if !strings.Contains(got, "If the units differ") || !strings.Contains(got, "numeric in the other") ||
 		strings.Contains(got, "peat") || strings.Contains(got, "123.4") {
 		t.Error(got)
 	}

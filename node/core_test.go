@@ -19,7 +19,7 @@ func testTheCoreAnswersWithoutAddOns(t *simulation.T) {
 	bo := run(t, root, node.Config{Name: "bo", Model: passengers(1, "Age"), CoreOnly: true}, ana)
 	cy := run(t, root, node.Config{Name: "cy", Model: passengers(1, "Age"), CoreOnly: true}, ana)
 	for _, n := range []*running{ana, bo, cy} {
-		eventually(t, "yes ok 3/3: 2 of 3 say yes, ana says no", consensus(n, "wait=all&Age=29"))
+		eventually(t, "yes ok 3/3: 2 of 3 predict yes, ana predicts no", consensus(n, "wait=all&Age=29"))
 	}
 	for _, path := range []string{"/predict?Age=29", "/card", "/members", "/weights", "/doctor", "/privacy", "/compare"} {
 		if reply := get(ana, path, password(ana)); !json.Valid([]byte(reply)) || strings.Contains(reply, `"detail":`) {

@@ -93,7 +93,7 @@ func TestAnswersSayThatTheJoinHasFailed(t *testing.T) {
 		start(t, root, "di", model, start(t, root, "old", model)).Close()
 		cy, _ := follow(t, root, "cy", "127.0.0.1:0", link)
 		di, _ := follow(t, root, "di", "127.0.0.1:0", link)
-		eventually(t, "true", says(cy, "so it answers alone"))
+		eventually(t, "true", says(cy, "so it predicts alone"))
 		eventually(t, "true", says(di, "so votes of that team may be missing"))
 
 		startAt(t, addressOf(ana), root, "stranger", model)

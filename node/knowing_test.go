@@ -46,12 +46,12 @@ func testEachKnowsAPart(t *simulation.T) {
 	ana := startWith(t, root, "ana", fruits("plum", 30))
 	bo := startWith(t, root, "bo", fruits("pear", 150), ana)
 	startWith(t, root, "cy", fruits("melon", 900), ana)
-	eventually(t, "plum ok 3/3: 1 of 3 says plum, and ana knows most rows like this one", consensus(ana, "weight=33&width=5"))
-	eventually(t, "pear ok 3/3: 1 of 3 says pear, and bo knows most rows like this one", consensus(ana, "weight=155&width=17"))
-	eventually(t, "melon ok 3/3: 1 of 3 says melon, and cy knows most rows like this one", consensus(bo, "weight=905"))
+	eventually(t, "plum ok 3/3: 1 of 3 predicts plum, and ana was trained on the most similar rows", consensus(ana, "weight=33&width=5"))
+	eventually(t, "pear ok 3/3: 1 of 3 predicts pear, and bo was trained on the most similar rows", consensus(ana, "weight=155&width=17"))
+	eventually(t, "melon ok 3/3: 1 of 3 predicts melon, and cy was trained on the most similar rows", consensus(bo, "weight=905"))
 
 	bo.Close()
-	want := "; bo is offline, and knows most rows like this one"
+	want := "; bo, which was trained on the most similar rows, is offline"
 	eventually(t, want, func() string {
 		_, missing, _ := strings.Cut(consensus(ana, "weight=155&width=17")(), ";")
 		return ";" + missing

@@ -24,6 +24,6 @@ func testOneVoteCanCountMost(t *simulation.T) {
 		t.Fatal(err)
 	}
 	for _, n := range []*running{ana, bo} { // bo learns from ana's labels
-		eventually(t, "yes ok 3/3: 1 of 3 says yes; bo and cy say no, but ana did best on your 20 labelled rows", consensus(n, "Age=29"))
+		eventually(t, "yes ok 3/3: 1 of 3 predicts yes; bo and cy predict no, but ana scored best on your 20 labelled rows", consensus(n, "Age=29"))
 	}
 }

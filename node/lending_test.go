@@ -97,12 +97,12 @@ func testTheTeamAnswersWhileOthersSleep(t *simulation.T) {
 	cy.Close()
 	eventually(t, "You are in: your node runs.", func() string { _, line := ana.Status(); return line })
 	const flower = "sepal_length=5.1&sepal_width=3.5&petal_length=1.4&petal_width=0.2"
-	eventually(t, "setosa ok 3/3: all 3 say setosa (bo and cy voted through copies of their models, lent today)", consensus(ana, flower))
+	eventually(t, "setosa ok 3/3: all 3 predict setosa (bo and cy voted through their models, lent today)", consensus(ana, flower))
 	if got := answers(t, ana, api.Options{}); got != all {
 		t.Errorf("without the others:\n%s\nwith them:\n%s", got, all)
 	}
 	evaluation, err := clientOf(ana).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n1.4,0.2,setosa\n"})
-	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "a copy of its model voted") {
+	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "its lent model voted") {
 		t.Errorf("%v: %+v", err, evaluation.Members)
 	}
 	ana.Close()
@@ -145,7 +145,7 @@ func testTheQuestionStaysHere(t *simulation.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "2 of 3 say setosa; cy was not asked (bo voted through a copy of its model, lent today)"; c.Summary != want {
+	if want := "2 of 3 predict setosa; cy was not queried (bo voted through its model, lent today)"; c.Summary != want {
 		t.Errorf("got %s, want %s", c.Summary, want)
 	}
 	if rounds := get(other, "/rounds", password(other)); cy.asked.Load() != 0 || strings.Contains(rounds, "setosa") {
@@ -180,7 +180,7 @@ func testATeammateWhoMixedUpTheLabels(t *simulation.T) {
 	startLender(t, root, "bo", "tree", berries(3, "good", "poison"), ana)
 	startLender(t, root, "cy", "tree", berries(5, "poison", "good"), ana)
 	eventually(t, "cy says good where your rows have poison, and poison where they have good. "+
-		"Are its labels the other way round? Until you use the same ones, it has no weight here.", func() string {
+		"Are its class labels swapped? It has no weight here until they match yours.", func() string {
 		c, err := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(14), ml.Number(5)}}, api.Options{})
 		if err != nil || len(c.Votes) != 3 || c.Votes[2].Weight > 0.2 || c.Label != "good" {
 			return fmt.Sprint(c.Votes, err)
@@ -241,7 +241,7 @@ func testWhoseCopyIsDamagedIsAskedItself(t *simulation.T) {
 			t.Fatal("the copy was not refused")
 		}
 	}
-	eventually(t, "setosa ok 2/2: all 2 say setosa", consensus(ana, "sepal_length=5.1&sepal_width=3.5&petal_length=1.4&petal_width=0.2"))
+	eventually(t, "setosa ok 2/2: all 2 predict setosa", consensus(ana, "sepal_length=5.1&sepal_width=3.5&petal_length=1.4&petal_width=0.2"))
 }
 
 // On most days there is no rain. So nothing can be said about the unit, and the cards must stay whole.

@@ -158,7 +158,7 @@ func testEverybodyKeepsTheirOwnColumns(t *simulation.T) {
 	other.card.Target = "Fare"
 	start(t, root, "ed", other, ana)
 
-	eventually(t, "yes ok 3/4: 2 of 4 say yes, cy says no; di abstains", consensus(ana, "Age=29&Sex=1"))
+	eventually(t, "yes ok 3/4: 2 of 4 predict yes, cy predicts no; di abstains", consensus(ana, "Age=29&Sex=1"))
 	var reply api.Consensus
 	json.Unmarshal([]byte(get(ana, "/consensus?wait=all&Age=29&Sex=1")), &reply)
 	if bo := reply.Votes[1]; *bo.Read != 0.5 || bo.Weight != 0.2 || reply.Votes[2].Read != nil {
@@ -171,7 +171,7 @@ func testEverybodyKeepsTheirOwnColumns(t *simulation.T) {
 	if err != nil || len(members.Members) != 5 {
 		t.Fatal(members, err)
 	}
-	if ed := members.Members[4]; ed.State != api.OtherTask || ed.Reason != "it predicts Fare, and this node Survived. Both need the same column to predict" {
+	if ed := members.Members[4]; ed.State != api.OtherTask || ed.Reason != "it predicts Fare, and this node Survived. Both need the same target" {
 		t.Errorf("ed: %+v", ed)
 	}
 }
@@ -183,15 +183,15 @@ func testTheNextDay(t *simulation.T) {
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	bo := start(t, root, "bo", passengers(1, "Age"), ana)
 	cy := start(t, root, "cy", passengers(1, "Age"), bo)
-	eventually(t, "yes ok 3/3: all 3 say yes", consensus(cy, "Age=29"))
+	eventually(t, "yes ok 3/3: all 3 predict yes", consensus(cy, "Age=29"))
 	for _, n := range []*running{ana, bo, cy} {
 		n.Close()
 	}
 	// Any two find each other, without a link.
 	cy = startAt(t, addressOf(cy), root, "cy", passengers(1, "Age"))
 	bo = startAt(t, addressOf(bo), root, "bo", passengers(1, "Age"))
-	eventually(t, "yes ok 2/2: all 2 say yes", consensus(bo, "Age=29"))
-	eventually(t, "yes ok 2/2: all 2 say yes", consensus(cy, "Age=29"))
+	eventually(t, "yes ok 2/2: all 2 predict yes", consensus(bo, "Age=29"))
+	eventually(t, "yes ok 2/2: all 2 predict yes", consensus(cy, "Age=29"))
 }
 
 func TestAFailedStartSaysWhy(t *testing.T) { simulation.Run(t, testAFailedStartSaysWhy) }
@@ -260,16 +260,18 @@ func testQuestionsInAllForms(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age", "Fare"))
 	for _, c := range []struct{ path, body, want string }{
 		{"/predict?feature0=1&feature1=2", "", `{"prediction":1,"label":"yes","probabilities":{"no":0,"yes":1},"model":"test","name":"ana"}`},
-		{"/predict?feature0=1", "", `"error":"feature1 is missing: it is Fare here.`},
+		{"/predict?feature0=1", "", `"error":"feature1 (Fare) is missing.`},
+		{"/predict?feature1=1&feature2=2", "", `"notes":["numbered features count from 0: send feature0 to feature1, where feature0 is Age"]`},
+		{"/consensus?feature1=1&feature2=2", "", `"notes":["numbered features count from 0: send feature0 to feature1, where feature0 is Age"]`},
 		{"/predict", `{"features":[1,null]}`, `{"prediction":1,`},
-		{"/predict", `{"features":[1]}`, `"error":"row 1 has 1 values, and this node has 2 columns: Age, Fare`},
+		{"/predict", `{"features":[1]}`, `"error":"row 1 has 1 values, and this node has 2 features: Age, Fare`},
 		{"/predict", `{"instances":[[1,2],{"Age":3}]}`, `{"predictions":[1,1],"labels":["yes","yes"],"classes":["no","yes"],"probabilities":[[0,1],[0,1]],`},
 		{"/predict", `{"instances":[{"age":1},{"AGE":2},{"age":1,"A.g.e":NaN}]}`, `{"predictions":[1,1,1],`},
 		{"/predict", `{"features"`, `"error":"the body is not valid JSON`},
 		{"/predict", `{}`, `"error":"the request has no feature values: try ?Age=0&Fare=0"`},
 		{"/consensus?Age=1&quorum=2", "", `"error":"only 1 voted, but the quorum is 2: there are no other members.`},
 		{"/consensus?Age=1&method=luck", "", `"error":"unknown method \"luck\"`},
-		{"/consensus?Agee=1", "", `"notes":["unknown column \"Agee\": did you mean Age?"]`},
+		{"/consensus?Agee=1", "", `"notes":["unknown feature \"Agee\": did you mean Age?"]`},
 		{"/consensus", `{"instances":[[1,2],[3,4]],"method":"soft"}`, `{"results":[{"prediction":1,"label":"yes","shares":[0,1],"counted":1,"unanimous":true,"agreement":1,"clear":true},`},
 		{"/consensus/table", `{"csv":"Age;Fare\n1;2\n"}`, `{"header":"Age;Fare;prediction;agreement;ana\n","rows":"1;2;yes;1;yes\n","members":["ana"],`},
 		{

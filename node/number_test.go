@@ -87,7 +87,7 @@ func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
 func testWhoeverKnowsSuchHousesCountsMore(t *simulation.T) {
 	nodes := sellers(t, -1, 1)
 	e := evaluate(t, nodes[0])
-	if e.Joint.Number.R2 < 0.9 || !strings.Contains(e.Verdict, "Together you are better than each alone") {
+	if e.Joint.Number.R2 < 0.9 || !strings.Contains(e.Verdict, "The ensemble beats every member") {
 		t.Errorf("R² is %.2f: %s", e.Joint.Number.R2, e.Verdict)
 	}
 	for _, m := range e.Members {

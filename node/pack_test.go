@@ -66,7 +66,7 @@ func testAPackedTeamAnswersLikeTheLiveOne(t *simulation.T) {
 
 	ed := startLender(t, t.TempDir(), "ed", "tree", dataset.Iris())
 	start(t, t.TempDir(), "file", model, ed)
-	eventually(t, "setosa ok 2/2: all 2 say setosa", consensus(ed, "petal_length=1.4&petal_width=0.2&sepal_length=5"))
+	eventually(t, "setosa ok 2/2: all 2 predict setosa", consensus(ed, "petal_length=1.4&petal_width=0.2&sepal_length=5"))
 	if _, err := lend.Pack(model, ""); err == nil {
 		t.Error("it is lent on")
 	}

@@ -53,7 +53,7 @@ func testAFileWithItsColumnsInAnotherOrderDoesNotVote(t *simulation.T) {
 		n := start(t, root, fmt.Sprint("file", weightAt), model, ana)
 		shows(t, n, "/members", note)
 	}
-	shows(t, ana, "/consensus?weight=152&width=16&wait=all", "all 2 say pear")
+	shows(t, ana, "/consensus?weight=152&width=16&wait=all", "all 2 predict pear")
 }
 
 // shows waits until a reply has these words.

@@ -148,13 +148,13 @@ func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *simulation.T) {
 		}
 		return lines
 	}
-	const cannot = "cannot be tested on rows that it has learnt from"
-	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 a copy of its model voted. If that has learnt from these rows, it looks too good here", "tree 0 0 not measured: has other rows than you, and has lent no copy"}
+	const cannot = "cannot be evaluated on its own training rows"
+	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 its lent model voted. If that was trained on these rows, the score is optimistic", "tree 0 0 not evaluated: has another table, and has lent no model"}
 	eventually(t, fmt.Sprint(want, "[tree] patients.csv"), func() string {
 		e := scoreboard(t, n, 4)
 		return fmt.Sprint(show(e), fmt.Sprint(e.Unasked, " ", e.File))
 	})
-	const marked = "has another table. If that has some of your rows in another form, it looks too good here"
+	const marked = "has another table. If that has some of your rows in another form, the score is optimistic"
 	want = []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 1 " + marked, "tree 200 100 " + marked} // one row of svm is equal by chance
 	if e := onFile(t, n, mine); !slices.Equal(show(e), want) || e.Members[3].Accuracy > 0.97 {
 		t.Errorf("got %q, and %+v", show(e), e.Members[3])
@@ -203,13 +203,13 @@ func TestAVerdictEndsWithTheOnlyTeammate(t *testing.T) {
 func testAVerdictEndsWithTheOnlyTeammate(t *simulation.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
-	saysWorth(t, nodes[0], "The team does worse")
+	saysWorth(t, nodes[0], "The ensemble is worse")
 	if _, err := clientOf(nodes[0]).Remove(t.Context(), "bo"); err != nil {
 		t.Fatal(err)
 	}
-	saysWorth(t, nodes[0], "no teammate votes")
+	saysWorth(t, nodes[0], "no teammate can vote")
 	nodes[0].Close()
-	saysWorth(t, run(t, root, ana), "no teammate votes")
+	saysWorth(t, run(t, root, ana), "no teammate can vote")
 }
 
 func TestARowOnWhichAMemberAbstainsIsSentOnce(t *testing.T) {

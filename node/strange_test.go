@@ -27,7 +27,7 @@ func testStrangeCards(t *simulation.T) {
 	both.card.Number = &ml.NumberCard{}
 	start(t, root, "wide", wide, ana)
 	start(t, root, "both", both, ana)
-	eventually(t, "yes minority 1/3: 1 of 3 says yes; both failed, wide failed", consensus(ana, "Age=30"))
+	eventually(t, "yes minority 1/3: 1 of 3 predicts yes; both failed, wide failed", consensus(ana, "Age=30"))
 }
 
 func TestLabelsThatAreNoNumbers(t *testing.T) { simulation.Run(t, testLabelsThatAreNoNumbers) }
@@ -63,9 +63,9 @@ func testReasonsWithoutWhoAnswersFewRows(t *simulation.T) {
 	slow.card.MaxRows = 5
 	start(t, root, "bo", slow, ana)
 	start(t, root, "cy", slow, ana)
-	eventually(t, "no ok 3/3: 2 of 3 say no, ana says yes", consensus(ana, "Age=30&Sex=f"))
+	eventually(t, "no ok 3/3: 2 of 3 predict no, ana predicts yes", consensus(ana, "Age=30&Sex=f"))
 	c, err := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(30), ml.Text("f")}}, api.Options{Why: true})
-	if err != nil || !strings.HasPrefix(c.Because, "No single value decides") {
+	if err != nil || !strings.HasPrefix(c.Because, "No single feature decides") {
 		t.Errorf("%v %s", err, c.Because)
 	}
 }

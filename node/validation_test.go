@@ -81,7 +81,7 @@ func testWhoKnowsTheColdIsNotThrownOut(t *simulation.T) {
 		return owner(t, name, csv)
 	}
 	n := runAll(t, t.TempDir(), days("ana", 10, "mild"), days("bo", 25, "hot"), days("cy", -8, "cold"))[0]
-	eventually(t, "cold ok 3/3: 1 of 3 says cold, and cy knows most rows like this one", consensus(n, "temperature=-5"))
+	eventually(t, "cold ok 3/3: 1 of 3 predicts cold, and cy was trained on the most similar rows", consensus(n, "temperature=-5"))
 }
 
 func TestTheLabelsOfARemovedMemberTeachNoMore(t *testing.T) {
@@ -210,9 +210,9 @@ func testARowOutsideTheRowsOfWhoDecides(t *simulation.T) {
 	}
 	for _, more := range []float64{1.2, 12} { // votes that are far apart must not hide it
 		n := runAll(t, t.TempDir(), owner(t, "ana", children(92, 0)), owner(t, "bo", children(112, more)))[0]
-		saysWorth(t, n, "The team does worse")
+		saysWorth(t, n, "The ensemble is worse")
 		usual, tall := reply(t, n, "height=80"), reply(t, n, "height=110")
-		const note = "height 110 is outside the rows of ana"
+		const note = "height 110 is outside the training range of ana"
 		if strings.Contains(fmt.Sprint(usual.Notes), "outside") || tall.Clear || tall.Interval[1] < 15.3 ||
 			!strings.Contains(fmt.Sprint(tall.Notes), note) {
 			t.Errorf("%+v\n%+v", usual, tall)

@@ -83,7 +83,7 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			ana, bo, cy := town(t, "ana", 1), town(t, "bo", 4), town(t, "cy", 5)
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
-			saysWorth(t, n, "The team does worse on your rows than your model alone: its numbers for price are higher than yours.")
+			saysWorth(t, n, "The ensemble is worse than your model on your rows: its predictions of price are higher than yours.")
 			if choice := n.Worth().Choice; !strings.Contains(choice, "--for me") || !strings.Contains(choice, "--for anyone") {
 				t.Errorf("the node does not say what to type: %q", choice)
 			}
@@ -91,7 +91,7 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)
 			}
-			eventually(t, fmt.Sprint(bo.LentCopy != nil), func() string { return fmt.Sprint(strings.HasPrefix(n.Worth().Text, "On your own rows: off by")) })
+			eventually(t, fmt.Sprint(bo.LentCopy != nil), func() string { return fmt.Sprint(strings.HasPrefix(n.Worth().Text, "On your own rows: MAE")) })
 		})
 	}
 }
@@ -135,16 +135,16 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	untestable := town(t, "al", 1)
 	untestable.Table, untestable.Model = nil, fewRows{untestable.Model}
 	for want, configs := range map[string][]node.Config{
-		"100% right alone, 100% together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
-		"seem to mean something else":                             {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
-		"Ask your teammates to lend their models":                 {town(t, "ana", 1), town(t, "bo", 1)},
-		"only one label":                 {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
-		"together. The team does better": {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
-		"or labelled rows would help":    {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
-		"Give it your training table":    {bare, town(t, "bo", 4)},
-		"without centroids":              {silent, town(t, "bo", 4)},
-		"too few to tell":                {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
-		"have learnt from the same ones": {town(t, "ana", 1), untestable},
+		"accuracy 100% for your model, 100% for the ensemble. It is not clear yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
+		"seem to mean something else":             {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
+		"Ask your teammates to lend their models": {town(t, "ana", 1), town(t, "bo", 1)},
+		"only one class":                          {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
+		"for the ensemble. The ensemble beats":    {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
+		"or labelled rows would help":             {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
+		"Give it your training table":             {bare, town(t, "bo", 4)},
+		"without centroids":                       {silent, town(t, "bo", 4)},
+		"at least 20 labelled rows":               {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
+		"were trained on them":                    {town(t, "ana", 1), untestable},
 	} {
 		simulation.RunCase(t, want, func(t *simulation.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}
@@ -163,7 +163,7 @@ func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *simulation.T) {
 	eventually(t, "30", func() string { return fmt.Sprint(nodes[0].Worth().Rows) })
 	nodes[0].Close()
 	nodes[1].Close()
-	saysWorth(t, run(t, root, ana), "On your own rows: off by")
+	saysWorth(t, run(t, root, ana), "On your own rows: MAE")
 }
 
 // The errors of dear houses are larger, and so are their intervals.
@@ -264,11 +264,11 @@ func TestATeammateWhoIsDownCostsNoOwnPart(t *testing.T) {
 func testATeammateWhoIsDownCostsNoOwnPart(t *simulation.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	nodes := runAll(t, root, town(t, "ana", 1), bo)
-	saysWorth(t, nodes[0], "The team does worse")
+	saysWorth(t, nodes[0], "The ensemble is worse")
 	nodes[1].Close()
 	bo.Model = down{bo.Model}
 	run(t, root, bo, nodes[0])
-	saysWorth(t, nodes[0], "The team does worse")
+	saysWorth(t, nodes[0], "The ensemble is worse")
 }
 
 type down struct{ ml.Model }
@@ -284,7 +284,7 @@ func testRowsBeyondMineAreTheTeams(t *simulation.T) {
 	sold := houses(400, 1)
 	slices.SortFunc(sold, func(a, b house) int { return cmp.Compare(a.area, b.area) })
 	n := runAll(t, t.TempDir(), owner(t, "ana", houseTable(sold[:100], 1)), owner(t, "bo", houseTable(sold[50:], 4)))[0]
-	saysWorth(t, n, "The team does worse")
+	saysWorth(t, n, "The ensemble is worse")
 	for query, mine := range map[string]bool{"area=80": true, "area=200": false, "area=200&for=me": true} {
 		if reply := get(n, "/consensus?year=1970&"+query); strings.Contains(reply, `"own_part"`) != mine {
 			t.Errorf("%s: %s", query, reply)

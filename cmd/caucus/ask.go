@@ -26,7 +26,7 @@ type asker struct {
 
 func (a *asker) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.node, "node", "", "`NAME` of a node on this machine, or the URL of any (default: the one started last on this machine)")
-	cmd.Flags().BoolVar(&a.json, "json", false, "print the whole answer as JSON")
+	cmd.Flags().BoolVar(&a.json, "json", false, "print the full response as JSON")
 }
 
 // asking builds a command that queries a running node, and adds the flags --node and --json to it.
@@ -53,7 +53,7 @@ func (a *asker) client() (*api.Client, error) {
 func (a *asker) find(running []api.Running) (*api.Client, error) {
 	if a.node == "" {
 		if len(running) == 0 {
-			return nil, errors.New(`no node runs on this machine. Start one with "caucus up" or "caucus serve", or name one with --node URL`)
+			return nil, errors.New(`no node is running on this machine. Start one with "caucus up" or "caucus serve", or name one with --node URL`)
 		}
 		return api.NewClient(running[0].URL, running[0].Password), nil
 	}
@@ -61,7 +61,7 @@ func (a *asker) find(running []api.Running) (*api.Client, error) {
 		return api.NewClient(running[i].URL, running[i].Password), nil
 	}
 	if _, err := net.LookupHost(a.node); err != nil && !strings.ContainsAny(a.node, ".:/") {
-		return nil, fmt.Errorf(`no node called %q runs on this machine. For one elsewhere, type its address: "caucus members" shows it`, a.node)
+		return nil, fmt.Errorf(`no node named %q is running on this machine. For a remote node, give its URL: "caucus members" shows it`, a.node)
 	}
 	links, _ := identity.FindLinks(a.node) // --node also accepts a teammate's invitation
 	for _, link := range links {
@@ -108,8 +108,8 @@ func ask[T any](cmd *cobra.Command, a *asker, request func(context.Context, *api
 
 // countingFlags declares the flags that say how votes are combined into one answer.
 func countingFlags(cmd *cobra.Command, o *api.Options) {
-	cmd.Flags().StringVar(&o.Method, "method", "", "`HOW` to count: auto, majority, soft or learnt (default: auto)")
-	cmd.Flags().Func("for", "`WHOM` the rows belong to: me, so your model may get more weight, or anyone (default: as the node is set)", func(whom string) error {
+	cmd.Flags().StringVar(&o.Method, "method", "", "voting `METHOD`: auto, majority, soft or learnt (default: auto)")
+	cmd.Flags().Func("for", "`WHOSE` rows these are: me (your model may get extra weight) or anyone (default: the node's setting)", func(whom string) error {
 		if o.For = whom; whom != api.ForMe && whom != api.ForAnyone {
 			return errors.New("use --for me or --for anyone")
 		}
@@ -126,12 +126,12 @@ func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
 	if err != nil {
 		return err
 	}
-	const advice = "Update caucus there, and start the node again"
+	const advice = "Update Caucus there, and restart the node"
 	switch {
 	case o.Here && caucus.CompareVersions(card.Version, "0.2.0") < 0: // release 0.1.0 may report its version as "(devel)"
-		return fmt.Errorf("the node %s is too old for --here: it would send your question to all members. %s", card.Name, advice)
+		return fmt.Errorf("the node %s is too old for --here: it would send your input to all members. %s", card.Name, advice)
 	case o.For == api.ForMe && caucus.CompareVersions(card.Version, "0.3.0") < 0:
-		return fmt.Errorf("the node %s is too old for --for me: it always answers for anyone. %s", card.Name, advice)
+		return fmt.Errorf("the node %s is too old for --for me: it always predicts as with --for anyone. %s", card.Name, advice)
 	}
 	return nil
 }

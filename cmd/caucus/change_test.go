@@ -250,7 +250,7 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 	}
 	l.check(os.WriteFile(filepath.Join(l.home, "private.png"), nil, 0o600))
 	l.want(200, "", "PUT /files/list.csv", "a,b\n1,2\n")
-	l.want(400, "no uploads", "PUT /files/list.csv", "file,label\n../../../private.png,cat\n")
+	l.want(400, "not uploaded", "PUT /files/list.csv", "file,label\n../../../private.png,cat\n")
 	l.want(200, `"columns":["a","b"]`, "GET /files/list.csv", "")
 	l.want(200, "", "DELETE /files/list.csv", "")
 	pipes, pipesHeader := folderForm("12%22 pipe/1.png", "12%22 pipe/2.png", "5%2522/1.png", "5%2522/2.png")
@@ -376,7 +376,7 @@ func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
 	l.want(200, `"csv":"petal_length,species\n1.4,setosa\n6,virginica\n"`, "POST /table/a:b.parquet", file.String())
 	l.want(200, `"rows":2`, "POST /evaluate/a.parquet?label=species", file.String())
 	for _, route := range []string{"POST /table/", "POST /evaluate/"} {
-		l.want(400, "page of your own node", route+"a.parquet", file.String(), "Host", "ana.test")
+		l.want(400, "web UI of your own node", route+"a.parquet", file.String(), "Host", "ana.test")
 		l.want(200, "setosa", route+"a.csv", "petal_length;species\n1,4;setosa\n", "Host", "ana.test")
 		l.want(401, "password", route+"a.csv", "a,b", "Authorization", "")
 	}

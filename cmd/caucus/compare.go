@@ -14,7 +14,7 @@ func compareCommand(a *asker) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "compare",
-		Short: "Show where the files of the members differ",
+		Short: "Compare the members' tables: features, units and classes",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Comparison, error) {
@@ -22,14 +22,14 @@ func compareCommand(a *asker) *cobra.Command {
 			}, func(c api.Comparison) { showComparison(c, all) })
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "show all, also of a wide table")
+	cmd.Flags().BoolVar(&all, "all", false, "show every column and mismatch, also of a wide table")
 	return cmd
 }
 
 func showComparison(c api.Comparison, all bool) {
 	const maxShown = 15
 	if len(c.Differences) == 0 {
-		fmt.Println("Nothing looks wrong.")
+		fmt.Println("No mismatches found.")
 	}
 	table, left := [][]string{{"COLUMN", "MEMBER", "VALUES"}}, 0
 	for i, d := range c.Differences {

@@ -24,17 +24,17 @@ func consensusCommand(a *asker) *cobra.Command {
 	var o api.Options
 	file := batch.File{Screen: batch.Screen{Say: say, Progress: thisHost.Terminal.Progress, Escaped: terminal.Data}}
 	cmd := &cobra.Command{
-		Use:     "consensus [MODEL] VALUES... | FILE.csv | PICTURE | FOLDER",
+		Use:     "consensus [MODEL] VALUES... | FILE.csv | IMAGE | FOLDER",
 		Aliases: []string{"ask"},
-		Short:   "Ask all models, and print the joint answer",
-		Long: `Ask all models about one row, and print the joint answer.
+		Short:   "Query all models, and print the ensemble prediction",
+		Long: `Query all models, and print the ensemble prediction with each model's vote.
 
-Type the values in the order of the columns, or with their names.
+Give the feature values in column order, or as NAME=VALUE.
 
-Of a file, every row is asked. It comes back with new columns: the prediction,
-the agreement (its part of the votes, by weight), and the answer of each member.
+For a file, every row is predicted. The output adds columns for the prediction,
+the agreement (the share of the weight that voted for it), and each member's vote.
 
-A model file or a packed team answers without a running node.`,
+With a model file or a packed team as MODEL, no running node is needed.`,
 		Example: `  caucus consensus 5.1 3.5 1.4 0.2
   caucus consensus Sex=female Age=29 Pclass=1
   caucus consensus --here 5.1 3.5 1.4 0.2
@@ -47,7 +47,7 @@ A model file or a packed team answers without a running node.`,
 			}
 			if (len(args) > 1 || len(args) == 1 && file.Data != "") && namesModel(args[0]) {
 				if a.node != "" {
-					return usageError("%s answers by itself: leave out --node", args[0])
+					return usageError("%s predicts without a node: leave out --node", args[0])
 				}
 				link, stop, err := thisHost.StartFile(cmd.Context(), args[0])
 				if err != nil {
@@ -60,12 +60,12 @@ A model file or a packed team answers without a running node.`,
 				file.Data = args[0]
 			}
 			if file.Data == "" && len(args) > 1 && isTableFile(args[0]) && (file.Save != "" || isTableFile(args[1])) {
-				return usageError("%s is one word too many: name one table, and the file for its answers with --save.\n%s", args[1], noBlend)
+				return usageError("unexpected argument %s: name one input table, and the output file with --save.\n%s", args[1], noBlend)
 			}
 			if file.Data != "" {
 				return answerFile(cmd.Context(), file, a, o)
 			}
-			row, err := readRow(args)
+			row, err := a.readRow(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
@@ -87,37 +87,37 @@ A model file or a packed team answers without a running node.`,
 	}
 	fileFlags(cmd, &file)
 	countingFlags(cmd, &o)
-	cmd.Flags().BoolVar(&o.Here, "here", false, "keep the question on this machine: only your model votes, and those that teammates have lent")
-	cmd.Flags().BoolVar(&o.Why, "why", false, "also say which values decide the answer")
+	cmd.Flags().BoolVar(&o.Here, "here", false, "predict locally, with your model and lent models; never send the input to peers")
+	cmd.Flags().BoolVar(&o.Why, "why", false, "also show which features drive the prediction")
 	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "fail if fewer than `N` members vote")
 	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "how long to wait for votes, such as `2s` (default for a file: until all members have voted)")
 	return cmd
 }
 
-const noBlend = `Caucus blends models, not files of their predictions: share each model with caucus.share, and ask about the test rows.
+const noBlend = `Caucus blends models, not prediction files: share each model with caucus.share, and predict the test rows.
 For a plain mean of such files: pandas.concat(map(pandas.read_csv, files)).groupby("id").mean()`
 
 // fileFlags declares the flags for predicting all rows of a file.
 func fileFlags(cmd *cobra.Command, f *batch.File) {
-	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with many rows")
-	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write its answers there (default: print them)")
-	cmd.Flags().BoolVar(&f.Check, "check", false, "also write OUT-to-check.csv: the rows whose answer is not clear")
-	cmd.Flags().BoolVar(&f.Sure, "sure", false, "add a column: how sure each answer is")
-	cmd.Flags().BoolVar(&f.Resume, "resume", false, "go on with OUT where the last run stopped")
+	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with the rows to predict")
+	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write the predictions there (default: print them)")
+	cmd.Flags().BoolVar(&f.Check, "check", false, "also write OUT-to-check.csv: the rows with low confidence")
+	cmd.Flags().BoolVar(&f.Sure, "sure", false, "add a column with each prediction's probability, or the half-width of its 90% prediction interval")
+	cmd.Flags().BoolVar(&f.Resume, "resume", false, "continue OUT where the last run stopped")
 	cmd.Flags().StringVar(&f.Layout.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
 	cmd.Flags().StringVar(&f.Like, "like", "", "`SAMPLE.csv`: write exactly its columns, such as those of a sample submission; by default --for anyone")
-	cmd.Flags().BoolVar(&f.Probabilities, "probabilities", false, "add a column for each label: how likely it is")
+	cmd.Flags().BoolVar(&f.Probabilities, "probabilities", false, "add a probability column for each class")
 }
 
 // answerFile checks the flags and the node, and then asks about each row.
 func answerFile(ctx context.Context, f batch.File, a *asker, o api.Options) error {
 	switch {
 	case a.json:
-		return usageError("--data gives a CSV file: leave out --json")
+		return usageError("the predictions for a file are CSV: leave out --json")
 	case f.Save == "" && (f.Check || f.Resume):
-		return usageError("--check and --resume need a file for the answers: --save out.csv")
+		return usageError("--check and --resume need an output file: --save out.csv")
 	case o.Why:
-		return usageError("--why explains one answer: type the values of the row, and leave out the file")
+		return usageError("--why explains a single prediction: give the row's values instead of a file")
 	case f.Like != "" && (f.Check || f.Sure):
 		return usageError("--like writes only the columns of the sample: leave out --check and --sure")
 	}
@@ -143,40 +143,12 @@ func showConsensus(c api.Consensus) {
 	if c.Invited > 1 || c.Counted == 0 {
 		say("%s", c.Summary)
 	}
-	rows := make([][]string, len(c.Votes))
-	for i, v := range c.Votes {
-		rows[i] = []string{v.Name, withTarget(c.Target, v.Label), ""}
-		if p, ok := v.Probabilities[v.Label]; ok {
-			rows[i][2] = percent(p) + " sure"
-		}
-		switch {
-		case v.Needed != nil:
-			rows[i][1] = "not needed"
-		case v.Down:
-			rows[i][1] = "down: " + v.Reason
-		case v.Outcome != api.OK:
-			rows[i][1] = v.Outcome + " " + v.Reason
-		case c.Method != api.Majority && c.Counted > 1:
-			rows[i] = append(rows[i], weightText(v))
-		}
-	}
-	if c.Method != api.Majority && c.Counted > 1 { // Shares are not probabilities in a majority vote
-		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure", ""})
-	}
-	printTable(os.Stderr, rows)
+	showVotes(c)
 	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // Anyone and Expert have their own caveat above
-		say("Not clear: %s.", c.Doubt)
+		say("Low confidence: %s.", c.Doubt)
 	}
 	showWhy(c)
 	showNotes(c.Notes)
-}
-
-// weightText formats a vote's weight, and the columns that its model lacked.
-func weightText(v api.Vote) string {
-	if v.Lacks != nil {
-		return fmt.Sprintf("weight %s, lacked %s", percent(v.Weight), strings.Join(v.Lacks, ", "))
-	}
-	return "weight " + percent(v.Weight)
 }
 
 // showWhy prints the result of --why: how the answer would change if each feature had a different value.
@@ -185,20 +157,19 @@ func showWhy(c api.Consensus) {
 		return
 	}
 	say("\n%s", c.Because)
-	var rows [][]string
+	rows := [][]string{{"FEATURE", "EFFECT", "WITH OTHER VALUES"}}
 	for _, r := range c.Why[:min(len(c.Why), 10)] {
-		row, then := []string{r.Column + "=" + r.Value.String()}, "the answer would be "+r.Label
+		effect, then := bar(c.Shares[c.Label]-r.Share), r.Label
 		if isNumber(c) {
-			then = "the answer would be about " + ml.Thousands(r.Label)
-		} else {
-			row = append(row, bar(c.Shares[c.Label]-r.Share))
-			if r.Label == c.Label {
-				then = "the answer would stay, " + percent(r.Share) + " sure"
-			}
+			effect, then = "", "about "+ml.Thousands(r.Label)
+		} else if r.Label == c.Label {
+			then = fmt.Sprintf("still %s (p=%.2f)", r.Label, r.Share)
 		}
-		rows = append(rows, append(row, "if it were different, "+then))
+		rows = append(rows, []string{r.Column + "=" + r.Value.String(), effect, then})
 	}
-	printTable(os.Stderr, rows)
+	if len(c.Why) > 0 {
+		printTable(os.Stderr, withoutEmptyColumns(rows))
+	}
 }
 
 // bar draws a share between 0 and 1 as up to ten blocks.
@@ -253,11 +224,11 @@ func quorumError(err error, o api.Options) error {
 func predictCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "predict VALUES...",
-		Short: "Ask the model of one node only",
+		Short: "Query a single node's model",
 		Example: `  caucus predict 5.1 3.5 1.4 0.2
   caucus predict --node localhost:5002 Sex=female Age=29`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			row, err := readRow(args)
+			row, err := a.readRow(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
@@ -276,12 +247,12 @@ func predictCommand(a *asker) *cobra.Command {
 			}, func(p api.Prediction) {
 				showAnswer(card.Target, withInterval(p.Label, p.Interval))
 				if p.Abstain != "" {
-					say("%s gives no answer: %s", p.Name, p.Abstain)
+					say("%s abstains: %s", p.Name, p.Abstain)
 				}
 				showNotes(p.Notes)
 			})
 			if reply.Down {
-				return fmt.Errorf("the model server of %s is down: start it, and ask again", reply.Name)
+				return fmt.Errorf("the model server of %s is down: start it, and try again", reply.Name)
 			}
 			return err
 		},

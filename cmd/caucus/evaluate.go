@@ -33,38 +33,38 @@ func evaluateCommand(a *asker) *cobra.Command {
 	var e evaluateOptions
 	cmd := &cobra.Command{
 		Use:   "evaluate [FILE.csv | FOLDER]",
-		Short: "Show how good each model is, and all together",
-		Long: `Show how good each model is, and all together.
+		Short: "Score each model and the ensemble",
+		Long: `Score each model and the ensemble: accuracy for classification, MAE for regression.
 
-Without a file, it takes the table and the labelled rows of your node. The table stays at home.
-If your team has a test (--test or --hand-out), it shows the board of that.
-A file needs a column with the right answers, and its other columns go to the members.
-A model answers a row that it has learnt from as it did while that row was held out.`,
+Without a file, it uses your node's table and labelled rows. The table is not sent to anyone.
+If your team has a hidden test (--test or --hand-out), it shows that leaderboard.
+A file needs a target column. Its other columns are sent to the members.
+On its own training rows, a model is scored by its out-of-fold predictions.`,
 		Example: `  caucus evaluate
   caucus evaluate --save report.html
-  caucus evaluate --save marks.csv
+  caucus evaluate --save scores.csv
   caucus evaluate test.csv --for anyone --log-loss`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 && e.data.file != "" {
-				return usageError("name one file with rows and their right answers: caucus evaluate test.csv")
+				return usageError("name only one labelled file: caucus evaluate test.csv")
 			} else if len(args) == 1 {
 				e.data.file = args[0]
 			}
 			if e.data.file == "" && e.data.column+e.data.sheet != "" {
-				return usageError("--label and --sheet are about a file. Name one, or leave them out")
+				return usageError("--label and --sheet apply to a file. Name one, or leave them out")
 			}
 			if e.save != "" && !slices.Contains([]string{".html", ".htm", ".csv"}, strings.ToLower(filepath.Ext(e.save))) {
-				return usageError("--save %s: the report is a web page, or CSV for a board. Name a file such as report.html", e.save)
+				return usageError("--save %s: the report is HTML, or CSV for a hidden test's leaderboard. Name a file such as report.html", e.save)
 			}
 			return ask(cmd, a, e.request, e.show)
 		},
 	}
 	e.data.flags(cmd)
 	countingFlags(cmd, &e.options)
-	cmd.Flags().BoolVar(&e.columns.AUC, "auc", false, "show the AUC also with more than two labels: 1 is best, and 0.5 is guessing")
-	cmd.Flags().BoolVar(&e.columns.LogLoss, "log-loss", false, "also show the log loss, as contests count: 0 is best")
-	cmd.Flags().StringVar(&e.save, "save", "", "also write a report to this `FILE.html`, to print or send. It has no row of anybody. A board can be FILE.csv")
+	cmd.Flags().BoolVar(&e.columns.AUC, "auc", false, "show ROC AUC also for more than two classes (one-vs-rest, macro average)")
+	cmd.Flags().BoolVar(&e.columns.LogLoss, "log-loss", false, "also show the log loss")
+	cmd.Flags().StringVar(&e.save, "save", "", "also write a report without any data rows to `FILE.html`, or a hidden test's leaderboard to FILE.csv")
 	return cmd
 }
 
@@ -80,7 +80,7 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 			return reply, err
 		}
 	}
-	slow := time.AfterFunc(3*time.Second, func() { say("Measuring. If a model has just started, it first tests itself on its own rows ...") })
+	slow := time.AfterFunc(3*time.Second, func() { say("Evaluating. A model that has just started must finish its cross-validation first ...") })
 	defer slow.Stop()
 	if e.data.file != "" {
 		table.Method, table.For = e.options.Method, e.options.For
@@ -89,7 +89,7 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 		reply, err = c.Scoreboard(ctx, e.options)
 	}
 	if err == nil && e.data.file == "" && reply.Members == nil && reply.Board == nil {
-		return reply, usageError("this node has no rows with their answers. Name a file that has some: caucus evaluate test.csv")
+		return reply, usageError("this node has no labelled rows. Name a file with a target column: caucus evaluate test.csv")
 	}
 	if err != nil || e.save == "" {
 		return reply, err
@@ -113,7 +113,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string, inputs ..
 	ending := strings.ToLower(filepath.Ext(path))
 	page, err := report.File(e, columns, ending, version(), time.Now())
 	if errors.Is(err, report.ErrNothing) {
-		say("Note: nothing was measured, so %s was not written", path)
+		say("Note: nothing was evaluated, so %s was not written", path)
 		return nil
 	} else if errors.Is(err, report.ErrNoBoard) {
 		return terminal.WithCode(terminal.ExitUsage, err)
@@ -157,7 +157,7 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 	sentences := slices.DeleteFunc(append([]string{e.Verdict}, board.Remarks...), func(s string) bool { return s == "" })
 	if e.Unasked != nil {
 		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + describe.NodeFlag(nodeURL)
-		sentences = append(sentences, "To send them your rows, and measure them, too: "+command)
+		sentences = append(sentences, "To evaluate them too, by sending them your rows: "+command)
 	}
 	if e.Joint.Counted > 0 && len(sentences) > 0 {
 		fmt.Println()

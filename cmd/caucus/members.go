@@ -17,7 +17,7 @@ import (
 func membersCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "members",
-		Short: "Show who is in the team",
+		Short: "List the team's members",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return ask(cmd, a, getMembers, showMembers)
@@ -29,11 +29,15 @@ func getMembers(ctx context.Context, c *api.Client) (api.Members, error) { retur
 
 func showMembers(team api.Members) {
 	header := []string{"NAME", "MODEL", "ACCURACY", "STATE", "ADDRESS"}
+	if slices.ContainsFunc(team.Members, func(m api.Member) bool { return m.Error > 0 }) {
+		header[2] = "SCORE" // the cells of a regressor name their metric
+	}
 	versions := slices.ContainsFunc(team.Members, func(m api.Member) bool { return m.Program != "" && m.Program != team.Members[0].Program })
 	if versions {
 		header = append(header, "VERSION")
 	}
 	rows := [][]string{header}
+	var reasons []string // below the table, which a long one would widen
 	for _, m := range team.Members {
 		accuracy, state := "", m.State
 		if m.Accuracy > 0 {
@@ -42,21 +46,24 @@ func showMembers(team api.Members) {
 			accuracy = describe.OffBy(m.Error)
 		}
 		if m.Later != nil {
-			accuracy += "; later dates: " + describe.LaterFigure(m.Later)
+			accuracy += "; time-based split: " + describe.LaterFigure(m.Later)
 		}
 		switch {
 		case m.FromFile:
 			state = "from a file"
 		case m.Down:
-			state = "down: " + m.Reason
+			state = "down"
+			if m.Reason != "" {
+				reasons = append(reasons, m.Name+" is down: "+m.Reason)
+			}
 		case m.State != api.Offline || m.LentAnswers > 0:
 		case !m.Copy.IsZero():
-			state = "offline, its copy votes"
+			state = "offline, its lent model votes"
 		case !m.Since.IsZero():
 			state += " since " + m.Since.Local().Format("15:04")
 		}
 		if m.LentAnswers > 0 {
-			state += ", has lent its answers to " + ml.CountRows(m.LentAnswers)
+			state += ", lent predictions for " + ml.CountRows(m.LentAnswers)
 		}
 		if m.ID == team.Self {
 			state += " (this node)"
@@ -68,6 +75,9 @@ func showMembers(team api.Members) {
 		rows = append(rows, row)
 	}
 	printTable(os.Stdout, rows)
+	for _, reason := range reasons {
+		fmt.Println(clean(reason))
+	}
 	showNotes(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...))
 	if team.JoinProblem != "" {
 		say("NOT joined: %s", team.JoinProblem)
@@ -79,7 +89,7 @@ func removeCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "remove NAME",
 		Short:   "Remove a member from the team",
-		Long:    "Remove a member from the team. It cannot come back with the old link. In a terminal, it asks first.",
+		Long:    "Remove a member from the team. It cannot rejoin with the old join link. In a terminal, you are asked to confirm.",
 		Example: `  caucus remove svm`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -91,7 +101,7 @@ func removeCommand(a *asker) *cobra.Command {
 				}
 				return c.Remove(ctx, args[0])
 			}, func(r api.Removed) {
-				fmt.Printf("%s is removed. The team has a new link:\n\n  %s\n", clean(r.Name), describe.LineToPaste(r.Invitation))
+				fmt.Printf("%s is removed. The team has a new join link:\n\n  %s\n", clean(r.Name), describe.LineToPaste(r.Invitation))
 				if r.Note != "" {
 					fmt.Printf("\n%s To do so, start your node without it in --with.\n", clean(r.Note))
 				}
@@ -110,7 +120,7 @@ func leaveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "leave",
 		Short: "Leave your team",
-		Long:  "Leave your team. Your node goes on alone, and the others don't wait for it.",
+		Long:  "Leave your team. Your node keeps running alone, and the others don't wait for it.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.client()
@@ -121,7 +131,7 @@ func leaveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			say("Your node has left its team, and goes on alone.")
+			say("Your node has left its team, and keeps running alone.")
 			if alone.LeaveNote != "" {
 				say("Note: %s", clean(alone.LeaveNote))
 			}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"slices"
 
 	"caucus/ml"
@@ -30,28 +29,18 @@ func showNumber(c api.Consensus) {
 	showAnyone(c)
 	say("")
 	if c.Close && c.Counted > 1 {
-		say("The votes are close together.")
+		say("The members' predictions are close.")
 	}
 	copies := slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return !v.Copy.IsZero() })
 	if c.Counted < c.Invited || c.Expert != "" || copies {
 		say("%s", c.Summary) // says who is missing, and for whom a local copy of their model voted
 	}
-	rows := make([][]string, len(c.Votes))
-	for i, v := range c.Votes {
-		rows[i] = []string{v.Name, v.Model, ml.Thousands(v.Label)}
-		switch {
-		case v.Outcome != api.OK:
-			rows[i][2] = v.Outcome + " " + v.Reason
-		case c.Counted > 1:
-			rows[i] = append(rows[i], weightText(v))
-		}
-	}
-	printTable(os.Stderr, rows)
+	showVotes(c)
 	if c.Counted > 2 && slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Outcome == api.OK && v.Weight < 0.1*v.Knows }) {
-		say("Only the middle votes count, so that one wild number does no harm.")
+		say("The ensemble is a trimmed mean, so outlying predictions get little or no weight.")
 	}
 	if slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Lacks != nil }) && c.Doubt != "" && c.Anyone == nil {
-		say("Not clear: %s.", c.Doubt)
+		say("Low confidence: %s.", c.Doubt)
 	}
 	showWhy(c)
 	showNotes(c.Notes)
@@ -63,7 +52,11 @@ func withInterval(text string, interval []float64) string {
 		return text
 	}
 	end := func(x float64) string { return ml.Thousands(ml.Round(x, interval[1]-interval[0])) }
-	return fmt.Sprintf("%s   (in 9 of 10 such cases between %s and %s)", ml.Thousands(text), end(interval[0]), end(interval[1]))
+	format := "%s   (90%% prediction interval: %s to %s)"
+	if !stdoutIsTerminal() {
+		format = "%s   (in 9 of 10 such cases between %s and %s)" // scripts parse this line, so it keeps its words
+	}
+	return fmt.Sprintf(format, ml.Thousands(text), end(interval[0]), end(interval[1]))
 }
 
 // errorText formats a model's mean error.

@@ -6,8 +6,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"caucus/cluster/state"
+	"caucus/cmd/caucus/describe"
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
@@ -30,7 +32,7 @@ func isTableFile(arg string) bool {
 func readRow(args []string) (row api.Features, err error) {
 	if len(args) == 1 {
 		if isTableFile(args[0]) && state.Exists(args[0]) {
-			return row, usageError("%s is a file, and this takes one row. For all its rows, with the vote of each model: caucus consensus %[1]q", args[0])
+			return row, usageError("%s is a file, but this command takes one row. To predict a whole file: caucus consensus %[1]q", args[0])
 		}
 		// Split at commas only if no part is text: a text value may contain commas.
 		isText := func(s string) bool { _, text := ml.Parse(s).Text(); return text }
@@ -51,11 +53,28 @@ func readRow(args []string) (row api.Features, err error) {
 	}
 	switch {
 	case len(args) == 0:
-		return row, usageError("which row? Type its values, such as Age=29")
+		return row, usageError("no input row: give its feature values in column order, or as NAME=VALUE")
 	case row.List != nil && row.ByName != nil:
-		return row, usageError("give all values with their names (Age=29), or none. Words with a blank between them need quotes: Education=\"Not Graduate\"")
+		return row, usageError("give all values as NAME=VALUE, or none. Quote a value that contains a space: NAME=\"two words\"")
 	}
 	return row, nil
+}
+
+// readRow is like the function readRow. If there are no arguments, its error has an example with the node's own features.
+func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error) {
+	if len(args) > 0 {
+		return readRow(args)
+	}
+	if c, err := a.client(); err == nil {
+		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+		defer cancel()
+		if card, err := c.Card(ctx); err == nil && len(card.Columns) > 0 {
+			command, _ := describe.ExampleQuestion(card.Card)
+			example := strings.TrimPrefix(command, programName()+" consensus ")
+			return api.Features{}, usageError("no input row. Add one, such as: %s", clean(example))
+		}
+	}
+	return readRow(nil)
 }
 
 // hasPictures reports whether an argument names a folder with pictures.

@@ -103,7 +103,7 @@ func TestRowsToCheck(t *testing.T) {
 			return api.ScoredTable{Header: header, Rows: all + four + three, Members: strings.Split("abcde", ""), Doubts: doubts, Differ: 2}
 		})
 		putFile(t, "new.csv", "x\n1\n2\n3\n")
-		if out := caucus(0, "consensus new.csv --save out.csv --check"); !strings.Contains(out, "1 clear, 2 to check") || !strings.Contains(out, "2 of 3 rows (--for anyone)") {
+		if out := caucus(0, "consensus new.csv --save out.csv --check"); !strings.Contains(out, "1 confident, 2 with low confidence") || !strings.Contains(out, "2 of 3 rows (--for anyone)") {
 			t.Error(out)
 		}
 		wantFile(t, "out-to-check.csv", header+want)
@@ -144,7 +144,7 @@ func TestResumeLikeASample(t *testing.T) {
 	for _, save := range []string{"out.csv", "out.xlsx"} {
 		command := "consensus --like sample.csv --save " + save
 		broken.Store(true)
-		if out := caucus(1, command+" new.csv"); !strings.Contains(out, "5,000 rows. To go on") {
+		if out := caucus(1, command+" new.csv"); !strings.Contains(out, "5,000 rows. To continue") {
 			t.Error(out)
 		}
 		caucus(1, command+" other.csv --resume")
@@ -260,7 +260,7 @@ func TestCellsOfAWorkbook(t *testing.T) {
 	}
 
 	putFile(t, "new.csv", "id,note\n1,"+strings.Repeat("😀", 20000)+"\n")
-	if out := caucus(1, "consensus new.csv --save out.xlsx"); !strings.Contains(out, "out.xlsx.part has all answers") {
+	if out := caucus(1, "consensus new.csv --save out.xlsx"); !strings.Contains(out, "out.xlsx.part has all predictions") {
 		t.Error(out)
 	}
 }
@@ -271,9 +271,9 @@ func TestBothAnswersAreShown(t *testing.T) {
 		command, want string
 		reply         any
 	}{
-		{"consensus 1", "1 For anyone's, 0. bo Survived: 1", api.Consensus{Target: "Survived", Label: "1", Anyone: anyone, Votes: votes}},
-		{"consensus 1", "1 For anyone's, 0. bo 1 weight 90%", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, SelfWeight: 0.8, Anyone: anyone, Votes: votes}},
-		{"consensus 1", "1 The votes are close together.", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, Close: true}},
+		{"consensus 1", "1 For anyone's, 0. NAME PREDICTION bo 1", api.Consensus{Target: "Survived", Label: "1", Anyone: anyone, Votes: votes}},
+		{"consensus 1", "1 For anyone's, 0. NAME PREDICTION WEIGHT bo 1 90% ensemble 1", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, SelfWeight: 0.8, Anyone: anyone, Votes: votes}},
+		{"consensus 1", "1 The members' predictions are close.", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, Close: true}},
 		{"weights", "Much. No labels.", api.Weights{Reason: "No labels.", Worth: api.Worth{Text: "Much."}}},
 		{"evaluate new.csv", "NAME ACCURACY 95% CI ensemble 100% 34 to 100% ensemble (for anyone) 50% 9 to 91%", api.Evaluation{
 			Joint: api.Score{Name: "together", Counted: 2, Accuracy: 1, Low: 0.34, High: 1}, Anyone: &api.Score{Counted: 2, Accuracy: 0.5, Low: 0.09, High: 0.91},
@@ -284,6 +284,27 @@ func TestBothAnswersAreShown(t *testing.T) {
 		if got := strings.Join(strings.Fields(caucus(0, c.command)), " "); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.command, got, c.want)
 		}
+	}
+}
+
+func TestALongReasonDoesNotWidenTheVoteTable(t *testing.T) {
+	reason := strings.Repeat("long ", 30) + "reason"
+	reply := api.Consensus{Label: "yes", Invited: 4, Counted: 2, Shares: map[string]float64{"yes": 0.85}, Votes: []api.Vote{
+		{Name: "ana", Model: "knn", Outcome: api.OK, Label: "yes", Probabilities: map[string]float64{"yes": 0.9}, Weight: 0.75},
+		{Name: "bo", Model: "svm", Outcome: api.Abstain, Reason: reason},
+		{Name: "cy", Model: "flask", Outcome: api.OK, Label: "no", Weight: 0.25, Lacks: []string{"age"}},
+		{Name: "di", Model: "svm", Outcome: api.Abstain, Reason: reason},
+	}}
+	want := `
+  NAME       MODEL   PREDICTION    PROBABILITY   WEIGHT
+  ana        knn     yes           90%           75%
+  bo         svm     (abstained)
+  cy         flask   no                          25%
+  di         svm     (abstained)
+  ensemble           yes           85%
+bo, di: abstained (` + reason + ")\ncy: voted without age\n"
+	if got := playNode(t, "", func(api.Table) any { return reply })(0, "consensus 1"); !strings.HasSuffix(got, want) {
+		t.Errorf("got %s", got)
 	}
 }
 

@@ -16,9 +16,9 @@ import (
 func weightsCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "weights [VALUES...]",
-		Short: "Show what the team is worth to you, and the weight of each vote",
-		Long: `Show what the team is worth on your own rows, and the scoreboard of "caucus evaluate".
-With a row, it shows who knows rows like that one, and the weight of each vote there.`,
+		Short: "Show each member's weight, and whether the ensemble beats your model",
+		Long: `Compare the ensemble with your model on your own rows, and show the leaderboard of "caucus evaluate".
+For an input row, show each member's weight and similarity: its share of the similar training rows.`,
 		Example: `  caucus weights
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,7 +56,7 @@ With a row, it shows who knows rows like that one, and the weight of each vote t
 				case !isAlone:
 					fmt.Printf("%s\n\n", clean(w.Reason))
 				case board.Joint.Counted == 0:
-					fmt.Println("Your model decides alone.")
+					fmt.Println("Your model is the only voter.")
 				}
 				if board.Joint.Counted > 0 {
 					showEvaluation(board, report.Columns{}, nodeURL)
@@ -78,16 +78,16 @@ func showWeights(w api.Weights, votes []api.Vote) {
 		rows[0] = append(rows[0], "LABELLED ROWS")
 	}
 	if rows[0] = append(rows[0], "WEIGHT"); votes != nil {
-		rows[0] = append(rows[0], "KNOWS ROWS LIKE THIS ONE")
+		rows[0] = append(rows[0], "SIMILARITY")
 	}
 	for _, m := range w.Members {
 		row := []string{m.Name}
 		switch {
 		case w.Labels == 0:
 		case m.Error > 0:
-			row = append(row, fmt.Sprintf("usually off by %s on %s", errorText(m.Error), countRows(m.Counted)))
+			row = append(row, fmt.Sprintf("MAE %s on %s", errorText(m.Error), countRows(m.Counted)))
 		default:
-			row = append(row, fmt.Sprintf("%d of %d", m.Correct, m.Counted))
+			row = append(row, fmt.Sprintf("%d of %d correct", m.Correct, m.Counted))
 		}
 		if votes == nil {
 			row = append(row, percent(cmp.Or(m.Counts, m.Weight))) // a 0.1.0 node sends only Weight

@@ -54,7 +54,7 @@ type Options struct {
 }
 
 // ErrTooLarge says that a model would not fit into a file.
-var ErrTooLarge = errors.New("this model is too large for a file: fit it on fewer rows, or choose boost, which is always small")
+var ErrTooLarge = errors.New("this model is too large to save: train it on fewer rows, or choose boost, which is always small")
 
 // model is the interface that each algorithm implements.
 type model interface {
@@ -83,22 +83,22 @@ type param struct {
 }
 
 const (
-	aboutDepth = "How many questions a tree may ask about a row. A deep tree can learn its rows by heart."
-	aboutC     = "How closely the model follows its rows. A smaller number gives a simpler model."
+	aboutDepth = "Maximum depth of a tree. Deep trees can overfit."
+	aboutC     = "Inverse regularisation strength. Smaller values give a simpler model."
 )
 
 var kinds = []kind{
 	{
-		name: "knn", about: "nearest neighbours; it keeps its rows, so it cannot be lent",
+		name: "knn", about: "k-nearest neighbours; stores its training rows, so it cannot be lent",
 		aliases: "kneighbors", empty: func() model { return new(knn) }, format: 2,
-		params: []param{{"n_neighbors", 5, 1, maxNeighbors, "How many similar rows vote. With few, one odd row can decide the answer."}},
+		params: []param{{"n_neighbors", 5, 1, maxNeighbors, "Number of neighbours that vote. Small values are sensitive to noise."}},
 	},
 	{
 		name: "randforest", about: "random forest",
 		aliases: "rf forest randomforest", empty: func() model { return new(forest) }, lendable: true, format: 2,
 		params: []param{
-			{"n_estimators", 100, 1, 10_000, "How many trees vote. More give steadier answers, and take longer."},
-			{"min_samples_leaf", 0, 1, 1000, "The fewest rows behind each answer of a tree. More give simpler trees."},
+			{"n_estimators", 100, 1, 10_000, "Number of trees. More trees reduce variance, and take longer."},
+			{"min_samples_leaf", 0, 1, 1000, "Minimum number of training rows in a leaf. Larger values give simpler trees."},
 			{"max_depth", 0, 1, 1000, aboutDepth},
 		},
 	},
@@ -108,7 +108,7 @@ var kinds = []kind{
 		params: []param{{"C", 1, 0.001, 1000, aboutC}},
 	},
 	{
-		name: "tree", about: "one decision tree",
+		name: "tree", about: "decision tree",
 		aliases: "dt cart decisiontree", empty: func() model { return new(cart) }, lendable: true, format: 2,
 		params: []param{{"max_depth", 8, 1, 100, aboutDepth}},
 	},
@@ -117,13 +117,13 @@ var kinds = []kind{
 		aliases: "gb gbm hgb boosting gradientboosting histgradientboosting",
 		empty:   func() model { return new(boost) }, lendable: true, format: 2,
 		params: []param{
-			{"max_iter", 100, 1, 10_000, "The most rounds of learning. Each adds a tree that corrects the earlier ones."},
-			{"learning_rate", 0.1, 0.001, 1, "How much each round corrects. Small steps are safer, and need more rounds."},
-			{"max_leaf_nodes", 31, 2, 1000, "How many answers one tree can give. More find finer patterns, also false ones."},
+			{"max_iter", 100, 1, 10_000, "Maximum number of boosting iterations. Each adds a tree that corrects the earlier ones."},
+			{"learning_rate", 0.1, 0.001, 1, "Shrinkage of each tree. Smaller values overfit less, and need more iterations."},
+			{"max_leaf_nodes", 31, 2, 1000, "Maximum number of leaves per tree. More leaves fit finer patterns, and can overfit."},
 		},
 	},
 	{
-		name: "bayes", about: "naive Bayes, good for free texts; only for labels",
+		name: "bayes", about: "naive Bayes; good for free text; classification only",
 		aliases: "nb naivebayes gaussiannb multinomialnb",
 		empty:   func() model { return new(bayes) }, words: true, lendable: true, format: 2,
 	},
@@ -133,7 +133,7 @@ var kinds = []kind{
 		empty:   func() model { return new(linear) }, lendable: true, format: 3,
 		params: []param{
 			{"C", 0, 0.0001, 10_000, aboutC},
-			{"n_knots", 0, 0, 20, "At how many places the line of each column may bend. With 0 it is straight."},
+			{"n_knots", 0, 0, 20, "Number of spline knots per feature. With 0, the model is linear."},
 		},
 	},
 }
@@ -261,7 +261,7 @@ func find(name string) (kind, error) {
 			return k, nil
 		}
 	}
-	return kind{}, fmt.Errorf("there is no model of the kind %q; choose one of %s", name, strings.Join(Kinds(), ", "))
+	return kind{}, fmt.Errorf("unknown model type %q; choose one of %s", name, strings.Join(Kinds(), ", "))
 }
 
 // withDefaults validates the given parameters and adds defaults for the missing ones.
@@ -273,7 +273,7 @@ func (k kind) withDefaults(given map[string]float64) (map[string]float64, error)
 		all[p.name] = p.byDefault
 		if v, ok := given[p.name]; ok {
 			if !(v >= p.low && v <= p.high) {
-				return nil, fmt.Errorf("%s is %v; choose a number from %v to %v", p.name, v, p.low, p.high)
+				return nil, fmt.Errorf("%s is %v; it must be between %v and %v", p.name, v, p.low, p.high)
 			}
 			all[p.name] = v
 		}
@@ -289,16 +289,16 @@ func (k kind) withDefaults(given map[string]float64) (map[string]float64, error)
 func (d Data) check() error {
 	switch {
 	case len(d.X) == 0:
-		return errors.New("there are no rows to learn from")
+		return errors.New("there are no training rows")
 	case d.Numbers != nil && (d.Y != nil || d.Labels != 0):
-		return errors.New("a model learns labels or numbers, not both")
+		return errors.New("the data has both class labels and regression targets")
 	}
 	for i, row := range d.X {
 		if len(row) != len(d.Categories) {
-			return fmt.Errorf("row %d has %d values for %d columns", i, len(row), len(d.Categories))
+			return fmt.Errorf("row %d has %d values for %d features", i, len(row), len(d.Categories))
 		}
 		if d.Numbers != nil && !(math.Abs(d.Numbers[i]) < 1e100) {
-			return fmt.Errorf("row %d has the number %v to learn", i, d.Numbers[i])
+			return fmt.Errorf("row %d has the invalid target %v", i, d.Numbers[i])
 		}
 		for j, v := range row {
 			if math.IsInf(v, 0) {
@@ -314,17 +314,17 @@ func (d Data) check() error {
 
 func checkSize(categories []int, labels int) error {
 	if labels < 1 || labels > maxLabels {
-		return fmt.Errorf("it has %d labels; there can be 1 to %d", labels, maxLabels)
+		return fmt.Errorf("it has %d classes; 1 to %d are supported", labels, maxLabels)
 	}
 	width := 0
 	for _, n := range categories {
 		if n < 0 || n > maxColumns {
-			return fmt.Errorf("a column has %d categories; there can be at most %d", n, maxColumns)
+			return fmt.Errorf("a feature has %d categories; the limit is %d", n, maxColumns)
 		}
 		width += max(n, 1)
 	}
 	if width == 0 || width > maxColumns {
-		return fmt.Errorf("it has %d columns and categories; there can be 1 to %d", width, maxColumns)
+		return fmt.Errorf("it has %d features after one-hot encoding; 1 to %d are supported", width, maxColumns)
 	}
 	return nil
 }

@@ -100,11 +100,11 @@ func (b *bins) columns(x [][]float64) [][]uint8 {
 
 func (b *bins) check(labels int) error {
 	if len(b.Places) != len(b.Cuts) {
-		return errors.New("its columns are incomplete")
+		return errors.New("its features are incomplete")
 	}
 	for _, cuts := range b.Cuts {
 		if len(cuts) >= missing {
-			return errors.New("a column has too many bins")
+			return errors.New("a feature has too many bins")
 		}
 	}
 	return checkSize(make([]int, len(b.Cuts)), labels)

@@ -222,7 +222,7 @@ func (m *cart) check() error {
 		return err
 	}
 	if m.Number != nil && len(m.Counts[0]) != 2 {
-		return errors.New("its leaves have no numbers")
+		return errors.New("its leaves have no values")
 	}
 	free := int32(1) // where the next children must start; if nodes shared a child, add could visit it many times
 	for _, n := range m.Tree {

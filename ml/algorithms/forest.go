@@ -188,7 +188,7 @@ func (m *forest) check() error {
 		}
 		for _, n := range t {
 			if m.Number == nil && n[column] <= leaf && (n[column] < leaf-labels+1 || n[cut] < 0 || n[cut] >= labels || n[next] < 0 || n[next] > full) {
-				return errors.New("a leaf has no label")
+				return errors.New("a leaf has no class")
 			}
 		}
 	}

@@ -87,7 +87,7 @@ func (m *knn) check() error {
 	}
 	for _, y := range m.Y {
 		if y < 0 || y >= m.Labels {
-			return fmt.Errorf("a row has label %d of %d", y, m.Labels)
+			return fmt.Errorf("a row has class %d of %d", y, m.Labels)
 		}
 	}
 	m.finder = newFinder(m.X, width)

@@ -73,10 +73,10 @@ func TestNumbersThatCannotBeLearned(t *testing.T) {
 		want, kind string
 		data       algorithms.Data
 	}{
-		{"bayes: it cannot learn a number", "bayes", houses(10, 1)},
-		{"the numbers to learn are all the same", "knn", same},
+		{"bayes: it supports only classification", "bayes", houses(10, 1)},
+		{"the target is constant", "knn", same},
 		{"row 3 has the number NaN", "knn", missing},
-		{"labels or numbers, not both", "knn", both},
+		{"both class labels and regression targets", "knn", both},
 	} {
 		if _, err := algorithms.Fit(t.Context(), c.kind, c.data, algorithms.Options{}); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)

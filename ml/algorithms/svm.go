@@ -163,7 +163,7 @@ func (m *svm) check() error {
 	columns, width := len(m.Points.Choices), m.Points.width()
 	if !(m.Scale > 0) || !validVectors(columns, m.Points.Mean, m.Points.Scale) || !validVectors(width, m.Waves...) ||
 		!validVectors(1+width+2*len(m.Waves), m.Borders...) {
-		return errors.New("its borders are incomplete")
+		return errors.New("its decision functions are incomplete")
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func scaleNumbers(numbers []float64) (*scale, []float64, error) {
 	floats.AddConst(-s.Mean, scaled)
 	s.Deviation = floats.Norm(scaled, 2) / math.Sqrt(n)
 	if s.Deviation <= 1e-12*math.Abs(s.Mean)+1e-100 {
-		return nil, nil, errors.New("the numbers to learn are all the same")
+		return nil, nil, errors.New("the target is constant")
 	}
 	for i := range scaled {
 		scaled[i] /= s.Deviation
@@ -114,7 +114,7 @@ func (s *scale) labels(labels int) int {
 
 func (s *scale) check() error {
 	if s != nil && !validVectors(2, []float64{s.Mean, s.Deviation}) {
-		return errors.New("its numbers are too large")
+		return errors.New("its target values are too large")
 	}
 	return nil
 }

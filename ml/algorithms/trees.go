@@ -62,7 +62,7 @@ func (t tree) check(columns int) error {
 			continue
 		}
 		if int(n[column]) >= columns || int(n[next]) <= i || int(n[next]) >= len(t)-1 {
-			return errors.New("a tree leads nowhere")
+			return errors.New("a tree has an invalid node")
 		}
 	}
 	return nil

@@ -58,7 +58,7 @@ func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...f
 		// On an integer scale such as -1, 0, 1, the -1 is a real value.
 		isNextStep := gap <= 1 && !slices.ContainsFunc(others, func(x float64) bool { return x != math.Trunc(x) })
 		if low < high && !isNextStep && (isFar || isOnlyNegative) {
-			text := fmt.Sprintf("%s is %v in %s, and else from %v to %v. If %[2]v means unknown, leave these cells empty.",
+			text := fmt.Sprintf("%s is %v in %s, and otherwise ranges from %v to %v. If %[2]v means missing, leave these cells empty.",
 				name, ml.Number(code), phrase.Count(rows, "row", "rows"), ml.Number(low), ml.Number(high))
 			to.Add(ml.Number(code).String(), name, text)
 		}

@@ -137,7 +137,7 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 		return nil, err
 	}
 	if f.selectFeatures(t); len(t.Columns) == 0 {
-		return nil, errors.New("no column is left to learn from")
+		return nil, errors.New("no usable feature is left")
 	}
 	t.scoreColumns()
 	t.Units = f.groupRows(t)
@@ -149,7 +149,7 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	}
 	t.LeftOut = t.leftOut(slices.DeleteFunc(all, func(c *table.Column) bool { return c == label }))
 	if len(t.Labels) == 1 && !o.InTeam {
-		f.note("All your rows are %s. You need teammates who have others.", t.Labels[0])
+		f.note("All your rows have the class %s. You need teammates with other classes.", t.Labels[0])
 	}
 	t.Notes, t.Advice = f.Notes, f.Advice
 	return t, nil
@@ -169,13 +169,13 @@ func (f *file) noteDates(columns []ml.Column) {
 		if parts == nil {
 			dates = append(dates, c.Name)
 		} else {
-			text := ": it learns from the date, and from " + phrase.List(parts) + "."
+			text := ": the model uses the date, and also " + phrase.List(parts) + "."
 			notes.Add(text, c.Name, c.Name+text)
 		}
 	}
 	f.Notes = append(f.Notes, notes.Texts()...)
 	if len(dates) > 0 {
-		f.note("Dates count as numbers (days since 1970): %s.", phrase.List(dates))
+		f.note("Dates are encoded as days since 1970: %s.", phrase.List(dates))
 	}
 }
 
@@ -220,7 +220,7 @@ func (f *file) find(name string) (*table.Column, error) {
 		return f.Columns[i], nil
 	}
 	if f.HasRow(name) {
-		return nil, fmt.Errorf("%q is a row here, not a column. Each sample needs a row: turn the table, with Transpose in a spreadsheet or .T in pandas", name)
+		return nil, fmt.Errorf("%q is a row here, not a column. Each sample needs its own row: transpose the table (.T in pandas)", name)
 	}
 	isColumn := func(part string) bool { return ml.FindName(names, part) >= 0 }
 	if parts := listSeparator.Split(name, -1); len(parts) > 1 && isColumn(parts[0]) && isColumn(parts[1]) && name == f.options.Label {
@@ -229,5 +229,5 @@ func (f *file) find(name string) (*table.Column, error) {
 	if like := phrase.Similar(name, names); like != "" {
 		return nil, fmt.Errorf("there is no column %q: did you mean %q?", name, like)
 	}
-	return nil, fmt.Errorf("there is no column %q: there are %s", name, phrase.List(names))
+	return nil, fmt.Errorf("there is no column %q: the columns are %s", name, phrase.List(names))
 }

@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	constant  = "the same in every row"
-	different = "different in nearly every row"
-	counting  = "it counts the rows"
+	constant  = "constant"
+	different = "unique in nearly every row"
+	counting  = "row numbers"
 
 	exampleMark = "EXAMPLE" // placeholder in a reason, replaced by a cell of the column
 )
@@ -52,13 +52,13 @@ func (f *file) selectFeatures(t *Dataset) {
 		if len(t.cells) == 0 && !c.Unnamed && slices.Contains(out[counting], c.Name) {
 			t.cells, t.Columns = append(t.cells, c), append(t.Columns, describe(c, false))
 			out[counting] = slices.DeleteFunc(out[counting], func(name string) bool { return name == c.Name })
-			f.note("%s seems to count the rows. It is kept, because no other column is left to learn from.", c.Name)
+			f.note("%s looks like row numbers. It is kept, because no other feature is left.", c.Name)
 		}
 	}
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	for _, why := range slices.Sorted(maps.Keys(out)) {
 		reason := strings.Replace(why, exampleMark, fmt.Sprintf("%.40q", examples[why]), 1)
-		f.note("Not used by the model (%s): %s.", reason, phrase.List(out[why]))
+		f.note("Not used as features (%s): %s.", reason, phrase.List(out[why]))
 	}
 	var notes phrase.ColumnNotes
 	if t.Numbers != nil {
@@ -84,7 +84,7 @@ func whyUseless(c *table.Column, free bool) (why, example string) {
 	n := known(c)
 	switch {
 	case n <= c.Len()/100 && c.Known() > 10*(n+1):
-		return "filled only in rows without an answer; if a record has several rows, join them into one", ""
+		return "filled only in rows without a target; if a record has several rows, merge them into one", ""
 	case n <= c.Len()/100:
 		return "nearly empty", ""
 	case n == c.Len() && isConstant(c):
@@ -101,13 +101,13 @@ func whyUseless(c *table.Column, free bool) (why, example string) {
 func uselessTexts(c *table.Column) (why, example string) {
 	switch first := c.Words[0]; {
 	case c.Odd() != "":
-		return "neither words nor all numbers, such as " + exampleMark, c.Odd()
+		return "mixed text and numbers, such as " + exampleMark, c.Odd()
 	case severalNumbers.MatchString(first):
-		return "cells such as " + exampleMark + " are not one number; write one number in each cell, and add columns for the others", first
+		return "cells such as " + exampleMark + " hold several numbers; split them into one column each", first
 	case numbersAndWords.MatchString(first) && !IDName.MatchString(c.Name):
-		return "cells such as " + exampleMark + " are no number and no date; write a number as in 3.5, and a date as in 2006-12-31 08:15", first
+		return "cells such as " + exampleMark + " are neither numbers nor dates; write numbers like 3.5, and dates like 2006-12-31 08:15", first
 	case 2*known(c) < c.Len():
-		return "mostly empty, and different in the other rows", ""
+		return "mostly empty, and otherwise unique", ""
 	}
 	return different, ""
 }

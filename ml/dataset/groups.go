@@ -39,7 +39,7 @@ func (f *file) groupRows(t *Dataset) []int32 {
 	}
 	units, copies := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFreeText))
 	if units != nil {
-		f.note("%d of %d rows repeat another row. Equal rows are held out together when the model is measured.", copies, t.Len())
+		f.note("%d of %d rows are duplicates. Cross-validation keeps them in the same fold.", copies, t.Len())
 	}
 	persons := f.persons(t, answers, units != nil)
 	if units == nil {
@@ -78,10 +78,10 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 		case alike < 2/math.Sqrt(float64(len(pairs))): // one id's targets are not significantly more alike than random ones
 		case isLocation && alike > 0.4 && !notedLocation:
 			notedLocation = true
-			f.note("The model is measured for a %s that it knows. For a new one, it may be much worse.", c.Name)
+			f.note("The validation score holds for a %s seen in training. For a new one, the model may be much worse.", c.Name)
 		case isPerson(c) && alike > 0.15,
 			!isLocation && distinct >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
-			f.note("Rows with the same %s are alike. So they are held out together, and the model is measured for a new %[1]s.",
+			f.note("Rows with the same %s are correlated. Cross-validation keeps them in the same fold, so the score holds for a new %[1]s.",
 				c.Name)
 			if isPerson(c) && slices.Contains(t.cells, c) { // after --drop, the column still keeps a person in one fold
 				f.note("A model may memorise each %s, and then fail on new ones. %s", c.Name, f.leaveOut(c.Name))

@@ -43,7 +43,7 @@ func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
 		if !f.options.IsForeign {
 			return errors.New("no feature is left to train on. Exclude fewer columns (--ignore)")
 		}
-		f.note("None of the chosen columns is in this table, so the model uses all.") // no error: the teammate may have edited the file
+		f.note("None of the selected features is in this table, so the model uses all columns.") // no error: the teammate may have edited the file
 		return nil
 	}
 	for j, c := range slices.Backward(t.cells) {

@@ -35,11 +35,11 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 	if !slices.ContainsFunc(files, func(f picture.File) bool { return f.Label != "" }) {
 		return nil, nil
 	}
-	notes := []string{"It learns from the pictures that " + path + " names."}
+	notes := []string{"The model is trained on the images listed in " + path + "."}
 	_, others := picture.Columns(path, o.Label)
 	for _, name := range others {
 		if key := ml.ColumnKey(name); key != "id" && personName.MatchString(key) {
-			notes = append(notes, fmt.Sprintf("Pictures with the same %s are not held out together. For a new one, it may be much worse.", name))
+			notes = append(notes, fmt.Sprintf("Cross-validation does not group images by %s. For a new one, the model may be much worse.", name))
 		}
 	}
 	return fromPictures(files, notes, o)
@@ -83,11 +83,11 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	case o.As == AsNumber:
 		return nil, fmt.Errorf("images support only classification. %w", advice.DetectTask)
 	case answers == nil:
-		return nil, withNotes(errors.New("no picture can be read"), f.Notes)
+		return nil, withNotes(errors.New("no image can be read"), f.Notes)
 	case len(t.Labels) > maxLabels:
-		return nil, fmt.Errorf("the pictures have %d labels, and %d are the most: take fewer", len(t.Labels), maxLabels)
+		return nil, fmt.Errorf("the images have %d classes, and the limit is %d: use fewer", len(t.Labels), maxLabels)
 	case len(t.Labels) == 1 && !o.InTeam:
-		f.note("All your pictures are %s. You need teammates who have others.", t.Labels[0])
+		f.note("All your images have the class %s. You need teammates with other classes.", t.Labels[0])
 	}
 	for _, answer := range answers {
 		t.Y = append(t.Y, slices.Index(t.Labels, answer))
@@ -142,13 +142,13 @@ func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
 		}
 	}
 	if copies >= max(3, t.Len()/20) {
-		f.note("%d of %d pictures seem to be near copies of others, such as turned ones or frames of one clip. "+
-			"They are held out together when the model is measured.", copies, t.Len())
+		f.note("%d of %d images seem to be near-duplicates, such as rotated copies or frames of one clip. "+
+			"Cross-validation keeps them in the same fold.", copies, t.Len())
 	} else {
 		units = nil
 	}
 	if fewScenes != nil {
-		f.note("The pictures of %s show only one or two scenes. Nothing can be promised for another person, place or light: add more scenes.", phrase.List(fewScenes))
+		f.note("The images of %s show only one or two scenes. The model may not generalise to other people, places or lighting: add more scenes.", phrase.List(fewScenes))
 	}
 	return units
 }

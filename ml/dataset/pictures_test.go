@@ -78,7 +78,7 @@ func TestNearCopiesAreHeldOutTogether(t *testing.T) {
 		note   string
 	}{
 		"no copies":  {80, []shot{{}}, ""},
-		"turned":     {30, []shot{{}, {angle: 0.3}, {angle: -0.5}, {angle: math.Pi / 2}}, "90 of 120 pictures seem to be near copies"},
+		"turned":     {30, []shot{{}, {angle: 0.3}, {angle: -0.5}, {angle: math.Pi / 2}}, "90 of 120 images seem to be near-duplicates"},
 		"mirrored":   {30, []shot{{}, {mirrored: true}}, "30 of 60 pictures"},
 		"darker":     {30, []shot{{}, {darker: 0.3}, {darker: 0.5, angle: 0.2, mirrored: true}}, "60 of 90 pictures"},
 		"shifted":    {30, []shot{{}, {shift: 2}, {shift: -2}}, "60 of 90 pictures"},
@@ -123,15 +123,15 @@ func TestSetsOfPicturesAsTheyAreExported(t *testing.T) {
 		files      fstest.MapFS
 		path, note string
 	}{
-		{roboflow, "set", "1 of 3 pictures have no label, or several"},
+		{roboflow, "set", "1 of 3 images have no label, or several"},
 		{roboflow, "set.zip", "_classes.csv"},
-		{roboflow, "set/train/_classes.csv", "It learns from the pictures"},
-		{flat, "set", "in the names of the files"},
-		{flat, "set.zip", "in the names of the files"},
-		{folders, "set.zip", "the folders in"},
+		{roboflow, "set/train/_classes.csv", "trained on the images listed"},
+		{flat, "set", "from the file names"},
+		{flat, "set.zip", "from the file names"},
+		{folders, "set.zip", "the subfolders of"},
 		{blanks, "set", "_classes.csv"},
 		{powerShell, "set.zip", ""},
-		{patients, "set/list.csv", "the same patient_id are not held out together"},
+		{patients, "set/list.csv", "does not group images by patient_id"},
 	} {
 		table, notes := openPictures(t, c.files, c.path, dataset.Options{})
 		if !slices.Equal(table.Labels, []string{"acorn", "bean"}) || table.Len() != 2 || !table.Columns[0].Picture || !strings.Contains(notes, c.note) {
@@ -161,7 +161,7 @@ func TestItLearnsFromAListOfPicturesOutsideItsFolder(t *testing.T) {
 		"1.png": scene(1, shot{}), "2.png": scene(2, shot{}),
 		"lists/train.csv": {Data: []byte("file,label\n../1.png,acorn\n../2.png,bean\n")},
 	}
-	if table, notes := openPictures(t, files, "set/lists/train.csv", dataset.Options{}); table.Len() != 2 || !strings.Contains(notes, "It learns from the pictures") {
+	if table, notes := openPictures(t, files, "set/lists/train.csv", dataset.Options{}); table.Len() != 2 || !strings.Contains(notes, "trained on the images listed") {
 		t.Errorf("it has %d rows, and the notes are %q", table.Len(), notes)
 	}
 }

@@ -59,7 +59,7 @@ func Read(r io.Reader, o Options) (*Dataset, error) {
 		return nil, err
 	}
 	if names := reader.Names(); len(names) == 1 {
-		err := fmt.Errorf("there is only one column, %.60q: a table needs at least two, with commas between them", names[0])
+		err := fmt.Errorf("there is only one column, %.60q: a table needs a target and at least one feature, separated by commas", names[0])
 		return nil, withNotes(err, reader.Notes())
 	}
 	file, err := table.Read(reader)

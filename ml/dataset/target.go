@@ -87,9 +87,9 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 	case n == 0:
 		return nil, "is empty"
 	case c.Form.Text && (n > maxLabels || n > c.Known()/2 && c.Known() > 10):
-		return nil, "has too many different texts"
+		return nil, "has too many distinct values for classification"
 	case c.Form.Date != "":
-		return nil, "holds dates. Make a number of them, such as the days until then"
+		return nil, "holds dates. Convert them to numbers, such as the days until then"
 	case !c.Form.Text && (n > 50 || n > 10 && fraction):
 		return nil, manyNumbers
 	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // --as labels skips this, to match release 0.1.0
@@ -106,13 +106,13 @@ func (f *file) readTarget(t *Dataset, c *table.Column) error {
 	uses, why := labelsOf(c, f.options.As)
 	switch as := f.options.As; {
 	case as != "" && as != AsNumber && as != AsLabels:
-		return fmt.Errorf("a column cannot be predicted as %q: choose %s or %s", as, AsNumber, AsLabels)
+		return fmt.Errorf("unknown task %q: choose %s (regression) or %s (classification)", as, AsNumber, AsLabels)
 	case as == AsNumber || as == "" && why == manyNumbers:
 		return f.readNumbers(t, c)
 	case why == manyNumbers:
 		return fmt.Errorf("%s %s. Bin them, or use regression. %w", c.Name, why, advice.DetectTask)
 	case why != "":
-		return fmt.Errorf("%s cannot be predicted: it %s", c.Name, why)
+		return fmt.Errorf("%s cannot be the target: it %s", c.Name, why)
 	case as == "" && !c.Form.Text && len(uses) >= 5:
 		f.note("The %d distinct numbers in %s are treated as classes. %s", len(uses), c.Name, advice.UseRegression)
 	}
@@ -131,7 +131,7 @@ func (f *file) readLabels(t *Dataset, c *table.Column, uses map[string]int) {
 		}
 	}
 	if len(c.Joined) > 0 {
-		f.note("Other spellings of a label count as the same one: %s.", phrase.List(c.Joined))
+		f.note("Spelling variants of a class label were merged: %s.", phrase.List(c.Joined))
 	}
 	t.Labels = ml.SortLabels(slices.DeleteFunc(slices.Clone(c.Words), func(label string) bool { return uses[label] == 0 }))
 	labels := []int{-1} // maps a category code in c.Texts to the index of its label
@@ -152,7 +152,7 @@ func (f *file) readLabels(t *Dataset, c *table.Column, uses map[string]int) {
 // keepRows removes the rows that have no value in the target column c, and parses the other columns.
 func (f *file) keepRows(t *Dataset, c *table.Column, keep []bool) {
 	if n := f.Rows - t.Len(); n > 0 {
-		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
+		f.note("%s dropped: the target %s is missing.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}
 	t.hashes, t.InFile = table.Filter(t.hashes, keep), table.Filter(t.InFile, keep)
 	t.IDs = table.Filter(t.IDs, keep)
@@ -174,7 +174,7 @@ const (
 // readNumbers puts the numbers to predict into t, and leaves out rows without one.
 func (f *file) readNumbers(t *Dataset, c *table.Column) error {
 	if c.Form.Text || c.Form.Date != "" {
-		return fmt.Errorf("%s cannot be predicted as a number: it holds %s", c.Name, map[bool]string{true: "texts", false: "dates"}[c.Form.Text])
+		return fmt.Errorf("%s cannot be a regression target: it holds %s", c.Name, map[bool]string{true: "text", false: "dates"}[c.Form.Text])
 	}
 	c.Read(c.Form)
 	t.form = table.Form{Comma: c.Form.Comma, Percent: c.Form.Percent, Fractions: c.Form.Fractions, Notation: c.Form.Notation}
@@ -185,7 +185,7 @@ func (f *file) readNumbers(t *Dataset, c *table.Column) error {
 		}
 	}
 	if len(t.Numbers) < 2 || slices.Min(t.Numbers) == slices.Max(t.Numbers) {
-		return fmt.Errorf("%s cannot be predicted: at least two different numbers are needed", c.Name)
+		return fmt.Errorf("%s cannot be a regression target: it needs at least two distinct values", c.Name)
 	}
 	f.keepRows(t, c, keep)
 	return nil

@@ -103,13 +103,13 @@ func (s *Set) Check(card ml.Card) error {
 	}
 	for _, c := range s.Same {
 		if c.Text && len(c.Values) != 1 {
-			return fmt.Errorf("the column %.60q is said to be the same in every row, and has %d words", c.Name, len(c.Values))
+			return fmt.Errorf("the feature %.60q is marked constant, but has %d categories", c.Name, len(c.Values))
 		}
 	}
 	columns := s.ColumnsOf(card)
 	for _, c := range slices.Concat(columns, s.Same) {
 		if !c.Text && len(c.Values) > 0 {
-			return fmt.Errorf("the column %.60q is said to have numbers and words", c.Name)
+			return fmt.Errorf("the feature %.60q is marked both numeric and categorical", c.Name)
 		}
 	}
 	if err := ml.CheckRanges(slices.Concat(columns, s.Same)); err != nil {
@@ -117,15 +117,15 @@ func (s *Set) Check(card ml.Card) error {
 	}
 	width := len(features(columns, nil))
 	if len(s.Rows) != len(s.Means) || len(s.Means) > MaxGroups || len(s.Same) > ml.MaxColumns {
-		return errors.New("the groups of rows don't fit together")
+		return errors.New("the centroids are inconsistent")
 	}
 	for i, means := range s.Means {
 		if len(means) != width || s.Rows[i] < MinRows || s.Rows[i] > 1<<30 {
-			return errors.New("a group of rows does not fit to the columns")
+			return errors.New("a centroid does not match the features")
 		}
 		for _, x := range means {
 			if !(x >= 0 && x <= 1) {
-				return fmt.Errorf("a group of rows has the mean %v: it must be from 0 to 1", x)
+				return fmt.Errorf("a centroid has the value %v, which is not between 0 and 1", x)
 			}
 		}
 	}
@@ -136,7 +136,7 @@ func (s *Set) checkCycles(columns []ml.Column) error {
 	outside := func(p [2]float64) bool { return !(min(p[0], p[1]) >= 0 && max(p[0], p[1]) <= 1) }
 	for i, c := range s.Cycles {
 		if i == maxCycles || c.Column < 0 || c.Column >= len(columns) || len(c.Means) != len(s.Rows) || slices.ContainsFunc(c.Means, outside) {
-			return errors.New("the hours, weekdays or months of the groups don't fit to them")
+			return errors.New("the hours, weekdays or months do not match the centroids")
 		}
 	}
 	return nil

@@ -65,7 +65,7 @@ func dot(a, b []float64) float64 { return floats.Dot(a, b[:len(a)]) }
 // checkOneScore refuses a model that has one score per row but more than two labels. Call it only for one-score models.
 func checkOneScore(labels []float64) {
 	if len(labels) > 2 {
-		refuse("This model has scores for only one of its %d labels", len(labels))
+		refuse("This model has scores for only one of its %d classes", len(labels))
 	}
 }
 

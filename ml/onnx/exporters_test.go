@@ -37,10 +37,10 @@ func TestFilesThatSkl2onnxWritesWrongly(t *testing.T) {
 		name, problem string
 		file          []byte
 	}{
-		{"BaggingClassifier(SVC())", "4 labels in place of 1", choosing("ArgMax", 0)},
+		{"BaggingClassifier(SVC())", "4 predictions instead of 1", choosing("ArgMax", 0)},
 		{"SimpleImputer(add_indicator=True)", "lacks columns", model(1, linear("X", 1, 1, 1, 1, 1, 1))},
 		{"the same before trees", "lacks columns", []byte(narrow)},
-		{"ONNX's External Data", "Make one file of both", model(5, outside, 1, linear("X", 1, 1, 1, 1))},
+		{"ONNX's External Data", "Merge them", model(5, outside, 1, linear("X", 1, 1, 1, 1))},
 	} {
 		if _, err := onnx.Load(test.file, onnx.Options{}); err == nil || !strings.Contains(err.Error(), test.problem) {
 			t.Errorf("%s: %v, want %q", test.name, err, test.problem)

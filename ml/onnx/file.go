@@ -152,7 +152,7 @@ func (f *file) tensor(b []byte) *tensor {
 		case 6:
 			t.nums = append(t.nums, f.strings.add(string(b)))
 		case 13: // the field external_data
-			fail(`The model's numbers are in a second file, such as model.onnx.data. Make one file of both: onnx.save(onnx.load("model.onnx"), "whole.onnx")`)
+			fail(`The model's weights are in a second file, such as model.onnx.data. Merge them: onnx.save(onnx.load("model.onnx"), "whole.onnx")`)
 		}
 	}
 	switch kind := varint(b, 2); kind {
@@ -168,7 +168,7 @@ func (f *file) tensor(b []byte) *tensor {
 		t.nums = append(fixed[uint8](raw), varints(ints)...)
 	case typeString:
 	default:
-		unsupported(fmt.Sprintf("numbers of type %d", kind))
+		unsupported(fmt.Sprintf("tensors of type %d", kind))
 	}
 	if size(t.shape) != len(t.nums) {
 		panic(errDamaged)

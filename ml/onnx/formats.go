@@ -15,18 +15,18 @@ const (
 // unsupportedFormats lists formats that Caucus cannot read, each with its leading bytes, a text that follows soon after
 // them, and its error message. For a ZIP archive, that text is part of the name of its first entry.
 var unsupportedFormats = []struct{ start, marker, problem string }{
-	{"{", "", `This is a binary file of XGBoost. Save it as JSON: model.save_model("model.json")`},
-	{"[", "", `This is a list of trees, not the whole model. XGBoost saves it so: model.save_model("model.json")`},
+	{"{", "", `This is a binary XGBoost file. Save it as JSON: model.save_model("model.json")`},
+	{"[", "", `This is a list of trees, not the whole model. Save it with: model.save_model("model.json")`},
 	{"<", "", "This is a web page, not a model. Download the file itself"},
 	{"\x80", "", isPickle},
 	{"x\x01", "", isPickle}, // joblib.dump(compress=N) writes one of these four zlib headers
 	{"x\x5e", "", isPickle},
 	{"x\x9c", "", isPickle},
 	{"x\xda", "", isPickle},
-	{"CBM1", "", "This is a model of CatBoost. " + shareIt + ". " + exportCatBoost},
-	{"PK", "/data.pkl", "This is a model of PyTorch. " + shareFunction},
-	{"PK", "metadata.json", "This is a model of Keras. " + shareFunction},
-	{"\x89HDF", "", "This is an HDF5 file, such as a model of Keras. " + shareFunction},
+	{"CBM1", "", "This is a CatBoost model. " + shareIt + ". " + exportCatBoost},
+	{"PK", "/data.pkl", "This is a PyTorch model. " + shareFunction},
+	{"PK", "metadata.json", "This is a Keras model. " + shareFunction},
+	{"\x89HDF", "", "This is an HDF5 file, such as a Keras model. " + shareFunction},
 	{"PK", "schema.json", "This is a skops file, which only Python can read. " + shareIt},
 	{"PK", ".np", "This is a skops or NumPy file, which only Python can read. " + shareIt},
 }
@@ -48,12 +48,12 @@ func Kind(b []byte) (string, error) {
 	case isObject && bytes.HasPrefix(bytes.TrimSpace(inObject), []byte(`"`)):
 		return "xgboost", nil
 	case IsLightGBM(b):
-		return "", errors.New("This is a model of LightGBM. " + shareIt + ". " + exportLightGBM)
+		return "", errors.New("This is a LightGBM model. " + shareIt + ". " + exportLightGBM)
 	}
 	for _, format := range unsupportedFormats {
 		if bytes.HasPrefix(b, []byte(format.start)) && bytes.Contains(b, []byte(format.marker)) {
 			return "", errors.New(format.problem)
 		}
 	}
-	return "", errors.New("This is not a model file that Caucus knows. " + shareIt)
+	return "", errors.New("Caucus does not recognise this model format. " + shareIt)
 }

@@ -36,7 +36,7 @@ func (m *Model) declaredInput(kind int, lists [][]float64) ml.Input {
 // encode converts a row to the graph's input values. It panics if a value has the wrong type.
 func (m *Model) encode(row ml.Row) []float64 {
 	if len(row) != len(m.kinds) {
-		fail("the row has %d values, but the model needs %d", len(row), len(m.kinds))
+		fail("the row has %d values, but the model has %d features", len(row), len(m.kinds))
 	}
 	cells := make([]float64, len(row))
 	for i, v := range row {
@@ -85,7 +85,7 @@ func (m *Model) explain(row ml.Row, err error) string {
 	if errors.Is(err, errUnknownCategory) {
 		for i, v := range row {
 			if m.kinds[i] == typeString && m.encodeCell(i, v) == unknownString {
-				return fmt.Sprintf("the model does not know the %s %q", m.card.Columns[i].Name, v.Original())
+				return fmt.Sprintf("the model was not trained on the %s %q", m.card.Columns[i].Name, v.Original())
 			}
 		}
 	}

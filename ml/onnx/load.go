@@ -117,14 +117,14 @@ func (m *Model) dryRun() {
 func (m *Model) setLabels(names []string) {
 	if m.file.number {
 		if len(names) > 0 {
-			fail("The model predicts a number, so it has no labels to name")
+			fail("The model is a regressor, so it has no classes to name")
 		}
 		m.card.Number = &ml.NumberCard{} // the file has no error metrics
 		return
 	}
 	m.labels = m.file.labels()
 	if len(m.labels) < 2 {
-		refuse("Caucus does not find the labels of this model")
+		refuse("Caucus cannot find the classes of this model")
 	}
 	for i, l := range m.labels {
 		if isStringID(l) {
@@ -138,7 +138,7 @@ func (m *Model) setLabels(names []string) {
 		return
 	}
 	if len(names) != len(m.labels) {
-		fail("The model has %d labels (%s), but there are %d names for them", len(m.labels), strings.Join(m.card.Labels, ", "), len(names))
+		fail("The model has %d classes (%s), but there are %d names for them", len(m.labels), strings.Join(m.card.Labels, ", "), len(names))
 	}
 	m.card.Labels, m.namedLabels = slices.Clone(names), true
 }

@@ -94,7 +94,7 @@ func (m *Model) predict(ctx context.Context, rows []ml.Row, answers []ml.Predict
 func (m *Model) answer(outputs []*tensor, row, rows int) (p ml.Prediction) {
 	if m.file.number {
 		if len(outputs[0].nums) != rows {
-			refuse("Caucus does not find the labels of this model")
+			refuse("Caucus cannot find the classes of this model")
 		}
 		if p.Number = outputs[0].nums[row]; math.IsNaN(p.Number) || math.IsInf(p.Number, 0) {
 			return ml.Prediction{Abstain: missingValue}
@@ -102,7 +102,7 @@ func (m *Model) answer(outputs []*tensor, row, rows int) (p ml.Prediction) {
 		return p
 	}
 	if n := len(outputs[0].nums); n != rows {
-		refuse("The file gives %d labels in place of %d. skl2onnx writes BaggingClassifier so if its models have no predict_proba", n, rows)
+		refuse("The model returns %d predictions instead of %d. skl2onnx exports BaggingClassifier like this if its estimators have no predict_proba", n, rows)
 	}
 	if p.Label = slices.Index(m.labels, outputs[0].nums[row]); p.Label < 0 {
 		panic(errUnsupported)

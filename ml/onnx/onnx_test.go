@@ -135,7 +135,7 @@ func TestRowsThatDoNotFit(t *testing.T) {
 		`alone must be True or False, not "perhaps"`,
 		"",
 		"",
-		"a value is missing",
+		"the model needs is missing",
 		"the row has 1 values",
 	} {
 		if got := answers[i].Abstain; !strings.Contains(got, want) || want == "" && got != "" {
@@ -192,11 +192,11 @@ func TestJSON(t *testing.T) {
 		{"NaN and Infinity", strings.Replace(file, `"loss_changes":[`, `"loss_changes":[NaN,-Infinity,`, 1), ""},
 		{"DART without dropped trees", strings.Replace(file, `"tree_info":`, `"weight_drop":[1,1],"tree_info":`, 1), ""},
 		{"DART of 3.3", strings.Replace(file, `"tree_info":`, `"weight_drop":[1,0.5],"tree_info":`, 1), "the booster dart"},
-		{"3.4", strings.Replace(file, `"size_leaf_vector":"0"`, `"size_leaf_vector":"3"`, -1), "several values in a leaf"},
+		{"3.4", strings.Replace(file, `"size_leaf_vector":"0"`, `"size_leaf_vector":"3"`, -1), "vector leaves"},
 		{"two columns to predict", strings.Replace(file, `"num_target":"1"`, `"num_target":"2"`, 1), "predicts 2 columns"},
-		{"CatBoost", `{ "features_info": {}, "oblivious_trees": [] }`, "This is a model of CatBoost. Share it from Python"},
-		{"LightGBM", `{"name": "tree", "tree_info": []}`, "This is a model of LightGBM. Share it from Python"},
-		{"something else", `{"name": "Ana"}`, "not a model of XGBoost"},
+		{"CatBoost", `{ "features_info": {}, "oblivious_trees": [] }`, "This is a CatBoost model. Share it from Python"},
+		{"LightGBM", `{"name": "tree", "tree_info": []}`, "This is a LightGBM model. Share it from Python"},
+		{"something else", `{"name": "Ana"}`, "not an XGBoost model"},
 	} {
 		_, err := onnx.Load([]byte(test.file), onnx.Options{})
 		if (err != nil) != (test.problem != "") || err != nil && !strings.Contains(err.Error(), test.problem) {

@@ -170,7 +170,7 @@ func cast(c *call) *tensor {
 	for i, x := range c.in[0].nums {
 		switch {
 		case isStringID(x) != (to == typeString) && !math.IsInf(x, 0):
-			unsupported("Cast between texts and numbers")
+			unsupported("Cast between strings and numbers")
 		case to == typeBool:
 			x = boolean(x != 0)
 		case to == typeFloat:

@@ -30,7 +30,7 @@ func regressor(work int, trees *forest, compute func(row []float64, sum float64)
 // checkPlainNumber rejects a regressor that has several targets or a post_transform.
 func (n *node) checkPlainNumber() {
 	if targets := int(n.number("targets", n.number("n_targets", 1))); targets != 1 {
-		fail("This model predicts %d columns at once. Caucus needs one that predicts a single number", targets)
+		fail("This model has %d outputs. Caucus supports only single-output regression", targets)
 	}
 	if name := n.text("post_transform", "NONE"); name != "NONE" {
 		unsupported(n.op + " with " + name)
@@ -71,7 +71,7 @@ func treeRegressor(n *node) operator {
 	case "AVERAGE":
 		count = float64(len(f.roots))
 	default:
-		unsupported("trees of which the " + how + " counts")
+		unsupported("trees aggregated by " + how)
 	}
 	intercept := n.number("base_values", 0)
 	return f.regressor(func(sum float64) float64 { return intercept + sum/count })

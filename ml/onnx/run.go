@@ -137,7 +137,7 @@ func (f *file) compute(cells []float64, rows int, choices map[float64][][]float6
 		}
 	})
 	if err == errUnsupported {
-		refuse("This model uses %s in a way that Caucus does not know", step)
+		refuse("This model uses %s in a way that Caucus does not support", step)
 	} else if err != nil {
 		panic(err)
 	}
@@ -145,12 +145,12 @@ func (f *file) compute(cells []float64, rows int, choices map[float64][][]float6
 }
 
 var (
-	errDamaged         = errors.New("The model file is damaged or incomplete. Get it again")
+	errDamaged         = errors.New("The model file is damaged or incomplete. Download or export it again")
 	errTooLarge        = errors.New("the model needs too much memory or time")
-	errUnknownCategory = errors.New("the model does not know a word or number of this row")
+	errUnknownCategory = errors.New("this row has a category that the model was not trained on")
 )
 
-const missingValue = "a value is missing that the model needs, or one is far too large"
+const missingValue = "a feature that the model needs is missing, or far too large"
 
 const shareIt = "Share it from Python instead: caucus.share(model, X, y)"
 
@@ -160,14 +160,14 @@ type UnsupportedError struct{ Problem string }
 func (e *UnsupportedError) Error() string { return e.Problem + ". " + shareIt }
 
 // errUnsupported is the UnsupportedError for cases without a more specific message.
-var errUnsupported error = &UnsupportedError{"This model has a part that Caucus does not know"}
+var errUnsupported error = &UnsupportedError{"This model has a part that Caucus does not support"}
 
 func refuse(format string, args ...any) { panic(&UnsupportedError{fmt.Sprintf(format, args...)}) }
 
 // checkWidth refuses the model if fits is false, meaning that an operator got the wrong number of columns.
 func checkWidth(fits bool) {
 	if !fits {
-		refuse("The file lacks columns that its model has learnt from. skl2onnx writes SimpleImputer(add_indicator=True) so")
+		refuse("The file lacks features that its model was trained on. skl2onnx exports SimpleImputer(add_indicator=True) like this")
 	}
 }
 

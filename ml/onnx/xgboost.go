@@ -106,17 +106,17 @@ func parseXGBoost(b []byte) *file {
 	l := x.Learner
 	switch {
 	case x.CatBoost != nil:
-		refuse("This is a model of CatBoost")
+		refuse("This is a CatBoost model")
 	case x.LightGBM != nil:
-		refuse("This is a model of LightGBM")
+		refuse("This is a LightGBM model")
 	case l == nil:
-		refuse("This JSON file is not a model of XGBoost")
+		refuse("This JSON file is not an XGBoost model")
 	case l.Booster.Name != "gbtree":
 		unsupported("the booster " + l.Booster.Name)
 	case slices.ContainsFunc(l.Booster.Model.Weights, func(w float64) bool { return w != 1 }):
 		unsupported("the booster dart") // since XGBoost 3.3, DART models are saved as gbtree
 	case atoi(l.Param.Targets, 1) > 1:
-		fail("This model predicts %s columns at once. Caucus needs one with a single target or quantile", l.Param.Targets)
+		fail("This model has %s outputs. Caucus needs one with a single target or quantile", l.Param.Targets)
 	}
 	f := &file{
 		inputs:  []input{{"X", typeFloat, atoi(l.Param.Features, 0)}},
@@ -185,7 +185,7 @@ func (l *learner) predictor(f *forest) *node {
 		}
 		n.out = append(n.out, "probabilities")
 	default:
-		fail("This model has the objective %.100s. Caucus needs one that predicts a label or a number, such as XGBClassifier and XGBRegressor", objective)
+		fail("This model has the objective %.100s. Caucus needs a classifier or regressor, such as XGBClassifier or XGBRegressor", objective)
 	}
 	classes := make([]float64, count)
 	for i := range classes {
@@ -208,7 +208,7 @@ func (l *learner) forest(knowsCodes bool) *forest {
 			break
 		}
 		if atoi(t.Param.Scores, 1) > 1 {
-			unsupported("XGBoost's trees with several values in a leaf")
+			unsupported("XGBoost trees with vector leaves")
 		}
 		if len(t.Codes) > 0 && !knowsCodes {
 			refuse("The file lacks the names of its categories, which only XGBoost 3.1 or later saves")

@@ -87,7 +87,7 @@ func categoryEncoder(feature string, categories []float64) operator {
 			case isStringID(x):
 				panic(errUnknownCategory)
 			default:
-				fail("the model does not know the %s %q", feature, ml.Number(x))
+				fail("the model was not trained on the %s %q", feature, ml.Number(x))
 			}
 		}
 		return codes

@@ -106,7 +106,7 @@ func IsLink(cell string) bool { return strings.HasPrefix(cell, linkPrefix) }
 func Content(cell string) ([]byte, error) {
 	file, err := base64.StdEncoding.DecodeString(cell[strings.IndexByte(cell, ',')+1:])
 	if err != nil || len(file) == 0 {
-		return nil, fmt.Errorf("%.40q is no picture: send the file itself, or its content in base64", cell)
+		return nil, fmt.Errorf("%.40q is not an image: send the file itself, or its content in base64", cell)
 	}
 	return file, nil
 }

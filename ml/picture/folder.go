@@ -74,7 +74,7 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 		return files, append([]string{"The labels are in " + list + "."}, notes...), cmp.Or(err, CheckInside(list, files))
 	}
 	if root != folder {
-		notes = append(notes, fmt.Sprintf("The labels are the folders in %s.", root))
+		notes = append(notes, fmt.Sprintf("The classes are the subfolders of %s.", root))
 	}
 	for _, label := range subfolders(root) {
 		path := filepath.Join(root, label)
@@ -82,22 +82,22 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 			return nil, nil, err
 		}
 		if Train.MatchString(label) && hasLabels(path) {
-			notes = append(notes, fmt.Sprintf("%s is a label, like the folders beside it. If the labels are in it, name %s.", label, path))
+			notes = append(notes, fmt.Sprintf("%s is treated as a class, like the folders next to it. If its subfolders are the classes, name %s.", label, path))
 		}
 	}
 	if files == nil {
 		if files = labelByFileName(root); files != nil {
-			return files, []string{fmt.Sprintf("The labels are in the names of the files, such as %s in %s.", files[0].Label, files[0].Path)}, nil
+			return files, []string{fmt.Sprintf("The labels are taken from the file names, such as %s in %s.", files[0].Label, files[0].Path)}, nil
 		}
 		if root != folder {
-			return nil, nil, fmt.Errorf("the pictures in %s have no labels. Name a table that has them, or a folder with one folder for each label", root)
+			return nil, nil, fmt.Errorf("the images in %s have no labels. Name a table that lists them, or a folder with one subfolder per class", root)
 		}
-		return nil, nil, fmt.Errorf("%s is a folder. Name a table in it, or put pictures into one folder for each label, such as %s",
+		return nil, nil, fmt.Errorf("%s is a folder. Name a table in it, or put images into one subfolder per class, such as %s",
 			folder, filepath.Join(folder, "rose", "1.jpg"))
 	}
 	entries, _ := fs.ReadDir(resolve(root)) // ignore the error: root was just read
 	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return HasExtension(e.Name()) && !isHidden(e.Name()) }) {
-		notes = append(notes, fmt.Sprintf("Pictures directly in %s have no label, and are left out.", root))
+		notes = append(notes, fmt.Sprintf("Images directly in %s have no label, and are skipped.", root))
 	}
 	return files, notes, nil
 }
@@ -106,7 +106,7 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 func WithLabel(all []File) (files []File, notes []string) {
 	files = slices.DeleteFunc(all, func(f File) bool { return f.Label == "" })
 	if len(files) < len(all) {
-		notes = append(notes, fmt.Sprintf("%d of %d pictures have no label, or several, and are left out.", len(all)-len(files), len(all)))
+		notes = append(notes, fmt.Sprintf("%d of %d images have no label, or several, and are skipped.", len(all)-len(files), len(all)))
 	}
 	return files, notes
 }
@@ -209,14 +209,14 @@ func Each[T any](files []File, progress func(part float64), read func(path strin
 		mu.Lock()
 		defer mu.Unlock()
 		if err != nil {
-			notes = append(notes, fmt.Sprintf("%s is left out: %v.", files[i].Path, err))
+			notes = append(notes, fmt.Sprintf("%s is skipped: %v.", files[i].Path, err))
 		}
 		if done++; progress != nil {
 			progress(float64(done) / float64(len(files)))
 		}
 	})
 	if slices.Sort(notes); len(notes) > shown {
-		notes = append(notes[:shown], fmt.Sprintf("In all, %d of %d pictures are left out.", len(notes), len(files)))
+		notes = append(notes[:shown], fmt.Sprintf("In total, %d of %d images are skipped.", len(notes), len(files)))
 	}
 	return all, notes
 }

@@ -21,7 +21,7 @@ const (
 )
 
 // ErrTooLarge says that a file has more than MaxBytes.
-var ErrTooLarge = fmt.Errorf("it has more than %d MB: save it smaller, or as JPEG", MaxBytes>>20)
+var ErrTooLarge = fmt.Errorf("it is larger than %d MB: downscale it, or save it as JPEG", MaxBytes>>20)
 
 // Pictures are decoded concurrently, up to maxPixels in total. Those from clients without the password (see Untrusted) wait
 // in a separate queue, one at a time.
@@ -47,7 +47,7 @@ func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) 
 	queue, weight := trustedSem, pixels
 	if ctx.Value(untrustedKey{}) != nil {
 		if memory > untrustedMemory {
-			return decoded{}, fmt.Errorf("reading it takes %d MB, and %d are the most without the password: save it smaller", memory>>20, untrustedMemory>>20)
+			return decoded{}, fmt.Errorf("decoding it takes %d MB, and the limit without the password is %d: downscale it", memory>>20, untrustedMemory>>20)
 		}
 		queue, weight = untrustedSem, 1
 	}
@@ -74,15 +74,15 @@ func measure(file []byte) (pixels, memory int64, err error) {
 	pixels = int64(size.Width) * int64(size.Height)
 	switch {
 	case errors.Is(err, image.ErrFormat):
-		return 0, 0, errors.New("it is no JPEG, PNG, GIF, WebP or BMP file: save it as one of these")
+		return 0, 0, errors.New("it is not a JPEG, PNG, GIF, WebP or BMP file: convert it to one of these")
 	case err != nil:
 		return 0, 0, damaged(err)
 	case pixels <= 0:
 		return 0, 0, damaged("no pixels")
 	case pixels > maxPixels:
-		return 0, 0, fmt.Errorf("it has %d x %d pixels, and %d million are the most: save it smaller", size.Width, size.Height, maxPixels/1_000_000)
+		return 0, 0, fmt.Errorf("it has %d x %d pixels, and the limit is %d million: downscale it", size.Width, size.Height, maxPixels/1_000_000)
 	case format == "jpeg" && countSegments(file, startOfScan) > maxScans:
-		return 0, 0, fmt.Errorf("it has %d scans, and %d are the most: save it as a JPEG that is not progressive", countSegments(file, startOfScan), maxScans)
+		return 0, 0, fmt.Errorf("it has %d scans, and the limit is %d: save it as a non-progressive JPEG", countSegments(file, startOfScan), maxScans)
 	}
 	const margin = 32 // extra pixels, because decoders round up to whole blocks and buffer some rows
 	padded := float64(size.Width+margin) * float64(size.Height+margin)

@@ -40,7 +40,7 @@ func pngHeader(width, height uint32, depth, interlaced byte) []byte {
 }
 
 func TestCostlyPicturesAreRefusedByTheirHeaders(t *testing.T) {
-	const tooMuch = "are the most without the password"
+	const tooMuch = "the limit without the password"
 	for name, c := range map[string]struct {
 		file []byte
 		want string

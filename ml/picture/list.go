@@ -173,7 +173,7 @@ func CheckInside(list string, files []File) error {
 	for _, file := range files {
 		target := realPath(file.Path)
 		if below, _ := filepath.Rel(folder, target); !filepath.IsLocal(below) {
-			return fmt.Errorf("the list names %q, which is outside its folder, so no picture is sent. If you mean it, move the list to a folder above its pictures", target)
+			return fmt.Errorf("the list names %q, which is outside its folder, so no image is sent. If that is intended, move the list to a folder above its images", target)
 		}
 	}
 	return nil

@@ -44,7 +44,7 @@ func readFile(path string) ([]byte, error) {
 	case err != nil:
 		return nil, errors.Unwrap(err) // strip the path, which the caller adds to the message
 	case !IsFile(info):
-		return nil, errors.New("it is no ordinary file")
+		return nil, errors.New("it is not a regular file")
 	case uint64(info.Size()) > MaxBytes:
 		return nil, ErrTooLarge
 	}
@@ -65,7 +65,7 @@ func Read(path string) (*Descriptor, error) {
 }
 
 func damaged(reason any) error {
-	return fmt.Errorf("it is damaged, or of a rare kind (%v): save it again as JPEG or PNG", reason)
+	return fmt.Errorf("it is damaged, or in an unsupported format (%v): save it again as JPEG or PNG", reason)
 }
 
 func decodeNow(file []byte, withPixels, sampled bool) (p decoded, err error) {
@@ -80,7 +80,7 @@ func decodeNow(file []byte, withPixels, sampled bool) (p decoded, err error) {
 	case format == "webp" && string(file[12:16]) == "VP8X" && file[20]&2 != 0:
 		return p, errors.New("it is an animated WebP file: save one frame as JPEG or PNG")
 	case format == "jpeg" && countSegments(file, progressiveFrame) > 0 && countSegments(file, restartInterval) > 0:
-		return p, errors.New("it is a progressive JPEG file with restart markers: save it as one that is not progressive")
+		return p, errors.New("it is a progressive JPEG file with restart markers: save it as a non-progressive JPEG")
 	default:
 		return p, damaged(err)
 	}

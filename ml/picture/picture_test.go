@@ -158,7 +158,7 @@ func TestWhatIsRefusedSaysWhatToDo(t *testing.T) {
 		"it is damaged":        good[:len(good)/2],
 		"animated WebP":        []byte("RIFF\x16\x00\x00\x00WEBPVP8X\x0a\x00\x00\x00\x02\x00\x00\x00\x07\x00\x00\x07\x00\x00"),
 		"with restart markers": slices.Insert(greyJPEG(64, 1, 0x11), 2, segment(0xdd, 0, 1)...),
-		"it is no JPEG":        []byte("<html>"),
+		"it is not a JPEG":     []byte("<html>"),
 	} {
 		if _, err := decode(t.Context(), file, true); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)

@@ -158,7 +158,7 @@ func (c *Column) notes(to *phrase.ColumnNotes) {
 		return
 	}
 	if e.anInfinite != "" {
-		note(" has infinite values (%s). They count as unknown.", e.anInfinite)
+		note(" has infinite values (%s). They are treated as missing.", e.anInfinite)
 	}
 	kind, odd, example := "numbers", e.odd+e.dates, cmp.Or(cmp.Or(e.fewOdd...), e.aDate)
 	if c.Form.Date != "" {
@@ -167,10 +167,10 @@ func (c *Column) notes(to *phrase.ColumnNotes) {
 	if n := c.Form.Notation; n != "" {
 		i := slices.IndexFunc(e.fewNotated, func(cell string) bool { _, ok := n.read(cell); return ok })
 		cell := e.fewNotated[max(0, i)]
-		note(" is read as %s: %s counts as %v.", n, cell, c.Form.Read(cell))
+		note(" is read as %s: %s becomes %v.", n, cell, c.Form.Read(cell))
 		_, bare := e.unit()
 		if odd += e.numbers - bare - slices.Max(e.notations[:]); odd > 0 {
-			note(": %s written in another way, and unknown.", phrase.Count(odd, "cell is", "cells are"))
+			note(": %s in another format, and treated as missing.", phrase.Count(odd, "cell is", "cells are"))
 		}
 		return
 	}
@@ -179,26 +179,26 @@ func (c *Column) notes(to *phrase.ColumnNotes) {
 		odd, example = odd+e.numbers-bare, e.aUnit
 	}
 	if i := slices.IndexFunc(e.fewOdd, tooSmall.MatchString); i >= 0 && c.Form.Date == "" {
-		note(" has cells such as %.40q. They count as unknown. If that means too small to measure, write the limit, as in <1.", e.fewOdd[i])
+		note(" has cells such as %.40q. They are treated as missing. If that means below the detection limit, write the limit, such as <1.", e.fewOdd[i])
 	} else if odd > 0 {
-		note(" holds %s, but %s none, such as %.40q. They count as unknown.", kind, phrase.Count(odd, "cell is", "cells are"), example)
+		note(" holds %s, but %s something else, such as %.40q. They are treated as missing.", kind, phrase.Count(odd, "cell is", "cells are"), example)
 	}
 	for _, unit := range slices.Sorted(maps.Keys(e.units)) {
 		if c.Form.Date == "" && unit != c.Form.Unit && !areCodes {
-			note(" is in %s: cells in %s count as unknown.", cmp.Or(c.Form.Unit, "a unit that its cells don't name"), unit)
+			note(" is in %s: cells in %s are treated as missing.", cmp.Or(c.Form.Unit, "an unnamed unit"), unit)
 			break
 		}
 	}
 	if x, ok := c.Form.Number(e.aBound); ok && e.aBound != "" {
-		note(" has cells such as %s: they count as %v.", e.aBound, Number(x))
+		note(" has cells such as %s: they are read as %v.", e.aBound, Number(x))
 	}
 	if c.unsure && c.Form.Date != "" {
 		read, _ := c.Form.Number(e.aDate)
 		other, _ := Form{Date: e.dateLayout(!isDayFirst(c.Form.Date))}.Number(e.aDate)
-		note(": %s was read as %s, not as %s. If that is wrong, write dates as in 2006-12-31.", e.aDate, Date(read).Format("2 January 2006"), Date(other).Format("2 January 2006"))
+		note(": %s was read as %s, not as %s. If that is wrong, use ISO dates such as 2006-12-31.", e.aDate, Date(read).Format("2 January 2006"), Date(other).Format("2 January 2006"))
 	} else if c.unsure {
 		read, _ := c.Form.Number(e.anAmbiguous)
 		other, _ := Form{Comma: !c.Form.Comma, Unit: c.Form.Unit}.Number(e.anAmbiguous)
-		note(": %s was read as %v, not as %v. If that is wrong, write numbers without marks between thousands.", e.anAmbiguous, Number(read), Number(other))
+		note(": %s was read as %v, not as %v. If that is wrong, write numbers without thousands separators.", e.anAmbiguous, Number(read), Number(other))
 	}
 }

@@ -70,7 +70,7 @@ func decode(in *bufio.Reader) (io.Reader, error) {
 	trimmed := bytes.ToLower(bytes.TrimSpace(start))
 	switch {
 	case bytes.HasPrefix(start, []byte("\xd0\xcf\x11\xe0")):
-		return nil, errors.New("this is an old spreadsheet, or one with a password: save it as .xlsx or CSV")
+		return nil, errors.New("this is an old or password-protected spreadsheet: save it as .xlsx or CSV")
 	case bytes.HasPrefix(trimmed, []byte("<!doctype")), bytes.HasPrefix(trimmed, []byte("<html")):
 		return nil, errors.New("this is a web page, not the table itself: look for a download or raw button on the page")
 	case bytes.IndexByte(start, 0) >= 0:

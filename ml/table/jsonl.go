@@ -74,7 +74,7 @@ func (r *jsonRows) read() row {
 	object := StrictJSON([]byte(line))
 	d := json.NewDecoder(bytes.NewReader(object))
 	if first, _ := d.Token(); first != json.Delim('{') || !json.Valid(object) {
-		return row{err: rowError("line %d is no whole object of JSON: each line needs one, such as {\"age\": 29}", r.lines.line)}
+		return row{err: rowError("line %d is not a complete JSON object: JSON Lines needs one object per line", r.lines.line)}
 	}
 	cells := make([]string, len(r.names))
 	for d.More() {
@@ -87,7 +87,7 @@ func (r *jsonRows) read() row {
 		} else if r.note == nil {
 			r.indexes[key], r.names, cells = len(cells), append(r.names, key), append(cells, jsonCell(value))
 		} else {
-			r.note("Left out (not in the first lines): %.60q.", key)
+			r.note("Skipped (a key that the first lines lack): %.60q.", key)
 		}
 	}
 	return row{cells: cells, line: r.lines.line}

@@ -160,7 +160,7 @@ func (t *Reader) Next() ([]string, error) {
 		r := t.take()
 		if r.err != nil {
 			if t.between > 0 {
-				t.note("Left out (rows without any value): %d.", t.between)
+				t.note("Skipped (empty rows): %d.", t.between)
 				t.between = 0
 			}
 			return nil, r.err
@@ -171,7 +171,7 @@ func (t *Reader) Next() ([]string, error) {
 		switch {
 		case t.layout.Clean:
 		case isPrinted(r.cells):
-			return nil, fmt.Errorf("line %d shows that pandas has printed this table, which can leave out rows and columns: save it with to_csv", r.line)
+			return nil, fmt.Errorf("line %d shows that this is a printed DataFrame, which may omit rows and columns: save it with to_csv", r.line)
 		case len(t.names) > 1 && isEmpty(r.cells):
 			t.gap = true
 			if len(r.cells) > 1 {
@@ -179,7 +179,7 @@ func (t *Reader) Next() ([]string, error) {
 			}
 			continue
 		case t.isHeader(r.cells):
-			t.note("The names of the columns are in the file again, in line %d. That is no row.", r.line)
+			t.note("Line %d repeats the header, and is skipped.", r.line)
 			continue
 		case t.mayBeNote(r.cells) && t.onlyNotesFollow():
 			t.leftOut("below the table", r.cells)
@@ -222,7 +222,7 @@ func (t *Reader) read() row {
 		text, wasUTF8 := toUTF8(cell)
 		if !wasUTF8 && !t.needsBOM {
 			t.needsBOM = true
-			t.note("This file is not UTF-8. It was read as Windows-1252, so one cell is %.60q. If that looks wrong, save the file as CSV UTF-8.", text)
+			t.note("This file is not UTF-8, and was read as Windows-1252: one cell is %.60q. If that looks wrong, save the file as CSV UTF-8.", text)
 		}
 		r.cells[i] = text
 	}
@@ -245,10 +245,10 @@ func (t *Reader) fit(cells []string, line int) ([]string, error) {
 		return nil, fmt.Errorf("most rows up to line %d have only a few of the %d cells: give each row all its cells", line, n)
 	}
 	if len(cells) < t.named && !t.endsEarly(cells, line) {
-		return nil, rowError("line %d has %s, but there are %d columns: %s is missing. Leave a cell empty if its value is unknown", line, phrase.Count(len(cells), "cell", "cells"), n, t.names[len(cells)])
+		return nil, rowError("line %d has %s, but there are %d columns: %s is missing. Use an empty cell for a missing value", line, phrase.Count(len(cells), "cell", "cells"), n, t.names[len(cells)])
 	}
 	if len(cells) > t.width && !isEmpty(cells[t.width:]) {
-		return nil, rowError("line %d has %d cells, but there are only %d columns: a text with a %q in it needs quotes around it", line, len(cells), n, t.separator)
+		return nil, rowError("line %d has %d cells, but there are only %d columns: put quotes around cells that contain %q", line, len(cells), n, t.separator)
 	}
 	for len(cells) < n {
 		cells = append(cells, "")
@@ -265,7 +265,7 @@ func (t *Reader) endsEarly(cells []string, line int) bool {
 	}
 	if !t.short {
 		t.short = true
-		t.note("Line %d ends before the column %s. In such rows, the last cells count as unknown.", line, t.names[last+1])
+		t.note("Line %d ends before the column %s. In such rows, the last values are treated as missing.", line, t.names[last+1])
 	}
 	return true
 }

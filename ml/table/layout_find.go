@@ -20,7 +20,7 @@ const (
 func (t *Reader) readHeader() error {
 	t.lookAhead()
 	if t.isSparse() {
-		return errors.New("this file has cells such as 3:1, as LIBSVM writes them: read it with load_svmlight_file of scikit-learn, and save it as CSV")
+		return errors.New("this file is in LIBSVM format, with cells such as 3:1. Read it with scikit-learn's load_svmlight_file, and save it as CSV")
 	}
 	above := t.skipTitles()
 	first := t.take()
@@ -30,7 +30,7 @@ func (t *Reader) readHeader() error {
 	case first.err != nil:
 		return first.err
 	case len(first.cells) > maxColumns:
-		return fmt.Errorf("line %d has %d columns; there can be at most %d", first.line, len(first.cells), maxColumns)
+		return fmt.Errorf("line %d has %d columns; the limit is %d", first.line, len(first.cells), maxColumns)
 	}
 	if t.layout.Clean {
 		t.setNames(first.cells, nil)
@@ -43,10 +43,10 @@ func (t *Reader) readHeader() error {
 		for i := range names {
 			names[i] = fmt.Sprintf("column%d", i+1)
 		}
-		t.note("The file has no line with names, so the columns are called column1 to column%d.", len(names))
+		t.note("The file has no header row, so the columns are named column1 to column%d.", len(names))
 	} else if t.hasRowNames(names) {
 		names = slices.Insert(names, 0, "")
-		t.note("The rows have one cell more than there are names. So the first cell is taken as the name of its row, as R writes it.")
+		t.note("The rows have one more cell than the header, so the first cell is read as a row name, as R writes it.")
 	}
 	columns := sampleColumns(t.ahead, nil)
 	t.setNames(t.withoutRemarks(names, columns), columns)
@@ -134,7 +134,7 @@ func (t *Reader) readExtraHeaders(above, names []string) []string {
 			for i := range min(len(names), len(next)) {
 				names[i] = cmp.Or(names[i], next[i])
 			}
-			t.leftOut("below the names", t.take().cells)
+			t.leftOut("below the header", t.take().cells)
 			break
 		}
 		if !areAboveNumbers(next, columns) || !areAboveNumbers(names, columns) {
@@ -144,7 +144,7 @@ func (t *Reader) readExtraHeaders(above, names []string) []string {
 		if len(filled(names)) < len(filled(next)) || hasDuplicates(names) {
 			above, names = names, next
 		} else {
-			t.leftOut("below the names", next)
+			t.leftOut("below the header", next)
 			t.skipped = append(t.skipped, next[:min(1, len(next))]...)
 		}
 	}

@@ -66,7 +66,7 @@ func (t *Reader) withoutRemarks(names []string, columns []columnSample) []string
 	if t.beside == 0 {
 		return names
 	}
-	t.note("Left out (beside the table): the few cells to the right of column %d.", t.beside)
+	t.note("Skipped (beside the table): the few cells to the right of column %d.", t.beside)
 	return names[:min(len(names), t.beside)]
 }
 
@@ -89,7 +89,7 @@ func (t *Reader) isSparse() bool {
 // leftOut tells the user that a line was skipped, unless it is a Markdown code fence or Excel's "sep=" line.
 func (t *Reader) leftOut(where string, cells []string) {
 	if text := strings.Join(filled(cells), " "); text != "" && !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "sep=") {
-		t.note("Left out (%s): %.100q.", where, text)
+		t.note("Skipped (%s): %.100q.", where, text)
 	}
 }
 

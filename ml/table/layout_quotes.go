@@ -29,7 +29,7 @@ func (r *textRows) quoted(line string) (cell, rest string, err error) {
 		if err != nil && err != io.EOF {
 			return "", "", err
 		}
-		return "", "", rowError("line %d: a quote (%s) is opened here and not closed rightly: close it at the end of the cell, or delete it", first, quote)
+		return "", "", rowError("line %d: a quote (%s) is not closed properly: close it at the end of the cell, or delete it", first, quote)
 	}
 }
 

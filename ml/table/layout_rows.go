@@ -49,7 +49,7 @@ func (r *textRows) next() row {
 		err = r.split(r.cells[0])
 	}
 	if errors.Is(err, errLongRow) {
-		err = fmt.Errorf("line %d is longer than %d MB: is a quote (\") never closed there, or is this no table?", first, maxRowBytes>>20)
+		err = fmt.Errorf("line %d is longer than %d MB: it has an unclosed quote (\"), or the file is not a table", first, maxRowBytes>>20)
 	}
 	if err != nil {
 		return row{line: r.line, err: err}
@@ -74,7 +74,7 @@ func (r *textRows) readLine() (string, error) {
 		case err == io.EOF, err == errLargeGzip:
 			return "", err
 		case err != bufio.ErrBufferFull:
-			return "", fmt.Errorf("the file cannot be read to its end, it is damaged: %w", err)
+			return "", fmt.Errorf("the file is damaged or truncated: %w", err)
 		}
 	}
 }

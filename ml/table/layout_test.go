@@ -42,12 +42,12 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		{"excel-separator-line.csv", "age|score|region|renewed", "20|1,1|north|no", "26|5,07|east|yes", 24, ""},
 		{"code-fence.csv", "town|score|renewed", "Gdynia|6.7|yes", "Gdynia|6.2|yes", 24, ""},
 		{"each-line-in-quotes.csv", "age|score|region|renewed", "20|1.1|north|no", "26|5.07|east|yes", 24, ""},
-		{"spaces-between-cells.data", "column1|column2|column3|column4", "20|1.10|north|no", "26|5.07|east|yes", 24, "no line with names"},
+		{"spaces-between-cells.data", "column1|column2|column3|column4", "20|1.10|north|no", "26|5.07|east|yes", 24, "no header row"},
 		{"r-row-names.csv", "column1|town|score|renewed", "1|Gdynia|6.7|yes", "24|Gdynia|6.2|yes", 24, "as R writes it"},
 		{"weka.arff", "age|home town|renewed", "20|New York|no", "27|?|yes", 3, ""},
-		{"units-row.csv", "visits|score|renewed", "0|1.0|no", "12|4.63|yes", 40, "Left out (below the names)"},
-		{"no-names-repeated-word.csv", "column1|column2|column3|column4|column5|column6", "red|y|y|n|y|n", "blue|y|n|y|n|y", 12, "no line with names"},
-		{"no-names-gap-in-first-row.csv", "column1|column2|column3|column4|column5", "5.1|3.5|?|0.2|small", "6.3|3.3|4.4|1.2|large", 10, "no line with names"},
+		{"units-row.csv", "visits|score|renewed", "0|1.0|no", "12|4.63|yes", 40, "Skipped (below the header)"},
+		{"no-names-repeated-word.csv", "column1|column2|column3|column4|column5|column6", "red|y|y|n|y|n", "blue|y|n|y|n|y", 12, "no header row"},
+		{"no-names-gap-in-first-row.csv", "column1|column2|column3|column4|column5", "5.1|3.5|?|0.2|small", "6.3|3.3|4.4|1.2|large", 10, "no header row"},
 	} {
 		file, err := os.Open("testdata/" + test.file)
 		if err != nil {

@@ -26,7 +26,7 @@ func (r *textRows) wekaNames() (names []string, err error) {
 	r.weka, r.inQuotes, r.separator, r.left = true, false, ',', maxRowBytes
 	for line := ""; !strings.HasPrefix(strings.ToLower(line), "@data") || names == nil; {
 		if line, err = r.readLine(); err != nil {
-			return nil, errors.New(`this is a file of Weka without the line "@data" below its attributes`)
+			return nil, errors.New(`this ARFF file has no "@data" line below its attributes`)
 		}
 		line = strings.TrimSpace(line)
 		if found := attribute.FindStringSubmatch(line); found != nil {
@@ -37,7 +37,7 @@ func (r *textRows) wekaNames() (names []string, err error) {
 	switch rows := slices.DeleteFunc(splitLines(string(start)), isComment); {
 	case len(rows) == 0:
 	case strings.TrimSpace(rows[0])[0] == '{':
-		return nil, errors.New("this file of Weka has sparse rows, in { }: open it in Weka, and save it as CSV")
+		return nil, errors.New("this ARFF file has sparse rows, in { }: open it in Weka, and save it as CSV")
 	case !strings.Contains(rows[0], ","):
 		r.separator = ' '
 	}

@@ -58,7 +58,7 @@ func Parts(folder string) []string {
 
 func (t *Reader) openParts(folder string) error {
 	if _, err := os.Stat(filepath.Join(folder, "_delta_log")); err == nil {
-		return errors.New("this is a Delta table, whose files also have deleted rows. Save it as one file, in Python: DeltaTable(FOLDER).to_pandas().to_parquet(FILE)")
+		return errors.New("this is a Delta table, whose files also contain deleted rows. Save it as one file in Python: DeltaTable(FOLDER).to_pandas().to_parquet(FILE)")
 	}
 	for _, name := range Parts(folder) {
 		part, err := os.ReadFile(filepath.Join(folder, name))
@@ -77,7 +77,7 @@ func (t *Reader) openParts(folder string) error {
 func (t *Reader) openParquet(r io.Reader) error {
 	file, ok := r.(*os.File)
 	if !ok {
-		return errors.New("a Parquet file must be unpacked, and is read only in the terminal or on the page of your own node. Name it there, or save it as CSV")
+		return errors.New("Parquet is read only unzipped, in a terminal or in the web UI of your own node. Otherwise, save it as CSV")
 	}
 	info, _ := file.Stat() // ignore the error: the file has just been read
 	return t.addParquet(file, info.Size())
@@ -100,9 +100,9 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 	}
 	switch {
 	case rows.unpacked > unpackedLimit(rows.packed):
-		return fmt.Errorf("this Parquet file is too large when it is unpacked (%d MB): save it as CSV", rows.unpacked>>20)
+		return fmt.Errorf("this Parquet file is too large when decompressed (%d MB): save it as CSV", rows.unpacked>>20)
 	case f.Schema().String() != rows.readers[0].Schema().String():
-		return errors.New("it has other columns than the first part: name one file, or save all as one table")
+		return errors.New("its columns differ from those of the first part: name one file, or save all as one table")
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func (t *Reader) takeParquetColumns(f *parquet.File) {
 				_, rows.timestamps[index] = logical.Value.(*format.TimestampType)
 			}
 		} else { // keep a nested column as an empty one, so that --drop can still name it
-			t.note("Left out (several values in a cell): %.60s.", name)
+			t.note("Skipped (nested column): %.60s.", name)
 		}
 	}
 	rows.width = len(names)
@@ -202,7 +202,7 @@ func (p *parquetRows) next() (r row) {
 	} else if n == 0 && (err == nil || err == io.EOF) {
 		return row{err: io.EOF}
 	} else if n == 0 {
-		return row{err: fmt.Errorf("the Parquet file cannot be read to its end, it is damaged: %w", err)}
+		return row{err: fmt.Errorf("the Parquet file is damaged or truncated: %w", err)}
 	}
 	p.line++
 	r = row{cells: make([]string, p.width), line: p.line}
@@ -214,7 +214,7 @@ func (p *parquetRows) next() (r row) {
 		}
 	}
 	if p.bytes > maxUnpacked {
-		return row{err: fmt.Errorf("this Parquet file has over %d MB when it is unpacked: save it as CSV", maxUnpacked>>20)}
+		return row{err: fmt.Errorf("this Parquet file exceeds %d MB when decompressed: save it as CSV", maxUnpacked>>20)}
 	}
 	return r
 }

@@ -89,7 +89,7 @@ func TestColumnsOfParquet(t *testing.T) {
 	if err := parquet.Write(&b, sales, parquet.KeyValueMetadata("pandas", `{"index_columns": [{"kind": "range"}, "Store"]}`)); err != nil {
 		t.Fatal(err)
 	}
-	if got := asCSV(t, b.String()); !strings.HasPrefix(got, "Store,tags,Where,Names,Churn\n7,,,,no\n8,,,,yes\n[Left out (several values in a cell): tags.") {
+	if got := asCSV(t, b.String()); !strings.HasPrefix(got, "Store,tags,Where,Names,Churn\n7,,,,no\n8,,,,yes\n[Skipped (nested column): tags.") {
 		t.Error(got)
 	}
 }
@@ -102,7 +102,7 @@ func TestAFolderOfParts(t *testing.T) {
 		want  string // empty: it is not one table
 	}{
 		{map[string]string{"_SUCCESS": "", ".part-0.crc": "", "part-0-3fa.parquet": one, "part-1-b7.parquet": none, "part-2-c0.parquet": two}, "A,B\n1,2\n3,4\n"},
-		{map[string]string{"part.0.parquet": one, "part.1.parquet": asParquet(t, struct{ B, A int }{})}, "part.1.parquet: it has other columns"},
+		{map[string]string{"part.0.parquet": one, "part.1.parquet": asParquet(t, struct{ B, A int }{})}, "part.1.parquet: its columns differ"},
 		{map[string]string{"part.0.parquet": one, "part.1.parquet": two[:30]}, "part.1.parquet: this Parquet file is damaged"},
 		{map[string]string{"part.0.parquet": one, "_delta_log": ""}, "this is a Delta table"},
 		{map[string]string{"train-0.parquet": one, "test-0.parquet": two}, ""},

@@ -50,10 +50,10 @@ func Read(r *Reader) (*Table, error) {
 		return nil, errors.New(strings.Join(problems, "\n"))
 	}
 	if t.Rows == 0 {
-		return nil, errors.New("the file has no rows below its first line")
+		return nil, errors.New("the file has no rows below its header")
 	}
 	if first, n := t.dropTotals(); n > 0 {
-		t.note("Left out (the sum of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(filled(first), " "))
+		t.note("Skipped (totals of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(filled(first), " "))
 	}
 	t.decide(r.Separator())
 	if sheet, ok := r.source.(*sheetRows); ok {

@@ -105,7 +105,7 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 	case bool:
 		*v = Bool(x)
 	default:
-		return fmt.Errorf("a value is a number, a text or null, not %.40s", b)
+		return fmt.Errorf("a value must be a number, a string or null, not %.40s", b)
 	}
 	return nil
 }

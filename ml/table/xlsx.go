@@ -39,7 +39,7 @@ func (t *Reader) openSheet(packed []byte) (_ *sheetRows, err error) {
 	limit := unpackedLimit(t.file.read)
 	f, err := excelize.OpenReader(bytes.NewReader(packed), excelize.Options{UnzipSizeLimit: limit, UnzipXMLSizeLimit: limit})
 	if err != nil {
-		return nil, fmt.Errorf("this is no .xlsx file that can be read (%w): if it is a zip file, unpack it; else save the spreadsheet as CSV", err)
+		return nil, fmt.Errorf("this is not a readable .xlsx file (%w): if it is a zip file, unpack it; otherwise save the spreadsheet as CSV", err)
 	}
 	if err := plainFormats(f); err != nil {
 		return nil, err
@@ -124,7 +124,7 @@ func (s *sheetRows) firstRows() (wide, data int) {
 func (s *sheetRows) next() row {
 	if !s.rows.Next() {
 		if err := s.rows.Error(); err != nil {
-			return row{err: fmt.Errorf("the spreadsheet cannot be read to its end, it is damaged: %w", err)}
+			return row{err: fmt.Errorf("the spreadsheet is damaged or truncated: %w", err)}
 		}
 		return row{err: io.EOF}
 	}

@@ -82,7 +82,7 @@ type savedPart struct {
 
 // loadEnsemble decodes and validates an ensemble from untrusted input.
 func loadEnsemble(b []byte) (ensemble, error) {
-	damaged := errors.New("this auto model is damaged: its parts don't fit together")
+	damaged := errors.New("this auto model is damaged: its parts don't match")
 	var saved [8]*savedPart // an array, because a hostile file could make a slice fill the memory
 	if err := json.Unmarshal(b, &saved); err != nil {
 		return nil, fmt.Errorf("this is not an auto model: %w", err)

@@ -88,7 +88,7 @@ func (m *Model) Save(w io.Writer) error {
 func Load(r io.Reader) (*Model, error) {
 	z, err := gzip.NewReader(r)
 	if err != nil {
-		return nil, errors.New("this is not a model that caucus saved")
+		return nil, errors.New("this is not a Caucus model file")
 	}
 	b, err := io.ReadAll(io.LimitReader(z, MaxFile+1))
 	if err != nil {
@@ -102,14 +102,14 @@ func Load(r io.Reader) (*Model, error) {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}
 	if f.Format != fileFormat {
-		return nil, errors.New("this is not a model that caucus saved")
+		return nil, errors.New("this is not a Caucus model file")
 	}
 	if f.Version < 1 || f.Version > fileVersion {
-		return nil, fmt.Errorf("the model was saved by a newer version of caucus (format %d, this one reads up to %d): update caucus, or fit it again", f.Version, fileVersion)
+		return nil, fmt.Errorf("the model was saved by a newer version of Caucus (format %d, this one reads up to %d): update Caucus, or retrain it", f.Version, fileVersion)
 	}
 	var card ml.Card
 	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
-		return nil, errors.New("the model file is damaged: it has no proper card")
+		return nil, errors.New("the model file is damaged: it has no valid model card")
 	}
 	card = card.WithZeroCounts() // lent copies and files from before 0.4.0 have no category counts
 	classifier, err := loadClassifier(card, f.Classifier)
@@ -132,7 +132,7 @@ func loadClassifier(card ml.Card, b []byte) (algorithms.Classifier, error) {
 	}
 	var c constantModel
 	if err := json.Unmarshal(b, &c); err != nil {
-		return nil, errors.New("the model file is damaged: it has no proper model")
+		return nil, errors.New("the model file is damaged: it has no valid model")
 	}
 	return c, nil
 }
@@ -141,10 +141,10 @@ func loadClassifier(card ml.Card, b []byte) (algorithms.Classifier, error) {
 func (m *Model) check() error {
 	columns, labels := m.classifier.Size()
 	if columns != len(m.encoder.Sizes()) || labels != len(m.card.Labels) {
-		return errors.New("its card and its classifier don't fit together")
+		return errors.New("its model card does not match its estimator")
 	}
 	if !m.calibration.isValid() || !m.card.Later.IsValid() || !m.card.Facts.IsValid() || !m.card.Number.IsValid() {
-		return errors.New("its calibration or a figure on its card is out of range")
+		return errors.New("its calibration or a score on its model card is out of range")
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func fitClassifier(ctx context.Context, kind string, d algorithms.Data, o algori
 	d.X = m.extend(d.X, d.Words)
 	d.Categories = append(slices.Clone(d.Categories), make([]int, len(m.Vocabulary))...)
 	if len(d.Categories) == 0 && !algorithms.ReadsWords(kind) {
-		return nil, errors.New("no word in these texts tells the labels apart: more rows are needed")
+		return nil, errors.New("no word in these texts separates the classes: add more rows")
 	}
 	var err error
 	if m.Classifier, err = algorithms.Fit(ctx, kind, d, o); err != nil {

@@ -105,9 +105,9 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 func (o Options) check() error {
 	switch {
 	case !slices.Contains(Kinds(), o.Kind):
-		return fmt.Errorf("there is no model of the kind %q; choose one of %s", o.Kind, strings.Join(Kinds(), ", "))
+		return fmt.Errorf("unknown model type %q; choose one of %s", o.Kind, strings.Join(Kinds(), ", "))
 	case o.Kind == Auto && len(o.Params) > 0:
-		return fmt.Errorf("auto has no parameters: leave out %s, or choose another kind of model", phrase.List(slices.Sorted(maps.Keys(o.Params))))
+		return fmt.Errorf("auto has no parameters: leave out %s, or choose another model type", phrase.List(slices.Sorted(maps.Keys(o.Params))))
 	}
 	return nil
 }
@@ -246,7 +246,7 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 			m.calibration.apply(p, p)
 		}
 		if math.IsNaN(slices.Max(p)) {
-			out[i].Abstain = "this model is damaged: fit it again"
+			out[i].Abstain = "this model is damaged: retrain it"
 			continue
 		}
 		if m.card.Number != nil {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -24,19 +23,27 @@ func (r *Round) doubt(row int, t tally) string {
 	case loss != "":
 		return loss
 	case r.expert != "":
-		return "the member that knows such rows is missing"
+		return "the member trained on the most similar rows is missing"
 	case len(r.Labels) == 0:
 		return r.doubtAboutNumber(row, t)
 	case t.Label != t.anyone.Label:
-		return "for anyone's row, the team says " + r.Labels[t.anyone.Label]
+		return "for anyone's rows, the ensemble predicts " + r.Labels[t.anyone.Label]
 	case !slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && r.Labels[t.Label] != onlyLabel(v) }):
-		return "those who voted know no other label"
+		return "the voters were trained on no other class"
 	}
 	against := r.dissenters(row, t, func(b vote.Ballot) bool { return b.Label != t.Label })
-	if sure := roundToPercent(t.confidence()); sure < api.MinClearShare {
-		return strings.TrimSuffix(fmt.Sprintf("it is only %.0f%% sure, and %s", 100*sure, against), ", and ")
+	share := roundToPercent(t.confidence())
+	if share >= api.MinClearShare {
+		return against
 	}
-	return against
+	text := fmt.Sprintf("the probability is only %.0f%%", 100*share)
+	if r.options.Method == api.Majority {
+		text = fmt.Sprintf("it has only %.0f%% of the votes", 100*share)
+	}
+	if against != "" {
+		text += ", and " + against
+	}
+	return text
 }
 
 func onlyLabel(v voter) string {
@@ -49,11 +56,11 @@ func onlyLabel(v voter) string {
 func (r *Round) doubtAboutNumber(row int, t tally) string {
 	switch {
 	case r.extrapolatingVoter(row, t) != nil:
-		return "the row is outside what " + r.extrapolatingVoter(row, t).Name + " has learnt from"
+		return "the row is outside the training range of " + r.extrapolatingVoter(row, t).Name
 	case r.options.For != api.ForMe && r.anyone(t) != nil:
-		return "for anyone's row, the team says " + ml.Thousands(r.anyone(t).Label)
+		return "for anyone's rows, the ensemble predicts " + ml.Thousands(r.anyone(t).Label)
 	case t.Agreement < api.MinClearAgreement:
-		return "the votes are far apart"
+		return "the members' predictions are far apart"
 	}
 	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Margin > 0 && math.Abs(b.Number-t.Number) > t.Margin })
 }
@@ -65,7 +72,7 @@ func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) s
 		if v := &r.voters[i]; t.weights[i] >= 0.5/float64(t.counted) && disagrees(v.ballots[row]) {
 			b := v.ballots[row]
 			_, text := formatAnswer(r.Labels, b.Label, b.Predicted(), b.Margin)
-			others = append(others, v.Name+" says "+text)
+			others = append(others, v.Name+" predicts "+text)
 		}
 	}
 	return question.ListNames(others)
@@ -93,9 +100,9 @@ func (r *Round) extrapolationNote(t tally) []string {
 	row := r.Rows.For(v.Card.Card, v.Names)[0]
 	margin, j := v.Importance.ExtraMargin(row)
 	if margin == 0 { // all numbers are in range, so the cause is a date after the training period
-		return []string{"the date is later than all rows of " + v.Name + ", and its model is much worse for such dates"}
+		return []string{"the date is after the training period of " + v.Name + ", whose model is much worse on later dates"}
 	}
-	const text = "%s %v is outside the rows of %s, whose vote has most weight. So the answer may be far off"
+	const text = "%s %v is outside the training range of %s, which has the most weight. This extrapolation may be far off"
 	return []string{fmt.Sprintf(text, v.Columns[j].Name, row[j], v.Name)}
 }
 

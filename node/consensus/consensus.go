@@ -178,7 +178,7 @@ func (r *Round) awaitVotes(arrivals <-chan *arrival, start time.Time) {
 			}
 			for i, v := range r.voters {
 				if v.outcome == "" {
-					r.voters[i] = voter{Member: v.Member, outcome: api.Timeout, notNeeded: true, reason: "not needed: its vote cannot change the answer", took: time.Since(start)}
+					r.voters[i] = voter{Member: v.Member, outcome: api.Timeout, notNeeded: true, reason: "not needed: its vote cannot change the prediction", took: time.Since(start)}
 				}
 			}
 			return
@@ -198,7 +198,7 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 		m = m.OutOfFold()
 	}
 	if o.Internal && m.Profile != nil && m.MaxRows > 0 {
-		whyNot = cmp.Or(whyNot, "it answers few rows")
+		whyNot = cmp.Or(whyNot, "it predicts only a few rows at a time")
 	}
 	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // rows for explanations and plots reveal values from members' cards
 	if fromCards && m.Copy == nil && r.IsShutOut(m) {
@@ -223,7 +223,7 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 	ballots, err := m.Vote(limited, given, r.timeoutFor(m))
 	switch v.ballots, v.took = ballots, time.Since(start); {
 	case errors.Is(err, context.DeadlineExceeded) || err != nil && limited.Err() != nil:
-		v.outcome, v.reason = api.Timeout, "no answer within "+v.took.Round(100*time.Millisecond).String()
+		v.outcome, v.reason = api.Timeout, "no response within "+v.took.Round(100*time.Millisecond).String()
 	case err != nil:
 		v.outcome, v.reason = api.Error, err.Error()
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):

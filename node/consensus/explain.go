@@ -21,7 +21,7 @@ const maxExplainedValues = 100
 func (r *Round) explain(ctx context.Context) {
 	c, asked, o := r.Consensus, r.Rows.Values[0], r.options
 	if r.Rows.ArePictures() {
-		c.Because = "Why is for tables: a picture has no values that could be changed one by one."
+		c.Because = "Explanations need tabular data: an image has no features to vary one at a time."
 		return
 	}
 	// Row 0 is the unchanged row, as a baseline. The first answer cannot serve as one: members with a row limit (MaxRows)
@@ -115,7 +115,7 @@ func because(c *api.Consensus) string {
 	first := c.Why[0]
 	changesClass := func(r api.Reason) bool { return r.Prediction == nil && r.Label != c.Label }
 	if effect(c, first) < 0.05 && !slices.ContainsFunc(c.Why, changesClass) {
-		return "No single value decides: with another one in place of any of them, the answer stays " + c.Label + "."
+		return "No single feature decides: if any one of them changes, the prediction stays " + c.Label + "."
 	}
 	text := fmt.Sprintf("Mostly because %s is %s", first.Column, first.Value)
 	if len(c.Why) > 1 && effect(c, c.Why[1]) > effect(c, first)/2 {

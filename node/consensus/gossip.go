@@ -67,7 +67,7 @@ func decodeResult(payload []byte) (*result, error) {
 		return nil, fmt.Errorf("decoding a round: %w", err)
 	}
 	if g.ID == "" || g.Time < 0 || g.Time > maxTime {
-		return nil, fmt.Errorf("a round has the ID %.40q and the time %d", g.ID, g.Time)
+		return nil, fmt.Errorf("invalid round: ID %.40q, time %d", g.ID, g.Time)
 	}
 	res := &result{id: g.ID, time: time.UnixMilli(g.Time), askerName: g.Asked, label: g.Label, status: g.Status, summary: g.Summary}
 	for label, members := range g.Votes {

@@ -31,7 +31,9 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 		}
 	}
 	unused = unused[:min(len(unused), maxNotes)]
-	if (asked.FromFile || asked.Len() > 1) && len(unused) > 0 {
+	if hint := asked.NumberingHint(view.Self.Card.Card, unused); hint != "" {
+		notes = append([]string{hint}, notes...)
+	} else if (asked.FromFile || asked.Len() > 1) && len(unused) > 0 {
 		notes = append(notes, "no model uses these columns: "+question.ListNames(unused))
 	} else {
 		for _, name := range unused {
@@ -70,7 +72,7 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 		}
 	}
 	if notes != nil {
-		notes[len(notes)-1] += ". If a notebook makes such columns, give that function to caucus.share as prepare="
+		notes[len(notes)-1] += ". If a notebook computes these features, pass that function to caucus.share as prepare="
 	}
 	return notes
 }
@@ -139,12 +141,12 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 			unlisted++
 		}
 	}
-	const warning = "these answers can be worse than promised"
+	const warning = "these predictions can be worse than the validation score"
 	switch isMost := 2*unlisted > len(sample); {
 	case note != "" && (isMost || isRelied):
-		return fmt.Sprintf("%s. No model was measured on a new %s, so %s", note, known[0].Name, warning)
+		return fmt.Sprintf("%s. No model was validated on a new %s, so %s", note, known[0].Name, warning)
 	case isMost: // model cards omit rare categories, so an unlisted one is not necessarily new
-		return fmt.Sprintf("most rows have a word for %s that the models have seen rarely or never, so %s", known[0].Name, warning)
+		return fmt.Sprintf("in most rows, %s has a category that is rare or absent in the training data, so %s", known[0].Name, warning)
 	}
 	return note
 }

@@ -51,10 +51,10 @@ func (r *Round) isBatch() bool { return (r.Rows.FromFile || r.Rows.Len() > 1) &&
 // withoutAnswers returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
 // rows.
 func (r *Round) withoutAnswers(m *team.Member, found lookup) voter {
-	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "it has lent its answers only for other rows", lookup: found}
+	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "its lent predictions cover only other rows", lookup: found}
 	lacking := m.Lacking(r.Rows.Filled())
 	if i := slices.IndexFunc(lacking, m.Model.(team.Answers).Needs); i >= 0 {
-		v.reason += fmt.Sprintf(", or needs the column %.60s to find them", m.Columns[lacking[i]].Name)
+		v.reason += fmt.Sprintf(", or matching them needs the column %.60s", m.Columns[lacking[i]].Name)
 	}
 	if m.Online {
 		v.outcome, v.reason = api.NotAsked, "because "+v.reason
@@ -77,7 +77,7 @@ func (r *Round) notLentNotes() (notes []string) {
 		if v.notLent < r.Rows.Len() {
 			rows = "some of these rows"
 		}
-		text := " lent no answer for " + rows + scoreboardCaveat(v.Member) + ". " + r.lookupAdvice(v)
+		text := " lent no prediction for " + rows + scoreboardCaveat(v.Member) + ". " + r.lookupAdvice(v)
 		if names[text] == nil {
 			texts = append(texts, text)
 		}
@@ -105,7 +105,7 @@ func (r *Round) onlyByIDNote() []string {
 	if names == nil {
 		return nil
 	}
-	const text = "lent answers of %s were matched only by %s, since your cells differ. Those votes are for the rows as they were lent, and ignore your edits"
+	const text = "lent predictions of %s were matched only by %s, since your feature values differ. They are for the original rows, and ignore your edits"
 	return []string{fmt.Sprintf(text, withAnd(names), r.Self.IDColumn())}
 }
 
@@ -114,7 +114,7 @@ func isOnScoreboard(m *team.Member) bool { return m.Match >= team.SameOrder && m
 
 func scoreboardCaveat(m *team.Member) string {
 	if isOnScoreboard(m) {
-		return ", so these predictions lack votes that the scoreboard counts"
+		return ", so these predictions lack votes that the leaderboard's ensemble has"
 	}
 	return ", so votes are missing there"
 }
@@ -127,7 +127,7 @@ func (r *Round) lookupAdvice(v voter) string {
 	}
 	switch {
 	case v.otherRows:
-		return fmt.Sprintf("The lent rows have the same values in %s, but are evidently another table", own)
+		return fmt.Sprintf("The lent rows have the same values in %s, but come from another table", own)
 	case v.byID:
 		return fmt.Sprintf("Their %s is not among the lent ids, or they are training rows", own)
 	case own != "" && r.ids() == nil:

@@ -37,19 +37,19 @@ func (r *Round) missingColumnsNotes() []string {
 	if names == nil || r.Rows.Len() == 1 && !r.Rows.FromFile {
 		return nil
 	}
-	return []string{missingColumnsText(names) + " in these rows. So the answers can be much worse than promised"}
+	return []string{missingColumnsText(names) + " in these rows, so predictions can be much worse than the validation score"}
 }
 
-// missingColumnsText returns a warning such as "a model relies on age, which has no known value". Pass one name per model.
+// missingColumnsText returns a warning such as "a model relies on age, which is missing". Pass one name per model.
 func missingColumnsText(names []string) string {
-	who, what := "the models rely", "has"
+	who, what := "the models rely", "is"
 	if len(names) == 1 {
 		who = "a model relies"
 	}
 	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > 1 {
-		what = "have"
+		what = "are"
 	}
-	return fmt.Sprintf("%s on %s, which %s no known value", who, question.WithAnd(names), what)
+	return fmt.Sprintf("%s on %s, which %s missing", who, question.WithAnd(names), what)
 }
 
 // findingNotes returns the first few differences between the members' tables that affect this answer.

@@ -52,11 +52,11 @@ func (r *Round) joinNote() []string {
 	if !r.options.NotJoined {
 		return nil
 	}
-	effect := "it answers alone"
+	effect := "it predicts alone"
 	if slices.ContainsFunc(r.Voters[1:], (*team.Member).CanVote) { // its previous teammates, or their copies, may still vote
 		effect = "votes of that team may be missing"
 	}
-	return []string{"this node has NOT joined the team of its link, so " + effect + `. "caucus members" says why`}
+	return []string{"this node has NOT joined the team of its join link, so " + effect + `. "caucus members" says why`}
 }
 
 // awayNote returns a note on the offline teammates that the reply's list of votes does not include.
@@ -92,11 +92,11 @@ func missedRareCases(members []*team.Member, answer string) []string {
 			continue
 		}
 		if rare := m.Facts.Rare; 2*rare.Found < rare.Rows && ml.LabelKey(rare.Label) != ml.LabelKey(answer) {
-			parts = append(parts, fmt.Sprintf("%s finds %d of %d (%.40q)", m.Name, rare.Found, rare.Rows, rare.Label))
+			parts = append(parts, fmt.Sprintf("%s recalls %d of %d (%.40q)", m.Name, rare.Found, rare.Rows, rare.Label))
 		}
 	}
 	if parts == nil {
 		return nil
 	}
-	return []string{"even a clear answer can miss a rare case: " + strings.Join(parts, ", ")}
+	return []string{"even a confident prediction can miss a rare class: " + strings.Join(parts, ", ")}
 }

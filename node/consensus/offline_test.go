@@ -86,7 +86,7 @@ func TestNothingIsClearWhileHalfOfTheTeamHasJustLeft(t *testing.T) {
 }
 
 func TestAnswersSayThatRareCasesAreMissed(t *testing.T) {
-	const note = `even a clear answer can miss a rare case: b finds 0 of 31 ("yes")`
+	const note = `even a confident prediction can miss a rare class: b recalls 0 of 31 ("yes")`
 	for _, c := range []struct {
 		model says
 		found int

@@ -63,7 +63,7 @@ func (r *Round) reason() string {
 	if r.options.Method == api.Auto || r.options.Method == api.Learnt {
 		return r.Trust.Reason
 	}
-	return "the votes are counted as you asked"
+	return "the votes are combined with the method that you chose"
 }
 
 // Outcomes yields each member's name and outcome, for metrics. It skips members that the round did not wait for.
@@ -92,7 +92,7 @@ func (r *Round) consensus() *api.Consensus {
 		c.Anyone.Text = r.anyoneInWords(c.Anyone.Label)
 	}
 	if result.SelfWeight >= 0.5 && result.counted > 1 {
-		c.Reason = "your own vote has more weight on rows like yours"
+		c.Reason = "your model has extra weight (self weight) on rows like your own"
 	}
 	c.Target, c.Close, c.SelfWeight, c.Votes = r.Self.Target, result.Close, roundToPercent(result.SelfWeight), r.votes(result)
 	c.Summary, c.Doubt = r.summary(c, result), r.doubt(0, result)
@@ -177,7 +177,7 @@ func (r *Round) Batch() api.Batch {
 	if slices.ContainsFunc(b.Results, func(row api.Result) bool { return row.Counted == 0 }) {
 		b.Status = api.StatusUnsure
 	}
-	b.Summary = fmt.Sprintf("%d of %d members voted on %d rows, and all agree on %d", voted, b.Invited, len(b.Results), unanimous)
+	b.Summary = fmt.Sprintf("%d of %d members voted on %s; unanimous on %d", voted, b.Invited, ml.CountRows(len(b.Results)), unanimous)
 	b.Votes = r.batchVotes(nil, tallies)
 	for i, v := range r.voters {
 		out := &b.Votes[i]

@@ -65,15 +65,41 @@ func answer(t *testing.T, v *team.View, x float64, o consensus.Options) *api.Con
 	return consensus.Ask(t.Context(), v, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}, o).Consensus
 }
 
+func TestATieSaysHowItWasBroken(t *testing.T) {
+	const split, byOrder = "1 of 2 predicts no, b predicts yes", "tie between no and yes, broken by class order: "
+	for _, c := range []struct {
+		method string
+		team   *team.View
+		want   string
+	}{
+		{api.Auto, teamOf(0, 0.1, 0.9), byOrder + split},
+		{api.Soft, teamOf(0, 0.1, 0.9), byOrder + split},
+		{api.Learnt, teamOf(0, 0.1, 0.9), byOrder + split},
+		{api.Majority, teamOf(0, 0.1, 0.9), byOrder + split},
+		{api.Majority, teamOf(0, 0.4, 0.9), "tie between no and yes, broken by mean probability: 1 of 2 predicts yes, a predicts no"},
+		{api.Soft, teamOf(0, 0.1, 0.7, 0.7), byOrder + "1 of 3 predicts no; b and c predict yes"},
+		{api.Soft, teamOf(0, 0.5, 0.5), "tie between no and yes, broken by the predicted class: all 2 predict yes"},
+		{api.Soft, teamOf(0, 0.1, 0.896), split + "; a near tie, in which no leads by less than one percentage point"},
+		{
+			api.Soft, viewOf(0, tuned{p: 0.3, threshold: 0.2}, tuned{p: 0.7, threshold: 0.5}, tuned{p: 0.5, threshold: 0.6}),
+			"2 of 3 predict yes, c predicts no; the probabilities are tied, and a decision threshold breaks the tie",
+		},
+	} {
+		if got := answer(t, c.team, 10, consensus.Options{Method: c.method, WaitAll: true}).Summary; got != c.want {
+			t.Errorf("%s: got %q, want %q", c.method, got, c.want)
+		}
+	}
+}
+
 func TestSentences(t *testing.T) {
 	for want, v := range map[string]*team.View{
-		"2 of 3 say yes, c says no":                           teamOf(0, 0.9, 0.9, 0.1),
-		"2 of 3 say yes; c was not needed":                    teamOf(0, 1, 1, -1),
-		"2 of 3 say yes; c was too slow":                      teamOf(0, 0.6, 0.6, -1),
-		"2 of 3 say yes; a was too slow":                      teamOf(0.9, -1, 1, 1),
-		"1 of 3 says yes; b was not needed, c was not needed": teamOf(0.9, 1, -1, -1),
-		"1 of 3 says yes; b and c say no, but your own vote has more weight on rows like yours":            teamOf(0.9, 0.9, 0.1, 0.1),
-		"1 of 3 says yes; b and c say no, but yes has the highest probability when all votes are added up": teamOf(0, 0.7, 0.42, 0.42),
+		"2 of 3 predict yes, c predicts no":                       teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 predict yes; c was not needed":                    teamOf(0, 1, 1, -1),
+		"2 of 3 predict yes; c timed out":                         teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 predict yes; a timed out":                         teamOf(0.9, -1, 1, 1),
+		"1 of 3 predicts yes; b was not needed, c was not needed": teamOf(0.9, 1, -1, -1),
+		"1 of 3 predicts yes; b and c predict no, but your model has extra weight on rows like your own": teamOf(0.9, 0.9, 0.1, 0.1),
+		"1 of 3 predicts yes; b and c predict no, but yes has the highest mean probability":              teamOf(0, 0.7, 0.42, 0.42),
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			if got := answer(t, v, 10, consensus.Options{}).Summary; got != want {
@@ -92,7 +118,7 @@ func TestPredictWaitsLongerForTheOwnModel(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			v, start := teamOf(0, c.own, -1), time.Now()
 			_, err := consensus.AskOne(t.Context(), v, c.id, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
-			if err == nil || err.Error() != c.id+" does not answer in time" || time.Since(start) != c.want {
+			if err == nil || err.Error() != c.id+" did not respond in time" || time.Since(start) != c.want {
 				t.Errorf("%+v: after %v: %v", c, time.Since(start), err)
 			}
 		})
@@ -103,7 +129,7 @@ func TestEachMemberHasItsOwnTime(t *testing.T) {
 	for timeout, want := range map[time.Duration][2]string{0: {"1.5s", "20s"}, 3 * time.Second: {"3s", "3s"}} {
 		synctest.Test(t, func(t *testing.T) {
 			votes := answer(t, teamOf(0, 1, -1, -20), 10, consensus.Options{WaitAll: true, Timeout: timeout}).Votes
-			if votes[1].Reason != "no answer within "+want[0] || votes[2].Reason != "no answer within "+want[1] {
+			if votes[1].Reason != "no response within "+want[0] || votes[2].Reason != "no response within "+want[1] {
 				t.Errorf("timeout %v: %+v", timeout, votes)
 			}
 		})
@@ -148,7 +174,7 @@ func score(t *testing.T, v *team.View, q api.Table) (*api.ScoredTable, error) {
 // One of five disagrees. That matters only where it knows such rows.
 func TestRowsToCheck(t *testing.T) {
 	got, err := score(t, teamOf(0, 0.2, 1, 1, 1, 1), api.Table{})
-	if err != nil || len(got.Doubts) != 1 || got.Doubts[0].Row != 1 || got.Doubts[0].Why != "a says no" {
+	if err != nil || len(got.Doubts) != 1 || got.Doubts[0].Row != 1 || got.Doubts[0].Why != "a predicts no" {
 		t.Errorf("%+v, %v", got, err)
 	}
 	if got, err := score(t, teamOf(1, 0, 1, 1), api.Table{}); err != nil || got.Differ != 1 {
@@ -171,14 +197,14 @@ func TestWhatIsClear(t *testing.T) {
 		want string
 	}{
 		{teamOf(0, 0.9, 0.85, 0.8), 10, ""},
-		{teamOf(0, 0.53, 0.53, 0.53), 10, "it is only 53% sure"},
-		{teamOf(0, 0.45, 1, 1, 1), 10, "a says no"},
-		{teamOf(0, 0.2, 0.8, 0.8), 10, "it is only 60% sure, and a says no"},
+		{teamOf(0, 0.53, 0.53, 0.53), 10, "the probability is only 53%"},
+		{teamOf(0, 0.45, 1, 1, 1), 10, "a predicts no"},
+		{teamOf(0, 0.2, 0.8, 0.8), 10, "the probability is only 60%, and a predicts no"},
 		{teamOf(0, 0.45, 1, 1), 90, ""}, // there, a does not matter
-		{teamOf(0.95, 1, 0, 0), 10, "for anyone's row, the team says no"},
+		{teamOf(0.95, 1, 0, 0), 10, "for anyone's rows, the ensemble predicts no"},
 		{teamOf(0, 1, -1, -1), 10, "too few members voted"},
 		{teamOf(0, 800, 880, 900), 10, ""},
-		{teamOf(0, 800, 235_000), 10, "the votes are far apart"},
+		{teamOf(0, 800, 235_000), 10, "the members' predictions are far apart"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			if got := answer(t, c.team, c.x, consensus.Options{WaitAll: true}); got.Doubt != c.want || got.Clear != (c.want == "") {

@@ -39,11 +39,11 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	if here {
 		var whyNot string
 		if m, whyNot = view.LocalVoter(m); whyNot != "" {
-			return nil, fmt.Errorf("here keeps a row on this machine, so %s is not asked: %s. Ask /consensus", m.Name, whyNot)
+			return nil, fmt.Errorf("here=true keeps the row on this machine, so %s is not queried: %s. Use /consensus", m.Name, whyNot)
 		}
 	}
 	if m.OtherTask != "" && (asked.ArePictures() || m.IsPictures()) {
-		return nil, fmt.Errorf("%s is not asked: %s", m.Name, m.OtherTask)
+		return nil, fmt.Errorf("%s is not queried: %s", m.Name, m.OtherTask)
 	}
 	given, notes := asked.Values, []string(nil)
 	if m.OtherTask != "" || !view.IsUsual(asked) {
@@ -77,9 +77,9 @@ func voteAlone(ctx context.Context, view *team.View, m *team.Member, rows []ml.R
 	ballots, err := m.Vote(ctx, rows, timeout)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return nil, fmt.Errorf("%s does not answer in time", m.Name)
+		return nil, fmt.Errorf("%s did not respond in time", m.Name)
 	case err != nil:
-		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
+		return nil, fmt.Errorf("%s failed to predict: %w", m.Name, err)
 	}
 	return ballots, nil
 }

@@ -12,21 +12,77 @@ import (
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"
+	"caucus/node/vote"
 )
 
 // summary says in one sentence who voted for what, why the label won, and who is missing.
 func (r *Round) summary(c *api.Consensus, t tally) string {
-	text := r.votesInWords(c) + r.copiesInWords()
-	if t.ByThreshold {
+	text := r.votesInWords(c, t) + r.copiesInWords()
+	switch {
+	case t.Tie:
+		text = r.tieInWords(t) + ": " + text
+	case t.ByThreshold && t.Shares[t.Label] < slices.Max(t.Shares)-tieTolerance:
 		text += "; a decision threshold overrules the most probable class"
+	case t.ByThreshold:
+		text += "; the probabilities are tied, and a decision threshold breaks the tie"
 	}
 	if r.expert != "" {
-		text += "; " + r.expert + " is offline, and knows most rows like this one"
+		text += "; " + r.expert + ", which was trained on the most similar rows, is offline"
 	}
 	return text
 }
 
-func (r *Round) votesInWords(c *api.Consensus) string {
+// tieTolerance is the largest difference between shares that a summary calls equal. Replies round shares to six decimals.
+const tieTolerance = 1e-6
+
+// tieInWords names the classes that are tied for a single row, and the rule that chose the winner.
+func (r *Round) tieInWords(t tally) string {
+	var tied []int
+	var names []string
+	for l, share := range t.Shares {
+		if share >= t.Shares[t.Label]-tieTolerance {
+			tied, names = append(tied, l), append(names, r.Labels[l])
+		}
+	}
+	rule := "class order"
+	switch ballots := r.ballots(0); {
+	case r.options.Method == api.Majority:
+		rule = majorityTieRule(ballots, tied, t.Label)
+	case vote.TieBreaker(ballots) == t.Label:
+		rule = "the predicted class"
+	}
+	if len(tied) < 2 {
+		return "tie, broken by " + rule
+	}
+	return "tie between " + withAnd(names) + ", broken by " + rule
+}
+
+// majorityTieRule says how vote.Majority chose the winner among the tied classes.
+func majorityTieRule(ballots []vote.Ballot, tied []int, winner int) string {
+	beaten := 0
+	for _, l := range tied {
+		lead := 0.0
+		for _, b := range ballots {
+			lead += b.Probabilities[winner] - b.Probabilities[l]
+		}
+		if lead > vote.Epsilon {
+			beaten++
+		}
+	}
+	rule := "mean probability"
+	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return !b.LabelOnly }) {
+		rule = "the models' accuracy" // see vote.FromLabel
+	}
+	switch beaten {
+	case 0:
+		return "class order"
+	case len(tied) - 1:
+		return rule
+	}
+	return rule + ", then by class order"
+}
+
+func (r *Round) votesInWords(c *api.Consensus, t tally) string {
 	names := map[string][]string{} // the voters' names, by the label that they chose
 	var silent []api.Vote
 	for _, v := range c.Votes {
@@ -41,13 +97,13 @@ func (r *Round) votesInWords(c *api.Consensus) string {
 	case c.Counted == 0:
 		return noAnswerText(silent)
 	case c.Invited == 1 && len(r.Labels) == 0:
-		return c.Votes[0].Name + " says " + ml.Thousands(c.Label)
+		return c.Votes[0].Name + " predicts " + ml.Thousands(c.Label)
 	case c.Invited == 1:
-		return c.Votes[0].Name + " says " + c.Label
+		return c.Votes[0].Name + " predicts " + c.Label
 	case len(r.Labels) == 0:
 		text = numbersInWords(c)
 	default:
-		text = r.labelsInWords(c, names)
+		text = r.labelsInWords(c, t, names)
 	}
 	if silent = slices.DeleteFunc(silent, func(v api.Vote) bool { return v.Name == r.expert }); len(silent) > 0 {
 		text += "; " + nonVotersText(silent)
@@ -56,15 +112,12 @@ func (r *Round) votesInWords(c *api.Consensus) string {
 }
 
 // labelsInWords says who voted for what. names maps each label to the members that chose it.
-func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) string {
+func (r *Round) labelsInWords(c *api.Consensus, t tally, names map[string][]string) string {
 	n := len(names[c.Label])
 	if n == c.Invited {
-		return fmt.Sprintf("all %d say %s", n, c.Label)
+		return fmt.Sprintf("all %d predict %s", n, c.Label)
 	}
-	text := fmt.Sprintf("%d of %d %s", n, c.Invited, says(n, c.Label))
-	if c.Status == api.StatusTie {
-		text = "a tie: " + text
-	}
+	text := fmt.Sprintf("%d of %d %s", n, c.Invited, predicts(n, c.Label))
 	weights := map[string]float64{}
 	for _, v := range c.Votes {
 		weights[v.Label] += v.Weight
@@ -76,14 +129,14 @@ func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) strin
 	}
 	for _, label := range slices.Sorted(maps.Keys(names)) {
 		if label != c.Label {
-			others += separator + withAnd(names[label]) + " " + says(len(names[label]), label)
+			others += separator + withAnd(names[label]) + " " + predicts(len(names[label]), label)
 			isPlainWin = isPlainWin && len(names[label]) < n && weights[label] <= weights[c.Label]
 		}
 	}
-	if isPlainWin || others == "" || c.Method == api.Majority {
+	if isPlainWin || others == "" || c.Method == api.Majority || t.Tie {
 		return text + others
 	}
-	return text + r.whyItWins(c, others)
+	return text + r.whyItWins(c, t, others)
 }
 
 // numbersInWords says how many voted, and how far their numbers are apart.
@@ -92,13 +145,13 @@ func numbersInWords(c *api.Consensus) string {
 	slices.SortFunc(votes, func(a, b api.Vote) int { return cmp.Compare(*a.Prediction, *b.Prediction) })
 	low, high := ml.Thousands(votes[0].Label), ml.Thousands(votes[len(votes)-1].Label)
 	if low == high {
-		return fmt.Sprintf("%d of %d %s", c.Counted, c.Invited, says(c.Counted, low))
+		return fmt.Sprintf("%d of %d %s", c.Counted, c.Invited, predicts(c.Counted, low))
 	}
 	return fmt.Sprintf("%d of %d voted, from %s to %s", c.Counted, c.Invited, low, high)
 }
 
 // whyItWins says why a label wins although another one has as many votes, or more.
-func (r *Round) whyItWins(c *api.Consensus, others string) string {
+func (r *Round) whyItWins(c *api.Consensus, t tally, others string) string {
 	heaviest, trust := 0, 0.0
 	for i, v := range c.Votes {
 		if v.Weight > c.Votes[heaviest].Weight {
@@ -111,17 +164,25 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 	}
 	switch v := c.Votes[heaviest]; {
 	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
-		return others + ", but with labels that seem to mean something else"
+		return others + ", but their class labels seem to mean something else"
 	case c.Anyone != nil:
-		return others + ", but your own vote has more weight on rows like yours"
+		return others + ", but your model has extra weight on rows like your own"
 	case v.Label == c.Label && v.Knows > 0.5 && r.expert == "":
-		return fmt.Sprintf(", and %s knows most rows like this one", v.Name)
+		return fmt.Sprintf(", and %s was trained on the most similar rows", v.Name)
 	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
 		return others + ", but " + r.reason()
-	case c.Agreement > 0.5 || c.Shares[c.Label] < slices.Max(slices.Collect(maps.Values(c.Shares))):
+	case c.Agreement > 0.5 || t.ByThreshold:
 		return others + ", but the votes for " + c.Label + " have more weight"
+	case isNearTie(t):
+		return others + "; a near tie, in which " + c.Label + " leads by less than one percentage point"
 	}
-	return others + ", but " + c.Label + " has the highest probability when all votes are added up"
+	return others + ", but " + c.Label + " has the highest mean probability"
+}
+
+// isNearTie reports whether the winner leads by so little that whole percentages may not show it.
+func isNearTie(t tally) bool {
+	others := slices.Delete(slices.Clone(t.Shares), t.Label, t.Label+1)
+	return t.Shares[t.Label]-slices.Max(others) < 0.01
 }
 
 // withAnd lists a few names: ana, bo and cy.
@@ -151,16 +212,16 @@ func (r *Round) selfWeightNotes() []string {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
 	case !r.OwnValidation.NoTeamVotes && (r.OwnValidation.State == api.Measured || r.Measured):
 	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Match < team.SameGroups }):
-		return []string{"this answer is for anyone's rows: the team is not measured on yours yet"}
+		return []string{"this prediction has no self weight: the ensemble has not been evaluated on your rows yet"}
 	}
 	return nil
 }
 
-func says(n int, label string) string {
+func predicts(n int, label string) string {
 	if n == 1 {
-		return "says " + label
+		return "predicts " + label
 	}
-	return "say " + label
+	return "predict " + label
 }
 
 // noAnswerText explains why nobody voted. If all abstained it gives only the first reason, as they are usually equal.
@@ -177,9 +238,9 @@ func noAnswerText(silent []api.Vote) string {
 
 var outcomeInWords = map[string]string{
 	api.Offline:  "is offline",
-	api.Timeout:  "was too slow",
+	api.Timeout:  "timed out",
 	api.Abstain:  "abstains",
-	api.NotAsked: "was not asked",
+	api.NotAsked: "was not queried",
 }
 
 // nonVotersText explains, for up to three members, why they did not vote.
@@ -202,15 +263,15 @@ func nonVotersText(silent []api.Vote) string {
 	return text
 }
 
-// copiesInWords says whose copies voted, and from when: " (bo voted through a copy of its model, lent on Tuesday)".
+// copiesInWords says whose copies voted, and from when: " (bo voted through its model, lent on Tuesday)".
 func (r *Round) copiesInWords() string {
 	var names []string
-	oldest, one, several := time.Now(), "a copy of its model", "copies of their models"
+	oldest, one, several := time.Now(), "its model", "their models"
 	for _, v := range r.voters {
 		if v.Copy != nil && v.voted(0) {
 			names = append(names, v.Name)
 			if v.Copy.IsAnswers() {
-				one, several = "a copy of its answers", "copies"
+				one, several = "its predictions", "their models or predictions"
 			}
 			if v.Copy.Time.Before(oldest) {
 				oldest = v.Copy.Time

@@ -47,7 +47,7 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 		tallies := r.countAll()
 		for row, t := range tallies {
 			if w.write(r, row, t, part.Cells[row]); text.Len() > maxBytes {
-				return nil, errors.New("the answer is too long: send fewer rows at once")
+				return nil, errors.New("the response is too large: send fewer rows per request")
 			}
 		}
 		out.Votes, out.Missing = r.batchVotes(out.Votes, tallies), r.offline()
@@ -69,7 +69,7 @@ const spareColumns = 250
 // newColumns returns an empty result that lists the members and the labels that get an output column.
 func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
 	if len(q.Members) > len(view.Voters)+spareColumns || len(q.Labels) > len(view.Labels)+spareColumns {
-		return nil, fmt.Errorf("%d members and %d labels are more than this team has: leave them out", len(q.Members), len(q.Labels))
+		return nil, fmt.Errorf("%d members and %d classes are more than this team has: leave them out", len(q.Members), len(q.Labels))
 	}
 	out := &api.ScoredTable{Members: q.Members, Labels: q.Labels, Number: len(view.Labels) == 0, Doubts: []api.Doubt{}}
 	if q.Sure {

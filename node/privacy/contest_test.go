@@ -169,7 +169,7 @@ func testWithHereOnlyCopiesGetTheTest(t *simulation.T) {
 	bo := newWitness(t, ana)
 	cy := start(t, lending(t, lab(t, "cy", patients(3, 150))), ana)
 	eventually(t, `"name":"cy","model":"tree","rank"`, func() any { return ana.asOwner("GET /board") })
-	eventually(t, "it has lent no copy", func() any { return ana.asOwner("GET /board") })
+	eventually(t, "it has not lent its model", func() any { return ana.asOwner("GET /board") })
 	bo.mu.Lock()
 	lacks(t, bo.text.String(), secrets)
 	bo.mu.Unlock()

@@ -86,7 +86,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})
 	check(t, err)
-	eventually(t, "Measured on", func() any { return ana.asOwner("GET /evaluate") }) // /evaluate waits for the folds
+	eventually(t, "Evaluated on", func() any { return ana.asOwner("GET /evaluate") }) // /evaluate waits for the folds
 	all := ana.stranger("GET /card") + ana.stranger("GET /predict?weight=70") + ana.stranger("GET /openapi.json")
 
 	bo := newWitness(t, ana)

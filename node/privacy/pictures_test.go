@@ -207,8 +207,8 @@ func testWhatANodeOfPicturesRefuses(t *simulation.T) {
 	eventually(t, "predicts from a table", func() any { return ana.asOwner("GET /members") })
 	members, err := ana.owner.Members(t.Context())
 	check(t, err)
-	has(t, ana.upload("/via/"+members.Members[1].ID+"/predict", photo(t, 240, 40, 1)), "bo is not asked")
-	eventually(t, "it predicts from pictures, and this node from a table", func() any { return table.asOwner("GET /members") })
+	has(t, ana.upload("/via/"+members.Members[1].ID+"/predict", photo(t, 240, 40, 1)), "bo is not queried")
+	eventually(t, "it classifies images, and this node uses tabular data", func() any { return table.asOwner("GET /members") })
 }
 
 func TestLabelledPicturesStayHereOrItSaysSo(t *testing.T) {

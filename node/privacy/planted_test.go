@@ -176,7 +176,7 @@ func testNoValueOfASingleRowLeaves(t *simulation.T) {
 	has(t, strangers, "far outside the training data (30 to 190)", "Dr Baker", `"hidden":1`)
 	lacks(t, strangers, secrets)
 	member := bo.askAll()
-	has(t, member, `"summary"`, "Dr Baker", "is no date here", askedRows)
+	has(t, member, `"summary"`, "Dr Baker", "is not a date such as", askedRows)
 	lacks(t, member, secrets)
 
 	has(t, ana.asOwner("GET /card"), "Dr Quillfeather", "ask Zebulon")
@@ -231,7 +231,7 @@ func testWithHereNoQuestionAndNoLabelledRowLeaves(t *simulation.T) {
 		has(t, ana.asOwner(request)[:3], "200")
 	}
 	via := "GET /via/" + string(bo.team.Cluster.Self().ID) + "/predict?weight=187.6543&here=false"
-	has(t, ana.asOwner(via), "400", "it has lent no copy")
+	has(t, ana.asOwner(via), "400", "it has not lent its model")
 	eventually(t, `"labels":2`, func() any { return ana.asOwner("GET /weights") })
 	ana.waitUntilMeasured()
 	lacks(t, bo.askAll(), secrets)

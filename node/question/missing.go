@@ -68,14 +68,14 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	if len(names) == 0 {
 		return ""
 	}
-	note := fmt.Sprintf("the file lacks %d of the %d columns that this node has learnt from (%s). ", len(names), len(own.Columns), ListNames(names))
+	note := fmt.Sprintf("the file lacks %d of the %d features that this node was trained on (%s). ", len(names), len(own.Columns), ListNames(names))
 	switch {
 	case strongest.Tells == 0:
-		note += "So answers can be worse than promised"
+		note += "Predictions can be worse than the validation score"
 	case strongest.Tells < 5:
 		note += fmt.Sprintf("Taken alone, each explains less than 5%% of %s", own.Target)
 	default:
-		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", strongest.Name, strongest.Tells, own.Target)
+		note += fmt.Sprintf("%s alone explains %d%% of %s, so predictions can be much worse than the validation score", strongest.Name, strongest.Tells, own.Target)
 	}
 	if len(names) == len(own.Columns) { // don't suggest --ignore: no column would be left
 		return note

@@ -56,7 +56,7 @@ func (r Rows) WithoutPixels() Rows {
 	return r
 }
 
-var errNoPictures = errors.New("this team predicts from pictures, and each row needs one. In a terminal, name a folder: caucus consensus photos/")
+var errNoPictures = errors.New("this team classifies images, and each row needs one. In a terminal, name a folder: caucus consensus photos/")
 
 // takePictures replaces the rows of p with the table's next pictures.
 func (t *TableReader) takePictures(p *Chunk) error {
@@ -73,7 +73,7 @@ func (t *TableReader) takePictures(p *Chunk) error {
 		}
 		if p.Truth[i] = ""; cells[i] != "" && len(t.Notes) < maxPictureNotes {
 			name := p.Cells[i][max(0, slices.IndexFunc(p.Cells[i], picture.HasExtension))]
-			t.Notes = append(t.Notes, fmt.Sprintf("%.200s is left out: %v", cmp.Or(name, "a picture"), err))
+			t.Notes = append(t.Notes, fmt.Sprintf("%.200s is skipped: %v", cmp.Or(name, "an image"), err))
 		}
 	}
 	return nil

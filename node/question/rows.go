@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,7 +58,7 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 		lists, given = lists || f.ByName == nil, given+len(f.List)+len(f.ByName)
 	}
 	if len(features)*len(own.Columns) > 2*given+spareCells {
-		return Rows{}, fmt.Errorf("the rows have only a few of the %d columns: send at most %d such rows at once", len(own.Columns), spareCells/len(own.Columns))
+		return Rows{}, fmt.Errorf("the rows have only a few of the %d features: send at most %d such rows per request", len(own.Columns), spareCells/len(own.Columns))
 	}
 	if ownNames {
 		r.fill(features)
@@ -80,7 +81,7 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 func dropUnusedColumns(f *api.Features, own ml.Card) error {
 	indexes := own.Indexes(len(f.List))
 	if indexes == nil {
-		return fmt.Errorf("has %d values, and this node has %d columns: %s (use null for what you don't know)",
+		return fmt.Errorf("has %d values, and this node has %d features: %s (use null for a missing value)",
 			len(f.List), len(own.Columns), ListNames(ml.Names(own.Columns)))
 	}
 	f.List = table.Pick(f.List, indexes)
@@ -99,7 +100,7 @@ func (r *Rows) ReadNamed(features []api.Features) error {
 		}
 	}
 	if len(features)*len(r.List) > min(100*given+10_000, 2*given+spareCells) { // too sparse: the table would waste memory
-		return errors.New("the rows have too many different columns: send them as several questions")
+		return errors.New("the rows have too many different features: split them into several requests")
 	}
 	r.fill(features)
 	return nil
@@ -129,13 +130,34 @@ func convertLegacyNames(f *api.Features, own []ml.Column) error {
 	for j := range own {
 		value, ok := f.ByName["feature"+strconv.Itoa(j)]
 		if !ok {
-			return fmt.Errorf("feature%d is missing: it is %s here. If you use the names of the columns, you can leave out what you don't know", j, own[j].Name)
+			return fmt.Errorf("feature%d (%s) is missing. To omit missing values, send the features by name", j, own[j].Name)
 		}
 		f.List[j] = value
 	}
 	f.ByName = nil
 	return nil
 }
+
+// NumberingHint returns a note for a request that counts its features from 1, such as feature1 to feature4, or else "". own is
+// this node's model card, and unused has the names in the request that no model knows.
+func (r Rows) NumberingHint(own ml.Card, unused []string) string {
+	const first = "feature0"
+	isOneBased := own.Find("feature1") >= 0 && own.Find(first) < 0 // the model's own names count from 1
+	hasFirst := r.Find(first) >= 0 && r.HasValue(r.Find(first))
+	if r.FromFile || isOneBased || hasFirst || len(own.Columns) == 0 || !slices.ContainsFunc(unused, numberedName.MatchString) {
+		return ""
+	}
+	hint := "numbered features count from 0: send " + first
+	if last := len(own.Columns) - 1; last > 0 {
+		hint += " to feature" + strconv.Itoa(last)
+	}
+	if name := own.Columns[0].Name; name != first {
+		hint += fmt.Sprintf(", where %s is %.100s", first, name)
+	}
+	return hint
+}
+
+var numberedName = regexp.MustCompile(`^feature[1-9]\d*$`)
 
 // Len returns how many rows there are.
 func (r Rows) Len() int { return len(r.Values) }

@@ -153,7 +153,7 @@ func TestASmallQuestionMakesNoLargeTable(t *testing.T) {
 	if _, err := read(wide, strings.Repeat(`,{"x1":1}`, 1000)[1:]); !strings.Contains(fmt.Sprint(err), "at most 500 such rows") {
 		t.Errorf("few of many columns: %v", err)
 	}
-	if _, err := read(card(wide.Columns[0]), different[1:]); !strings.Contains(fmt.Sprint(err), "too many different columns") {
+	if _, err := read(card(wide.Columns[0]), different[1:]); !strings.Contains(fmt.Sprint(err), "too many different features") {
 		t.Errorf("another column in each row: %v", err)
 	}
 	if n := must(read(wide, "x1\n"+strings.Repeat("1\n", 1000))).Len(); n > 30 {

@@ -133,7 +133,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	}
 	names := reader.Names()
 	if len(forms) != len(names) {
-		return nil, fmt.Errorf("the part has %d columns, and the file has %d", len(names), len(forms))
+		return nil, fmt.Errorf("this chunk has %d columns, but the file has %d", len(names), len(forms))
 	}
 	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
 	if !rows.names.Overlaps(named) {

@@ -26,14 +26,14 @@ func (t *TableReader) matchByPosition() error {
 	case columns[0] == "column1": // the file has no header
 		indexes := t.own.Indexes(len(columns))
 		if indexes == nil {
-			return fmt.Errorf("the first line must have the names of the columns. Without them, the file needs the %d columns of this node, not %d: %s", len(features), len(columns), ListNames(features))
+			return fmt.Errorf("the file has no header row, so it needs this node's %d features in order, but it has %d columns. The features are %s", len(features), len(columns), ListNames(features))
 		}
 		columns = slices.Clone(columns)
 		for i, index := range indexes {
 			columns[index] = features[i]
 		}
 		t.names = NewNames(columns)
-		t.Notes = append(t.Notes, "the file has no names for its columns, so they were taken in the order of this node: "+ListNames(features))
+		t.Notes = append(t.Notes, "the file has no header row, so its columns were read in this order: "+ListNames(features))
 	case t.ownNames.arePlaceholders():
 		if len(columns) != len(features) || t.names.Find(t.own.Target) >= 0 {
 			return fmt.Errorf("the model has %d unnamed features, and the file has the columns %s. Keep only the features, in training order. %s", len(features), ListNames(columns), nameFeatures)

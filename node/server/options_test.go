@@ -36,7 +36,7 @@ func testForAsAColumnThatIsLeftOut(t *simulation.T) {
 		says   string
 	}{
 		{"/predict?Age=60&for=school", 200, `"prediction":60`},
-		{"/consensus?Age=60&for=school", 200, `unknown column`},
+		{"/consensus?Age=60&for=school", 200, `unknown feature`},
 		{"/consensus?Age=60&here=ture", 400, "here=true"},
 	} {
 		reply, err := t.Local.Client().Get(n.URL() + c.path)

@@ -102,7 +102,7 @@ func testQuestionsOfOtherPrograms(t *simulation.T) {
 		{"rows as features", "POST", "/predict", "", `{"features":[[60,"sea"]]}`, `"labels":["yes"]`},
 		{"Windows", "POST", "/predict", "", `{features:{Age:60}}`, noQuotes},
 		{"Windows", "POST", "/predict", form, `'{features:{Age:60}}'`, noQuotes},
-		{"another program's names", "POST", "/predict", "", `{"table":[[60,"sea"]]}`, `a value is a number, a text or null, not [[60`},
+		{"another program's names", "POST", "/predict", "", `{"table":[[60,"sea"]]}`, `a value must be a number, a string or null, not [[60`},
 		{"a wrong type", "POST", "/consensus", "", `{"features":[60,"sea"],"quorum":"two"}`, `"detail":"quorum cannot be a JSON string"`},
 		{"values in the URL", "POST", "/consensus?Age=60", "", "", `"label":"yes"`},
 		{"a setting in the URL", "POST", "/consensus?quorum=2", "", `{"Age":60}`, `"error":"only 1 voted, but the quorum is 2`},

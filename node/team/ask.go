@@ -58,7 +58,7 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 // Predict is like Vote, but returns the raw predictions, in the member's own labels and unit.
 func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]ml.Prediction, error) {
 	if m.Model == nil {
-		return nil, errors.New("it has just started again")
+		return nil, errors.New("it has just restarted")
 	}
 	predict := m.Model.Predict
 	if len(m.Columns) == 1 && m.Columns[0].Picture { // like TakesFile, but without copying the large card onto the stack
@@ -83,7 +83,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 		predictions, err = abstain(len(rows), err.Error()), nil // a local failure, such as a dead model server, is an abstention
 	}
 	if len(predictions) != len(rows) {
-		return nil, fmt.Errorf("it answered %d of %d rows", len(predictions), len(rows))
+		return nil, fmt.Errorf("it predicted %d of %d rows", len(predictions), len(rows))
 	}
 	if _, isRemote := m.Model.(*remote); !isRemote {
 		m.redactReasons(m.Model, predictions)
@@ -94,7 +94,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	return predictions, nil
 }
 
-var errDown = errors.New("its model does not answer")
+var errDown = errors.New("its model does not respond")
 
 // Ballots converts a member's predictions to ballots, which use the team's label indexes and this node's unit.
 func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []vote.Ballot, err error) {
@@ -168,7 +168,7 @@ func (r *remote) Card() ml.Card { return r.card.Card }
 
 func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	if limit := r.card.MaxRows; limit > 0 && len(rows) > limit {
-		return nil, fmt.Errorf("it answers at most %d rows at once", limit)
+		return nil, fmt.Errorf("it predicts at most %d rows per request", limit)
 	}
 	topic := topicVote
 	if r.card.Format == 0 {
@@ -194,9 +194,9 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 		case err != nil:
 			return nil, err
 		case len(rows) > 0 && len(rows[0]) != len(own.Columns):
-			return nil, fmt.Errorf("a row has %d values, and the model has %d columns", len(rows[0]), len(own.Columns))
+			return nil, fmt.Errorf("a row has %d values, but the model has %d features", len(rows[0]), len(own.Columns))
 		case unweighted && len(own.Labels) == 1:
-			return EncodePredictions(abstain(len(rows), "it knows only "+own.Labels[0]+". Update your Caucus, and its vote counts where it should")), nil
+			return EncodePredictions(abstain(len(rows), "it was trained only on the class "+own.Labels[0]+". Update your Caucus to count its vote")), nil
 		}
 		predictions, err := own.model.Predict(ctx, rows)
 		switch {

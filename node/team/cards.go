@@ -61,7 +61,7 @@ func (t *Team) exchangeCards() {
 	t.FetchMissing(time.Second, func(m *Member) bool { return m.CardPending }, t.fetchCard)
 	t.Watch(func(_ context.Context, v *View) {
 		if err := t.saveCards(); err != nil {
-			t.Log.Warn("cannot write down what the members predict", "error", err)
+			t.Log.Warn("cannot save the members' model cards", "error", err)
 		}
 		t.pause(time.Duration(len(v.Members)*len(v.Members)) * 10 * time.Millisecond) // batch the writes of a large team
 	})
@@ -125,7 +125,7 @@ func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 	}
 	card, p := reply.Card, &Profile{version: m.Version}
 	if err := cmp.Or(err, card.Check()); err != nil {
-		t.Log.Debug("a card is refused", "member", m.Name, "error", err)
+		t.Log.Debug("model card refused", "member", m.Name, "error", err)
 	} else {
 		p = NewProfile(card, m.Version, &remote{cluster: t.Cluster, id: m.ID, card: card})
 	}

@@ -159,11 +159,11 @@ func (m *Member) CanVote() bool {
 func (m *Member) Absence() (outcome, reason string) {
 	switch {
 	case m.CardPending:
-		return api.Error, "it has just come, and has not said yet what it predicts"
+		return api.Error, "it has just joined, and its model card has not arrived yet"
 	case m.Online:
-		return api.Error, "it did not say what it predicts"
+		return api.Error, "it sent no model card"
 	case m.Since.IsZero(): // the member left on purpose, perhaps before this node started
-		return api.Offline, "only its copy is here"
+		return api.Offline, "only its lent model is here"
 	}
 	return api.Offline, "since " + m.Since.Format("15:04")
 }

@@ -21,5 +21,5 @@ func findNamesakes(members []*Member) (older []*Member) {
 
 // NamesakeNote says what to do about a member with HasNamesake.
 func (m *Member) NamesakeNote() string {
-	return "its copy votes, and a newer member has the same name. If both are one person, run: caucus remove " + m.ID.Short()
+	return "its lent model votes, and a newer member has the same name. If both are one person, run: caucus remove " + m.ID.Short()
 }

@@ -63,7 +63,7 @@ func TestLabelsOfEarlierReleases(t *testing.T) {
 		{"10% 7%", "0.07 0.1 0.5", 2, "votes with [2 0 1] of [10% 50% 7%]"},
 		{"0.07 0.1", "10% 7%", 3, "votes with [1 0] of [0.07 0.1]"},
 		{"10% none", "0.1 none", 2, "votes with [0 1] of [10% none]"},
-		{"20% 50%", "0 1", 2, "its labels are 0, 1"},
+		{"20% 50%", "0 1", 2, "its classes are 0, 1"},
 		{"no yes", "NO Yes no yes", 0, "votes with [0 1 0 1] of [no yes]"},
 		{"E e", "E e", 0, "votes with [0 1] of [E e]"},
 	} {

@@ -24,9 +24,9 @@ func otherInput(own, other *Profile) string {
 	case own.IsPictures() == other.IsPictures():
 		return ""
 	case other.IsPictures():
-		return "it predicts from pictures, and this node from a table"
+		return "it classifies images, and this node uses tabular data"
 	}
-	return "it predicts from a table, and this node from pictures"
+	return "it uses tabular data, and this node classifies images"
 }
 
 // NeedsPixels reports whether some voter needs the picture file itself, and not only its embedding.
@@ -43,7 +43,7 @@ func pictureTimeout(pictures int) time.Duration {
 func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout time.Duration) ([]ml.Prediction, error) {
 	const messageBytes = 1 << 20 // a message may exceed this by one picture
 	ctx = WithContentKind(ctx, api.SentPictures)
-	predictions := abstain(len(asked), "it takes the file of a picture, and that is not here")
+	predictions := abstain(len(asked), "it needs the image file, which is not available here")
 	for next := 0; next < len(asked); {
 		var files []ml.Row
 		var indexes []int

@@ -54,7 +54,7 @@ func (v *View) addPublicView(f Facts) {
 	maps.DeleteFunc(f.Cards, func(id identity.ID, _ *Profile) bool { return hidden[id] })
 	f.CopyNotes = nil // they may name hidden members
 	if hidden[f.Trust.Best] {
-		f.Trust.Reason = "the weights were learnt from labelled rows"
+		f.Trust.Reason = "the weights were fitted on labelled rows"
 	}
 	v.Public = Build(f)
 	v.Public.Measured = v.Measured
@@ -72,9 +72,9 @@ func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 	case m.Profile != nil && m.Asks != "" && m.Lent == nil:
 		return m, "it sends the rows to " + m.Asks
 	case m.hasUnfitCopy:
-		return m, "its node now has other columns or labels than its copy"
+		return m, "its node now has other features or classes than its lent model"
 	case m.ID != v.Self.ID && m.Lent == nil:
-		return m, "it has lent no copy"
+		return m, "it has not lent its model"
 	}
 	return m.AnsweredBy(m.Lent), ""
 }

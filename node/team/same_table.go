@@ -64,7 +64,7 @@ func (p *Profile) MismatchedColumn(other *Profile) (column string, lacks bool) {
 		}
 	}
 	if a, b := p.Number, other.Number; a != nil && b != nil && differ(ml.Column{Min: a.Min, Max: a.Max}, ml.Column{Min: b.Min, Max: b.Max}) {
-		return cmp.Or(p.Target, "the answer"), false
+		return cmp.Or(p.Target, "the target"), false
 	}
 	return "", false
 }

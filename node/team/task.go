@@ -36,7 +36,7 @@ func otherTarget(a, b *Profile) string {
 	}
 	x, y := a.Target, b.Target
 	if x != "" && y != "" && ml.ColumnKey(x) != ml.ColumnKey(y) {
-		return fmt.Sprintf("it predicts %s, and this node %s. Both need the same column to predict", y, x)
+		return fmt.Sprintf("it predicts %s, and this node %s. Both need the same target", y, x)
 	}
 	if a.Number != nil && b.Number != nil {
 		return ""
@@ -45,10 +45,10 @@ func otherTarget(a, b *Profile) string {
 		return differentKinds(a, b)
 	}
 	if len(a.Labels) == 0 || len(b.Labels) == 0 {
-		return "one of the two does not know its labels yet"
+		return "the classes of one of the two models are not known yet"
 	}
 	if !shareLabel(a, b) && (x == "" || y == "" || ml.AreNumbers(a.Labels) != ml.AreNumbers(b.Labels)) {
-		return fmt.Sprintf("its labels are %s, and this node's are %s. Use the same words in both files", question.ListNames(b.Labels), question.ListNames(a.Labels))
+		return fmt.Sprintf("its classes are %s, and this node's are %s. Use the same class labels in both tables", question.ListNames(b.Labels), question.ListNames(a.Labels))
 	}
 	return ""
 }
@@ -57,11 +57,11 @@ func otherTarget(a, b *Profile) string {
 func differentKinds(a, b *Profile) string {
 	what := func(p *Profile) string {
 		if p.Number != nil {
-			return "a number"
+			return "a number (regression)"
 		}
-		return "labels: " + question.ListNames(p.Labels)
+		return "the classes " + question.ListNames(p.Labels)
 	}
-	return fmt.Sprintf("it predicts %s, and this node %s. In both files, the column must have the same kind of values", what(b), what(a))
+	return fmt.Sprintf("it predicts %s, and this node %s. Both need the same task: classification or regression", what(b), what(a))
 }
 
 func otherColumns(a, b *Profile) string {
@@ -69,7 +69,7 @@ func otherColumns(a, b *Profile) string {
 		return ""
 	}
 	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // picture models need no common column
-		return "it has no column in common with this node. Give the same columns the same names in both files"
+		return "it has no feature in common with this node. Use the same column names in both tables"
 	}
 	return ""
 }
@@ -85,7 +85,7 @@ func UpdateNotes(a, b *Profile) (notes []string) {
 		return []string{"it must update Caucus: it does not know the members-only setting (--members-only), so it gets no vote, model card or lent model from you"}
 	}
 	if m, ok := a.model.(*train.Model); ok && a.Lends && m.Format() > b.Format {
-		notes = append(notes, "it must update Caucus to use the copy of your model. Until then, it asks your node")
+		notes = append(notes, "it must update Caucus to use your lent model. Until then, it queries your node")
 	}
 	return notes
 }

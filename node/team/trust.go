@@ -114,7 +114,7 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	for _, m := range team {
 		m.Doubt = own[m.ID]
 		if c := found[m.ID]; len(c) >= 2 && lead[m.ID] > 0 && m.Doubt.Text == "" {
-			const text = "says %.40s where all others have %.40s. Are its labels the other way round?"
+			const text = "predicts %.40s where all others have %.40s. Are its class labels swapped?"
 			m.Doubt = compare.Doubt{Text: fmt.Sprintf(text, c[0].Says, c[0].Where), Swapped: true}
 		}
 	}
@@ -153,7 +153,7 @@ func (v *View) Worth() api.Worth {
 	if v.Measured {
 		return v.OwnValidation.Worth
 	}
-	const text = "This node is measuring the team on your own rows."
+	const text = "This node is evaluating the ensemble on your rows."
 	return api.Worth{State: api.Measuring, Verdict: api.Unknown, SelfWeight: v.OwnValidation.SelfWeight, Text: text}
 }
 

@@ -100,7 +100,7 @@ func Build(f Facts) *View {
 		m.Factors = f.Trust.Factors(m, m.Doubt, v.Members)
 		if m.OtherTask != "" {
 			if m.Copy != nil && m.Copy.Mailed {
-				v.Notes = append(v.Notes, "the file of "+m.Name+" does not vote: "+m.OtherTask)
+				v.Notes = append(v.Notes, "the exported model of "+m.Name+" does not vote: "+m.OtherTask)
 			}
 			continue
 		}
@@ -114,7 +114,7 @@ func Build(f Facts) *View {
 		v.Notes = append(v.Notes, m.Name+": "+m.NamesakeNote())
 	}
 	if outdated != nil {
-		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 does not tell what rows a member knows")
+		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })

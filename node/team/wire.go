@@ -41,7 +41,7 @@ const (
 // maxValues limits rows times columns in a request, since a decoded value takes more memory than an encoded one.
 const maxValues = 4 << 20
 
-var errTruncated = errors.New("the message is damaged: it ends too early")
+var errTruncated = errors.New("the message is truncated")
 
 func encodeRows(rows []ml.Row, outOfFold, withOriginals bool) []byte {
 	columns := 0
@@ -79,7 +79,7 @@ func decodeRows(b []byte) (_ []ml.Row, outOfFold bool, _ error) {
 		return nil, false, errTruncated
 	}
 	if n > maxValues/columns {
-		return nil, false, fmt.Errorf("%d rows with %d columns are too many: send fewer at once", n, columns)
+		return nil, false, fmt.Errorf("%d rows with %d features are too many: send fewer per request", n, columns)
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
 	texts := string(b) // allocate once: all text values are slices of this string
@@ -136,7 +136,7 @@ func flag(isSet bool, value byte) byte {
 func DecodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 	r := reader{rest: b}
 	if n := r.count(1); n != rows {
-		return nil, fmt.Errorf("it answered %d of %d rows", n, rows)
+		return nil, fmt.Errorf("it predicted %d of %d rows", n, rows)
 	}
 	predictions := make([]ml.Prediction, rows)
 	for i := range predictions {

@@ -12,23 +12,23 @@ import (
 // member's label i, and labels is how many labels the team has. Missing probabilities are made up by FromLabel.
 func New(label int, probabilities []float64, accuracy float64, indexes []int, labels int) (Ballot, error) {
 	if label < 0 || label >= len(indexes) {
-		return Ballot{}, fmt.Errorf("the answer is label %d, but the model has only %d labels", label, len(indexes))
+		return Ballot{}, fmt.Errorf("it predicted class %d, but the model has only %d classes", label, len(indexes))
 	}
 	if len(probabilities) == 0 {
 		return Ballot{Label: indexes[label], Probabilities: FromLabel(indexes[label], accuracy, labels), LabelOnly: true}, nil
 	}
 	if len(probabilities) != len(indexes) {
-		return Ballot{}, fmt.Errorf("it sent %d probabilities, but there are %d labels", len(probabilities), len(indexes))
+		return Ballot{}, fmt.Errorf("it sent %d probabilities for %d classes", len(probabilities), len(indexes))
 	}
 	sum := 0.0
 	for _, p := range probabilities {
 		if !(p >= 0 && p <= 1.001) { // the negated test also rejects NaN
-			return Ballot{}, fmt.Errorf("the answer has the probability %v: it must be from 0 to 1", p)
+			return Ballot{}, fmt.Errorf("it sent the probability %v, which is not between 0 and 1", p)
 		}
 		sum += p
 	}
 	if math.Abs(sum-1) > 0.01 {
-		return Ballot{}, fmt.Errorf("the probabilities add up to %.3g instead of 1", sum)
+		return Ballot{}, fmt.Errorf("the probabilities sum to %.3g instead of 1", sum)
 	}
 	b := Ballot{Label: indexes[label], Probabilities: make([]float64, labels)}
 	for l, p := range probabilities {
@@ -45,7 +45,7 @@ func (b *Ballot) KeepAsGiven(label int, probabilities []float64, indexes []int) 
 	if b.LabelOnly {
 		return
 	}
-	b.ByThreshold = probabilities[label] < slices.Max(probabilities)-epsilon
+	b.ByThreshold = probabilities[label] < slices.Max(probabilities)-Epsilon
 	if math.Abs(floats.Sum(probabilities)-1) < roundingError {
 		clear(b.Probabilities)
 		for l, p := range probabilities {
@@ -74,7 +74,7 @@ func FromLabel(label int, accuracy float64, labels int) []float64 {
 func NewNumber(number, margin float64) (Ballot, error) {
 	const limit = 1e100 // prevents overflow in later sums
 	if !(math.Abs(number) < limit) {
-		return Ballot{}, fmt.Errorf("the answer is %v: that cannot be right", number)
+		return Ballot{}, fmt.Errorf("it predicted %v, which is not a usable number", number)
 	}
 	return Ballot{Number: number, Margin: min(max(margin, 0), limit)}, nil
 }

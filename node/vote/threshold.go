@@ -23,8 +23,8 @@ func (r *Result) applyThresholds(ballots []Ballot) {
 	}
 }
 
-// tieBreaker returns the class that wins if probabilities are equal: the unanimous choice of custom models, or else -1.
-func tieBreaker(ballots []Ballot) int {
+// TieBreaker returns the class that wins if probabilities are equal: the unanimous choice of custom models, or else -1.
+func TieBreaker(ballots []Ballot) int {
 	if len(ballots) == 0 || slices.ContainsFunc(ballots, func(b Ballot) bool { return !b.Custom || b.Label != ballots[0].Label }) {
 		return -1
 	}

@@ -63,8 +63,8 @@ type Result struct {
 	SelfWeight float64   // share of the answer reserved for this node's vote; included in Weights
 }
 
-// epsilon is the tolerance for equal scores, since floating-point sums depend on their order.
-const epsilon = 1e-9
+// Epsilon is the tolerance for equal scores, since floating-point sums depend on their order.
+const Epsilon = 1e-9
 
 // Majority is hard voting: one vote for each member. A tie goes to the higher mean probability, then to the first label.
 func Majority(ballots []Ballot, labels int) Result {
@@ -77,7 +77,7 @@ func Majority(ballots []Ballot, labels int) Result {
 	}
 	best := -1
 	for l := range votes {
-		if best < 0 || votes[l] > votes[best] || votes[l] == votes[best] && sums[l] > sums[best]+epsilon {
+		if best < 0 || votes[l] > votes[best] || votes[l] == votes[best] && sums[l] > sums[best]+Epsilon {
 			best = l
 		}
 	}
@@ -114,7 +114,7 @@ func Weights(ballots []Ballot) (shares []float64, total float64) {
 // Winner returns the Result for the label with the highest score, unless decision thresholds overrule it. It normalises
 // scores in place. weights must add up to 1.
 func Winner(ballots []Ballot, weights, scores []float64) Result {
-	r := result(ballots, weights, scores, tieBreaker(ballots))
+	r := result(ballots, weights, scores, TieBreaker(ballots))
 	r.applyThresholds(ballots)
 	return r
 }
@@ -125,7 +125,7 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 		return Result{Label: -1, Shares: scores}
 	}
 	for l := range scores {
-		if best < 0 || scores[l] > scores[best]+epsilon {
+		if best < 0 || scores[l] > scores[best]+Epsilon {
 			best = l
 		}
 	}
@@ -137,7 +137,7 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 		}
 	}
 	r := Result{Label: best, Shares: scores, Lead: max(0, scores[best]-next), Unanimous: true, Weights: weights}
-	r.Tie = r.Lead <= epsilon
+	r.Tie = r.Lead <= Epsilon
 	for i, b := range ballots {
 		if b.Label == best {
 			r.Agreement += weights[i]
@@ -153,5 +153,5 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 // Decided reports whether the label is final, however the missing members vote. pending is their number for Majority, and
 // their total weight for Soft without decision thresholds.
 func (r Result) Decided(pending float64) bool {
-	return r.Label >= 0 && r.Lead > pending+epsilon
+	return r.Label >= 0 && r.Lead > pending+Epsilon
 }

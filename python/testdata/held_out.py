@@ -69,7 +69,7 @@ class HeldOut(unittest.TestCase):
         for name, model in ("tree", TREE), ("linear", LINEAR):
             self.assertAlmostEqual(found[name]["accuracy"], model.score(NEW_X, NEW_Y), delta=0.05)
         self.assertEqual([found[name].get("rank") for name in ("linear", "tree", "function")], [1, 2, None])
-        self.assertEqual(found["function"]["note"], "cannot be tested on rows that it has learnt from")
+        self.assertEqual(found["function"]["note"], "cannot be evaluated on its own training rows")
         self.assertLess(found["function"]["counts"], 0.34)
         self.assertGreater(found["linear"]["counts"], 2 * found["tree"]["counts"])
 

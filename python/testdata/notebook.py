@@ -139,7 +139,7 @@ with caucus.share(tree, X_train, y_train, join=other.join_link, test=(X_test, y_
     assert 1000 < node.members[0]["error"] < 20000, node.members
     answer = node.ask("/predict", {"features": {"area": "large", "year": 1990}})
     assert answer["prediction"] and 'area is a number, not "large"' in answer["notes"], answer
-    answer = node.ask("/predict", {"features": {"area": "large", "year": "old"}})  # only one cell counts as unknown
+    answer = node.ask("/predict", {"features": {"area": "large", "year": "old"}})  # only one cell is treated as missing
     assert "year must be a number, not 'old'" in answer["abstain"], answer
     team = caucus.Regressor()
     assert team.predict(X_test).shape == (100,) and team.score(X_test, y_test) > 0.9

@@ -100,7 +100,7 @@ def test_timeout_ends_the_wait(share: Any) -> None:
             return (rows.age > 50).astype(int)
 
     team = clone(caucus.Classifier(share(model, X, CHURN), timeout=0.2))
-    with busy, pytest.raises(RuntimeError, match="nobody voted.*no answer within"):
+    with busy, pytest.raises(RuntimeError, match="nobody voted.*no response within"):
         team.score(NEW, NEW_CHURN)
     for wrong in 0, -1, "5s", np.nan:
         with pytest.raises(ValueError, match="positive number of seconds"):

@@ -138,7 +138,7 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
 	for body, words := range map[string]string{
 		`{"label":"Nothing"}`:                   `"error":"ship.csv: `,
-		`{"model":"magic"}`:                     "there is no model of the kind",
+		`{"model":"magic"}`:                     "unknown model type",
 		`{"params":{"max_depth":"deep"}}`:       "must be a number",
 		`{"test":"other.csv"}`:                  "the test set cannot be used",
 		`{"hand-out":true,"here":true}`:         `"advice":[{"code":"hand_out_or_here"`,

@@ -192,7 +192,7 @@ func TestAnAbsentLenderKeepsItsVotesOnTheTest(t *testing.T) {
 		teacher.write("test.csv", plants(1)[:100])
 		teacher.serve().eventually("GET /evaluate", `"name":"bo"[^}]*"counted":99`)
 		teacher.write("test.csv", plants(500))
-		teacher.serve().want(200, "has not been asked", "GET /evaluate", "")
+		teacher.serve().want(200, "has not predicted the current test set", "GET /evaluate", "")
 	})
 }
 

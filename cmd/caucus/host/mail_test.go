@@ -52,7 +52,7 @@ func TestSwappedLabelsAreFoundInLentAnswers(t *testing.T) {
 			t.Errorf("want bo to count, and cy not: %+v", answer)
 		}
 		ana.has(ana.send("GET /members", ""), "other way round")
-		ana.has(ana.send("GET /evaluate", ""), "has lent only answers. Its labels seem swapped")
+		ana.has(ana.send("GET /evaluate", ""), "has lent only predictions. Its class labels seem swapped")
 	})
 }
 
@@ -104,7 +104,7 @@ func TestAFileThatDoesNotVoteHasATrueReason(t *testing.T) {
 		ana.want(200, "cy has several files, and only the newest votes", "GET /consensus?height=8000&water=5", "")
 
 		cy.serve(cy.garden(2), "--model=tree", "--drop=grower,water", "--join", ana.link().String())
-		ana.eventually("GET /consensus?height=7000&water=5&here=true", "other columns or labels than its copy")
+		ana.eventually("GET /consensus?height=7000&water=5&here=true", "other features or classes than its lent model")
 
 		ana.check(os.WriteFile(ana.path("own.caucus"), replyOf[api.Export](ana, "GET /export?name=first", "").File, 0o600))
 		ana.serve("--model=tree", "--with", ana.path("own.caucus"))

@@ -78,7 +78,7 @@ func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), 
 	}
 	noWorkbooks := []string{".xls", ".ods", ".json", ".parquet", ".gz", ".zip"}
 	if slices.Contains(noWorkbooks, strings.ToLower(filepath.Ext(f.Save))) {
-		j.Say("Note: %s will be a CSV file, in spite of its name. For a workbook, end the name with .xlsx", f.Save)
+		j.Say("Note: %s will be a CSV file, despite its name. For an Excel workbook, end the name with .xlsx", f.Save)
 	}
 	if j.client, err = connect(); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (j *job) run(ctx context.Context) error {
 		j.Say("Note: %s", note)
 	}
 	if done := j.summary.resumed + j.summary.rows; err != nil && j.Save != "" && done > 0 {
-		j.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", j.csvPath(), ml.CountRows(done))
+		j.Say("\n%s has the predictions for %s. To continue, run the same command with --resume.", j.csvPath(), ml.CountRows(done))
 	}
 	if err == nil && isWorkbook(j.Save) {
 		err = j.saveWorkbook(ctx)
@@ -154,7 +154,7 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 		if j.sample != nil {
 			j.sample.input, _ = openExcerpt(j.Data, j.Layout) // the full scan below reports any error
 		}
-		j.Layout.Progress = j.Progress("looking through the file")
+		j.Layout.Progress = j.Progress("scanning the file")
 		whole, err := table.Open(file, j.Layout)
 		if err != nil {
 			return err
@@ -210,12 +210,12 @@ func (j *job) saveDoubts() error {
 		return w.WriteAll(rows)
 	})
 	if errors.Is(err, os.ErrExist) {
-		return fmt.Errorf("the answers are saved, but %s is there already: move it away for the next --check", path)
+		return fmt.Errorf("the predictions are saved, but %s already exists: move it before the next --check", path)
 	}
 	if err != nil {
-		return fmt.Errorf("the answers are saved, but not the rows to check: %w. Try again with --resume", err)
+		return fmt.Errorf("the predictions are saved, but not the rows to check: %w. Try again with --resume", err)
 	}
-	j.Say("To check: %s in %s, the least certain first.", ml.CountRows(len(doubts)), path)
+	j.Say("To check: %s in %s, lowest confidence first.", ml.CountRows(len(doubts)), path)
 	return nil
 }
 
@@ -253,7 +253,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 			}
 		}
 		if rows == 0 && j.summary.rows == 0 {
-			return fmt.Errorf("%s has no rows below its first line", j.Data)
+			return fmt.Errorf("%s has no rows below its header", j.Data)
 		}
 		if rows == 0 {
 			return nil
@@ -324,11 +324,11 @@ func (j *job) setColumns(result api.ScoredTable, header []string) error {
 	j.summary.members, j.labels, j.header = result.Members, result.Labels, header
 	switch {
 	case result.Number && j.Probabilities && j.sample == nil:
-		return errors.New("the team predicts a number, and that has no probabilities: leave out --probabilities")
+		return errors.New("regression has no class probabilities: leave out --probabilities")
 	case j.Probabilities && j.labels == nil && !result.Number:
-		return errors.New("this node is too old for --probabilities and --like: update caucus there")
+		return errors.New("this node is too old for --probabilities and --like: update Caucus there")
 	case j.Sure && result.Sure == "":
-		return errors.New("this node is too old for --sure: update caucus there")
+		return errors.New("this node is too old for --sure: update Caucus there")
 	case j.sample != nil:
 		return j.sample.makePlan(header[:len(j.in.Header())], j.labels)
 	}

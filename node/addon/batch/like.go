@@ -53,7 +53,7 @@ func (s *sample) makePlan(header, labels []string) error {
 		}
 	}
 	if l.inOrder {
-		s.Say("The columns are numbered in another way than the labels. The probabilities are in %s.", listOf(numbered))
+		s.Say("The sample's columns are numbered differently from the classes. The probabilities are in %s.", listOf(numbered))
 	}
 	if l.answer < 0 {
 		return nil
@@ -74,11 +74,11 @@ func (s *sample) numberRows(column int) error {
 		return s.unknownColumn(column)
 	}
 	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // the input seems to have these IDs under another name
-		const text = "%s wants a column %q, and your file seems to call it %q. Give it the same name in both files"
+		const text = "%s needs a column %q, which your file seems to call %q. Use the same name in both files"
 		return fmt.Errorf(text, s.file, name, s.input.names[other])
 	}
 	s.plan.source[column] = rowNumber
-	s.Say("Your file has no column %q. It counts the rows from %d, as in %s.", name, first, s.file)
+	s.Say("Your file has no column %q, so the rows are numbered from %d, as in %s.", name, first, s.file)
 	return nil
 }
 
@@ -100,25 +100,25 @@ func (s *sample) columnWithNumbers(first int) int {
 // unknownColumn returns an error with advice for a column of the sample submission that cannot be filled.
 func (s *sample) unknownColumn(column int) error {
 	name := s.names[column]
-	wants := fmt.Sprintf("%s wants a column %q, which is neither in your file nor a label", s.file, name)
+	wants := fmt.Sprintf("%s needs a column %q, which is neither in your file nor a class", s.file, name)
 	switch {
 	case name == "":
-		return fmt.Errorf("%s has a column without a name, and your file has none. In pandas, save it with index=False", s.file)
+		return fmt.Errorf("%s has an unnamed column, and your file has none. In pandas, save it with index=False", s.file)
 	case dataset.IDName.MatchString(name) || s.isID(column) && s.isUnique(column):
 		if len(s.values[column]) > 0 {
 			wants += fmt.Sprintf(". Its first cell is %.60q", s.values[column][0])
 		}
-		return fmt.Errorf("%s. Add it to your file, or give it the same name in both files", wants)
+		return fmt.Errorf("%s. Add it to your file, or use the same name in both files", wants)
 	case len(s.labels) > 0:
-		wants += ". The labels are " + listOf(s.labels)
+		wants += ". The classes are " + listOf(s.labels)
 	}
 	target := cmp.Or(s.card.Target, "one column")
-	advice := fmt.Sprintf("If it is for %s too: make one sample for each column with answers, and put the results together.", target)
+	advice := fmt.Sprintf("If it is also for %s: make one sample per prediction column, and merge the results.", target)
 	if len(s.labels) == 2 {
 		advice += " Add --probabilities where you need these."
 	}
-	const second = "If your training table has %[2]s: a team predicts only %[1]s. Take %[2]s out of the sample. " +
-		"Predict it in another run with --label %[2]q --drop %[1]q, and put the two files together"
+	const second = "If %[2]s is a second target: a team predicts only %[1]s. Remove %[2]s from the sample. " +
+		"Predict it in another run with --label %[2]q --drop %[1]q, and merge the two files"
 	return fmt.Errorf("%s.\n%s\n%s", wants, advice, fmt.Sprintf(second, target, name))
 }
 
@@ -143,7 +143,7 @@ func (s *sample) planAnswer(name string, values []string) (int, error) {
 	hasFractions := slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) })
 	if hasFractions || s.probabilities && len(labels) == 2 && len(values) == 1 {
 		if len(labels) != 2 {
-			return 0, fmt.Errorf("%s has fractions in %s, but there are %d labels: it needs a column for each of them (%s)", s.file, name, len(labels), listOf(labels))
+			return 0, fmt.Errorf("%s has probabilities in %s, but there are %d classes: it needs one column per class (%s)", s.file, name, len(labels), listOf(labels))
 		}
 		s.Say("%s has the probability of %s.", name, labels[1])
 		return 1, nil
@@ -165,7 +165,7 @@ func (s *sample) planAnswer(name string, values []string) (int, error) {
 		}
 	}
 	if !known && len(values) > 0 && values[0] != "" {
-		return 0, fmt.Errorf("%s has %q in %s, but the labels are %s", s.file, values[0], name, listOf(labels))
+		return 0, fmt.Errorf("%s has %q in %s, but the classes are %s", s.file, values[0], name, listOf(labels))
 	}
 	s.Say("%s has the prediction.", name)
 	return len(labels), nil

@@ -80,7 +80,7 @@ func (s *sample) idColumns(l layout) []int {
 func (s *sample) check() {
 	s.compareRows()
 	if n := s.written.unanswered; n > 0 {
-		s.Say("Note: %s got no answer. A contest may refuse empty cells, so fill them in.", ml.CountRows(n))
+		s.Say("Note: %s got no prediction. A competition may reject empty cells, so fill them in.", ml.CountRows(n))
 	}
 	column := slices.Index(s.plan.source, s.plan.prediction)
 	switch {
@@ -88,7 +88,7 @@ func (s *sample) check() {
 	case len(s.labels) > 0:
 		s.compareLabels(column)
 	case !s.hasAnswers(column):
-		s.Say("Note: the answers are numbers, but %s has %.60q in %s.", s.file, s.values[column][0], s.names[column])
+		s.Say("Note: the predictions are numbers, but %s has %.60q in %s.", s.file, s.values[column][0], s.names[column])
 	default:
 		s.compareMagnitude(column)
 		s.compareWhole(column)
@@ -116,13 +116,13 @@ func (s *sample) compareRows() {
 	}
 	switch {
 	case c.missing > 0 && c.missing == c.rows:
-		const text = "Note: the answers have none of the ids of %s. Its first is %.80q, and yours is %.80q. " +
-			"Write them in your file as the sample does, or check that it is the right file."
+		const text = "Note: the predictions have none of the ids of %s. Its first is %.80q, and yours is %.80q. " +
+			"Format your ids as the sample does, or check that it is the right file."
 		s.Say(text, s.file, c.firstMissing, s.written.firstID)
 	case c.missing > 0:
-		s.Say("Note: the answers lack %s of the ids of %s, such as %.80q.", thousands(c.missing), s.file, c.firstMissing)
+		s.Say("Note: the predictions lack %s of the ids of %s, such as %.80q.", thousands(c.missing), s.file, c.firstMissing)
 	case c.isMoved && c.rows == s.written.rows:
-		s.Say("Note: the answers have the ids of %s, but in the order of your file. Some contests want the order of the sample.", s.file)
+		s.Say("Note: the predictions have the ids of %s, but in the order of your file. Some competitions require the sample's order.", s.file)
 	}
 }
 
@@ -170,7 +170,7 @@ func (s *sample) compareLabels(column int) {
 	}
 	for _, value := range s.values[column] {
 		if !table.IsMissing(value) && ml.MatchLabel(spelt, value) < 0 {
-			s.Say("Note: %s has %.60q in %s, but the answers are only %s.", s.file, value, s.names[column], listOf(spelt))
+			s.Say("Note: %s has %.60q in %s, but the classes are only %s.", s.file, value, s.names[column], listOf(spelt))
 			return
 		}
 	}
@@ -187,7 +187,7 @@ func (s *sample) compareWhole(column int) {
 	}
 	learntWhole := card != nil && card.Min < card.Max && !slices.ContainsFunc([]float64{card.Min, card.Typical, card.Max}, hasFraction)
 	if learntWhole || len(values) > 1 {
-		s.Say("Note: %s has whole numbers in %s, and the answers have fractions. Round them if the contest wants whole numbers.", s.file, s.names[column])
+		s.Say("Note: %s has integers in %s, but the predictions are fractional. Round them if the competition requires integers.", s.file, s.names[column])
 	}
 }
 
@@ -206,7 +206,7 @@ func (s *sample) compareMagnitude(column int) {
 	want, got := floats.Norm(wanted, 1)/float64(len(wanted)), floats.Norm(s.written.numbers, 1)/float64(len(s.written.numbers))
 	inRange := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // want is tiny if the target is centred on 0
 	if max(want, got) >= 100*min(want, got) && !inRange {
-		const text = "Note: the answers are around %s, but %s has numbers around %s. Has the team learnt a logarithm, or another unit?"
+		const text = "Note: the predictions are around %s, but %s has values around %s. Was the target log-transformed, or in another unit?"
 		s.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))
 	}
 }

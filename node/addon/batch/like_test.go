@@ -16,7 +16,7 @@ func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
 		"file,cat,dog 7.jpg,0.5,0.5": "7.jpg,0.9,0.1",
 		"image_id,class_id 7,dog":    "7,cat",
 		"kind,file dog,7.jpg":        "cat,7.jpg",
-		"id,cat,dog 8,0.5,0.5":       `wants a column "id"`,
+		"id,cat,dog 8,0.5,0.5":       `needs a column "id"`,
 	} {
 		names, row, _ := strings.Cut(text, " ")
 		s := sample{excerpt: excerpt{names: strings.Split(names, ","), separator: ','}, folder: []picture.File{{Path: "test/7.jpg"}}}
@@ -51,8 +51,8 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		{"Time,Sales 0.5,70 1.5,80", "Time,Sales 0.5,0", "0.5,52.5"},
 		{"AMOUNT_PAID,House 0,a 0,b", "House a", "52.5,a"},
 		{"Income,Town 70,a 80,a", "Town a", "52.5,a"},
-		{"Income,House 0,a 0,b", "Income 0", `wants a column "House"`},
-		{"Town,House,Income x,a,70 x,b,80", "Town,Income x,0", `wants a column "House"`},
+		{"Income,House 0,a 0,b", "Income 0", `needs a column "House"`},
+		{"Town,House,Income x,a,70 x,b,80", "Town,Income x,0", `needs a column "House"`},
 		{"Store,Sales 1,70.1 1,80.2", "Store,Sales 1,0", "1,52.5"},
 		{"Store,Sales 1,70.1 1,80.2", "Store,age 1,30", "1,52.5"},
 		{"Store,Day,Sales 1,5,0 1,6,0", "Store,Day,Sales 1,5,0", "1,5,52.5"},
@@ -94,7 +94,7 @@ func TestWhatASampleAsksFor(t *testing.T) {
 		"id,y|7, 0.5":     "7,0.1",
 		"id,y|7,5E-01":    "7,0.1",
 		"id,y|7,0E+00":    "7,0\n",
-		"id,F1,AUC|7,0,0": "If it is for sold too: make one sample for each",
+		"id,F1,AUC|7,0,0": "If it is also for sold: make one sample per",
 	} {
 		names, row, _ := strings.Cut(text, "|")
 		s := sample{excerpt: *newExcerpt(strings.Split(names, ","), ',')}

@@ -18,7 +18,7 @@ import (
 const picturesPerRequest = 16
 
 // ErrNoPictures is returned if the input is pictures, but the team predicts from a table.
-var ErrNoPictures = errors.New("the team predicts from a table. For pictures, start a node with a folder: caucus serve photos/")
+var ErrNoPictures = errors.New("the team uses tabular data. To classify images, start a node with a folder: caucus serve photos/")
 
 // pictureCells encodes each picture for a request (see picture.Cell). An unreadable one gets an empty cell and a note.
 func pictureCells(ctx context.Context, c *api.Client, files []picture.File) (cells, notes []string) {
@@ -60,7 +60,7 @@ func staysLocal(ctx context.Context, c *api.Client) bool {
 func listed(path, label string, stayHere bool) ([]picture.File, error) {
 	files, err := picture.Listed(path, label, nil)
 	if files == nil && err == nil {
-		err = errors.New("the team predicts from pictures, and this table names none that are beside it. Name a folder of pictures")
+		err = errors.New("the team classifies images, but this table names no image files next to it. Name a folder of images")
 	}
 	if err != nil || stayHere {
 		return files, err
@@ -85,7 +85,7 @@ func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 		}
 	}
 	if j.pictures == nil || err != nil {
-		return cmp.Or(err, errors.New("there is no picture in it"))
+		return cmp.Or(err, errors.New("it contains no image"))
 	}
 	if j.in, err = table.Open(rows, table.Layout{Clean: true}); err == nil {
 		j.forms, j.progress = slices.Repeat([]table.Form{{Text: true}}, len(j.in.Header())), j.Progress("asking")

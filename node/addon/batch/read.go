@@ -59,7 +59,7 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 	}
 	text, _, err := j.in.Part(math.MaxInt, pageBytes)
 	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.pictures) > pagePictures {
-		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, "this is too much for the page. Take a part, or a terminal: caucus consensus FILE --save OUT.csv")
+		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, "this file is too large for the web UI. Split it, or use a terminal: caucus consensus FILE --save OUT.csv")
 	}
 	pictures, notes := pictureCells(ctx, j.client, j.pictures)
 	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes, notes...), Pictures: pictures}, err

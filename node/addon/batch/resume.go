@@ -44,7 +44,7 @@ func (j *job) prepareOutput() error {
 	case j.outputAt(path, output.Predictions).Check() == nil: // there is nothing to resume
 		return nil
 	case !j.Resume:
-		return fmt.Errorf("%s is there already: delete it, or add --resume to go on with it", path)
+		return fmt.Errorf("%s already exists: delete it, or add --resume to continue it", path)
 	}
 	if j.Check && isJournal(j.journalPath()) { // there is no journal if the previous run lacked --check
 		j.journal, _ = openJournal(j.journalPath(), 0)
@@ -57,7 +57,7 @@ func (j *job) prepareOutput() error {
 		j.removeJournal() // this run keeps no journal, so one from an earlier run would miss this run's uncertain rows
 	}
 	if j.Check && j.journal == nil && end > 0 {
-		j.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)
+		j.Say("Note: the last run did not record its rows to check, so they are chosen by their votes. To get all, delete %s and start again.", path)
 	}
 	file, err := resumed.Append(end)
 	if err != nil {
@@ -85,7 +85,7 @@ func (j *job) skipFinished(path string) (end int64, err error) {
 	header, _ := answered.Read() // restoreHeader rejects an unreadable header
 	copied, ok := j.restoreHeader(header)
 	if !ok {
-		return 0, fmt.Errorf("%s belongs to another file than %s, or to another --like: choose another name", path, j.Data)
+		return 0, fmt.Errorf("%s was not made from %s, or was made with another --like: choose another name", path, j.Data)
 	}
 	for cells, err := answered.Read(); err == nil; {
 		last, lastEnd := cells, start+answered.InputOffset()
@@ -93,7 +93,7 @@ func (j *job) skipFinished(path string) (end int64, err error) {
 			break
 		}
 		if asked, err := j.in.Next(); err != nil || !isCopy(last, asked, copied) {
-			return 0, fmt.Errorf("%s has changed since %s was begun: delete the answers, and begin again", j.Data, path)
+			return 0, fmt.Errorf("%s has changed since %s was started: delete the predictions, and start again", j.Data, path)
 		}
 		end = lastEnd
 		j.countEarlier(last)

@@ -18,9 +18,9 @@ type routes struct {
 func Start(srv *server.Server, files *uploads.Store) {
 	s := routes{srv, files}
 	s.Route("POST /table", server.Owner, s.readFile).Doc(server.AnyFile, api.File{},
-		"A file with a table, as it was saved: .csv, .xlsx and others. It comes back as clean CSV.")
+		"Convert a table (.csv, .xlsx and other formats) to clean CSV.")
 	s.Route("POST /table/:name", server.Owner, s.readUpload).Upload(uploads.MaxBytes).Doc(server.AnyFile, api.File{},
-		"The same for all that the terminal reads, if it comes from this machine: Parquet, and folders as for PUT /files.")
+		"Convert an upload to clean CSV. From this machine, it also accepts Parquet, and folders as for PUT /files.")
 }
 
 // readFile converts the table file in the request body to clean CSV.

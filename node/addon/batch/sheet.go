@@ -37,10 +37,10 @@ func (s *sheet) scan(line int, cells []string) error {
 	}
 	for i, cell := range cells {
 		if len(cell) > excelize.TotalCellChars && len(utf16.Encode([]rune(cell))) > excelize.TotalCellChars {
-			return fmt.Errorf("a text in line %d has more than %s characters", line, thousands(excelize.TotalCellChars))
+			return fmt.Errorf("a cell in line %d has more than %s characters", line, thousands(excelize.TotalCellChars))
 		}
 		if !s.warned && strings.ContainsFunc(cell, isControl) {
-			s.Say("Note: line %d has a control character. A workbook cannot keep those, a CSV file can.", line)
+			s.Say("Note: line %d has a control character, which a workbook cannot store. Save as CSV to keep it.", line)
 			s.warned = true
 		}
 		if _, _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsUnknown(cell) {

@@ -96,21 +96,21 @@ func (s *summary) checkPredicted() error {
 
 func (s *summary) show() {
 	if s.resumed > 0 {
-		s.Say("The last run has answered %s.", ml.CountRows(s.resumed))
+		s.Say("The last run predicted %s.", ml.CountRows(s.resumed))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
 		if !slices.Contains(s.members, name) {
-			s.Say("Note: %s came later. Its votes count, but have no column.", name)
+			s.Say("Note: %s joined later. Its votes count, but have no column.", name)
 		}
 	}
-	s.Say("%s: %s clear, %s to check.", ml.CountRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
+	s.Say("%s: %s confident, %s with low confidence.", ml.CountRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
 	s.showSure()
 	if s.differ > 0 {
-		s.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), ml.CountRows(s.asked))
+		s.Say("These predictions are for rows like your own. For anyone's rows, %s of %s differ (--for anyone).", thousands(s.differ), ml.CountRows(s.asked))
 	}
 	for _, name := range s.members {
 		if n := s.silent[name]; n > 0 {
-			s.Say("%s did not vote on %s: %s", name, ml.CountRows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
+			s.Say("%s did not vote on %s: %s", name, ml.CountRows(n), cmp.Or(s.reasons[name], "it was offline, or these rows are too far from its training data"))
 		}
 	}
 }
@@ -120,13 +120,13 @@ func (s *summary) showSure() {
 	switch {
 	case s.Like != "": // --sure cannot be combined with --like
 	case s.Sure && s.number:
-		s.Say("The column %s says how far off each number is at most, in 9 of 10 cases.", api.OffColumn)
+		s.Say("The column %s has the half-width of each 90%% prediction interval.", api.OffColumn)
 	case s.Sure:
-		s.Say("The column %s says how sure each answer is.", api.SureColumn)
+		s.Say("The column %s has the probability of each predicted class.", api.SureColumn)
 	case s.guessed > 0:
-		s.Say("For %s, clear only means that the votes agree. With --sure, it also means sure.", ml.CountRows(s.guessed))
+		s.Say("For %s, confident only means that the votes agree. With --sure, it also requires a high probability.", ml.CountRows(s.guessed))
 	case s.clear < s.rows:
-		s.Say("--sure adds a column that says how sure each answer is.")
+		s.Say("--sure adds a column with the confidence of each prediction.")
 	}
 }
 

@@ -22,8 +22,8 @@ func isWorkbook(path string) bool { return strings.EqualFold(filepath.Ext(path),
 func (j *job) saveWorkbook(ctx context.Context) error {
 	out := j.outputAt(j.Save, output.Predictions)
 	if err := out.Save(func(file io.Writer) error { return j.writeWorkbook(ctx, file) }); err != nil {
-		const rest = "has all answers as CSV. To try again, run the same command with --resume"
-		return fmt.Errorf("the workbook is not finished: %w. %s %s", err, j.csvPath(), rest)
+		const rest = "has all predictions as CSV. To try again, run the same command with --resume"
+		return fmt.Errorf("the workbook is incomplete: %w. %s %s", err, j.csvPath(), rest)
 	}
 	return os.Remove(j.csvPath())
 }

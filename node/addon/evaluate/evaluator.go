@@ -183,7 +183,7 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 		}
 	})
 	if err := e.votes.Save(e.team.Folder, e.team.Cluster.Knows); err != nil {
-		e.team.Log.Warn("cannot write down the votes of the exam, so they are asked for again", "error", err)
+		e.team.Log.Warn("cannot save the validation votes; they will be requested again", "error", err)
 	}
 }
 
@@ -218,7 +218,7 @@ func (e *Evaluator) updateResults(change func(*results)) {
 	maps.DeleteFunc(e.results.Swaps, func(id identity.ID, _ validation.FileSwap) bool { return !e.team.Knows(id) })
 	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
 		if err := e.team.Folder.WriteOrRetry(resultsFile, text); err != nil {
-			e.team.Log.Warn("cannot write down what the team is worth, so it is measured again", "error", err)
+			e.team.Log.Warn("cannot save the evaluation; it will be repeated", "error", err)
 		}
 	}
 }

@@ -101,9 +101,9 @@ func TestLearntWeights(t *testing.T) {
 		reason string
 		least  float64 // accuracy on the other rows; the majority has 0.7
 	}{
-		{0, "whoever knows rows like yours has more weight", 0.68},
-		{60, "randforest did best on your 60 labelled rows", 0.88},
-		{200, "randforest did best on your 200 labelled rows", 0.88},
+		{0, "models trained on similar rows have more weight", 0.68},
+		{60, "randforest scored best on your 60 labelled rows", 0.88},
+		{200, "randforest scored best on your 200 labelled rows", 0.88},
 	} {
 		weights, v := e.take(t, truth[:c.labels], models...)
 		if weights.Reason != c.reason {
@@ -153,11 +153,11 @@ func TestReasons(t *testing.T) {
 	byHeart.byHeart = true
 	bold := &model{name: "bold", says: func(x int) float64 { return min(0.4+float64(x), 1) }}
 	for want, models := range map[string][]*model{
-		"No model is right on any labelled row: are these the right answers?": {always("knn", 0.2)},
+		"No model predicts any labelled row correctly: are the labels correct?": {always("knn", 0.2)},
 		// Rows of the training prove nothing.
-		"whoever knows rows like yours has more weight, and no model is much better than the others on your 30 labelled rows": {always("honest", 0.6), byHeart},
+		"models trained on similar rows have more weight, and no model is much better than the others on your 30 labelled rows": {always("honest", 0.6), byHeart},
 		// Who is sure and mostly right earns most trust. But people see that another one is right more often.
-		"a member has more weight if its votes helped the team on your 30 labelled rows": {always("shy", 0.55), bold},
+		"a member has more weight if its votes improved the ensemble on your 30 labelled rows": {always("shy", 0.55), bold},
 	} {
 		if got, _ := new(Evaluator).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
 			t.Errorf("got %q, want %q", got.Reason, want)

@@ -58,7 +58,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		waiting, answered = append(waiting, more...), answered+len(more)
 	}
 	if answered == 0 {
-		return nil, errors.New("the table has no row with a right answer")
+		return nil, errors.New("the table has no labelled row: its target column is empty")
 	}
 	e.addFile(ctx, board, waiting)
 	e.saveSwaps(board)

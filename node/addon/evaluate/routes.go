@@ -33,15 +33,15 @@ func (s routes) add() {
 	s.OnRound = append(s.OnRound, s.evaluator.StartNow)
 	s.OnAwait = append(s.OnAwait, s.evaluator.Hurry)
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
-		"How good each member is, and the joint answer, on the table and the labelled rows of this node.")
+		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
-		"The same on a CSV file with the right answers. Its other columns go to the members.")
+		"Scores on a labelled CSV file. Its features are sent to the members.")
 	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(uploads.MaxBytes).Doc(server.AnyFile, api.Evaluation{},
-		"The same for a file or folder as it was saved. It takes ?label= and sheet.")
+		"Scores on an uploaded file or folder of images. Query parameters: label, sheet.")
 	s.Route("GET /report", server.Owner, s.report).Doc(nil, server.File{"text/html"},
-		"The board, or else the scoreboard, as a web page to print.")
+		"The leaderboard as a printable HTML report: that of the hidden test, if there is one.")
 	s.Route("GET /report.csv", server.Owner, s.report).Doc(nil, server.File{"text/csv"},
-		"The board as a table, for marks.")
+		"The leaderboard of the hidden test as CSV.")
 }
 
 // scoreboard serves GET /evaluate: each member's score on this node's table and labelled rows.

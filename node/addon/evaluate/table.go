@@ -209,7 +209,7 @@ func (e *Evaluator) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, e
 		indexes := make([]int, len(e.Table.Labels))
 		for l, label := range e.Table.Labels {
 			if indexes[l] = ml.MatchLabel(v.Labels, v.Self.Label(label)); indexes[l] < 0 {
-				return own, fmt.Errorf("your table has the label %.40q, and no model has it", label)
+				return own, fmt.Errorf("your table has the class %.40q, which no model predicts", label)
 			}
 		}
 		own, err = vote.New(p.Label, p.Probabilities, 0, indexes, len(v.Labels))

@@ -27,11 +27,11 @@ type routes struct {
 func Start(srv *server.Server, store *Store) {
 	s := routes{srv, store}
 	s.Route("GET /files", server.LocalOwner, s.listFiles).Doc(nil, []api.Upload{},
-		"The uploads in the folder of this node.")
+		"List this node's uploads.")
 	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(MaxBytes).Doc(server.AnyFile, api.Upload{},
 		"Upload a file as the body, or a folder as a form whose fields are named like cat/1.jpg.")
 	s.Route("GET /files/:name", server.LocalOwner, s.previewFile).Doc(nil, api.Preview{},
-		"How Caucus reads an upload. It takes ?label=, as, sheet and drop.")
+		"Preview how Caucus parses an upload. Query parameters: label, as, sheet, drop.")
 	s.Route("DELETE /files/:name", server.LocalOwner, s.deleteFile).Doc(nil, []api.Upload{},
 		"Delete an upload that is not in use.")
 }
@@ -45,7 +45,7 @@ func (s routes) deleteFile(c *gin.Context) (any, error) {
 
 func (s routes) putFile(c *gin.Context) (any, error) {
 	if c.Request.ContentLength > MaxBytes {
-		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload can have %d GB at most. Take a part, or name it in a terminal: caucus serve FILE", MaxBytes>>30))
+		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload is limited to %d GB. Use a subset, or name the file in a terminal: caucus serve FILE", MaxBytes>>30))
 	}
 	defer DiscardBody(c)
 	return s.store.Put(c.Param("name"), c.Request)
@@ -71,7 +71,7 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 // ReadRemote reads a table that was sent from another machine. It refuses folders and pictures.
 func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
 	if c.ContentType() == gin.MIMEMultipartPOSTForm || srv.Team.Now().Schema.IsPictures() {
-		return nil, api.NewProblem(http.StatusForbidden, "folders and pictures are read only on the machine of this node. From here, use a terminal: caucus consensus FOLDER")
+		return nil, api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
 	}
 	return question.ReadFile(c.Request.Body)
 }

@@ -88,7 +88,7 @@ func sameFile(a, b string) bool {
 func checkName(name string) error {
 	odd := func(r rune) bool { return unicode.IsControl(r) || strings.ContainsRune(`/\:*?"<>|`, r) }
 	if len(name) > 200 || !filepath.IsLocal(name) || strings.Trim(name, ". ") != name || strings.ContainsFunc(name, odd) {
-		return fmt.Errorf(`%.60q cannot be the name of an upload: use at most 200 letters, none of / \ : * ? " < > |, and no dot at its ends`, name)
+		return fmt.Errorf(`%.60q is not a valid file name: use at most 200 characters, none of / \ : * ? " < > |, and no leading or trailing dot`, name)
 	}
 	return nil
 }
@@ -157,7 +157,7 @@ func (s *Store) Delete(name string) error {
 		return err
 	}
 	if s.inUse(name) {
-		return api.NewProblem(http.StatusConflict, fmt.Sprintf("your node uses %s. Choose other data or another test first", name))
+		return api.NewProblem(http.StatusConflict, fmt.Sprintf("your node is using %s. Choose other data or another test set first", name))
 	}
 	return os.RemoveAll(path)
 }
@@ -181,7 +181,7 @@ func writeBody(path string, r *http.Request) error {
 		}
 		inside, err := filepath.Localize(fieldEscapes.Replace(part.FormName()))
 		if err != nil || inside == "." || strings.Contains(part.FormName(), `\`) {
-			return fmt.Errorf("%.100q is no path inside a folder: name each field like cat/1.jpg", part.FormName())
+			return fmt.Errorf("%.100q is not a path inside a folder: name each field like cat/1.jpg", part.FormName())
 		}
 		file := filepath.Join(path, inside)
 		_ = os.MkdirAll(filepath.Dir(file), 0o700) // ignore the error: write will report it
@@ -194,7 +194,7 @@ func writeBody(path string, r *http.Request) error {
 func write(path string, content io.Reader) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("the folder has %s twice: give one of them another name", filepath.Base(path))
+		return fmt.Errorf("the folder has %s twice: rename one of them", filepath.Base(path))
 	} else if err == nil {
 		_, err = io.Copy(file, content)
 		err = cmp.Or(err, file.Close())
@@ -202,7 +202,7 @@ func write(path string, content io.Reader) error {
 	if _, isDisk := errors.AsType[*fs.PathError](err); isDisk {
 		return state.CannotWrite(filepath.Base(path), err)
 	} else if err != nil {
-		return fmt.Errorf("%s has not come whole: %w. Upload it again", filepath.Base(path), err)
+		return fmt.Errorf("the upload of %s is incomplete: %w. Upload it again", filepath.Base(path), err)
 	}
 	return nil
 }
@@ -223,7 +223,7 @@ func (s *Store) withTemp(name string, r *http.Request, use func(path string) err
 		return err
 	}
 	if size(path) == 0 {
-		return fmt.Errorf("%s is empty: choose a table, or a folder with pictures", name)
+		return fmt.Errorf("%s is empty: choose a table, or a folder of images", name)
 	}
 	return use(path)
 }
@@ -259,7 +259,7 @@ func install(whole, path string) error {
 		return state.CannotWrite(path, err)
 	}
 	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // ignore the error: most tables list no pictures
-		return errors.Join(fmt.Errorf("%s names pictures that are no uploads. Upload the folder that has them", filepath.Base(whole)), os.Remove(path))
+		return errors.Join(fmt.Errorf("%s names images that were not uploaded. Upload the folder that contains them", filepath.Base(whole)), os.Remove(path))
 	}
 	return nil
 }

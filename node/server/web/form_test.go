@@ -87,7 +87,7 @@ func TestNamesStayAsTyped(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := open(t, n.PageLink())
-	p.wait(`/` + regexp.QuoteMeta(n.Name()) + ` \(\w+\) did best/.test(document.getElementById("learning").textContent)`)
+	p.wait(`/` + regexp.QuoteMeta(n.Name()) + ` \(\w+\) scored best/.test(document.getElementById("learning").textContent)`)
 }
 
 func TestADateHasItsHour(t *testing.T) {

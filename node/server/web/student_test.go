@@ -47,7 +47,7 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	ana.press(`#columns [value="Sex"]`, " ")
 	ana.press(`#columns [value="Age"]`, " ")
 	ana.arrowTo("#kind", "boost")
-	ana.see("#params", "How much each round corrects")
+	ana.see("#params", "Shrinkage of each tree")
 	ana.pressAndReload("#train")
 	ana.see("#model-place", "Rank 2 of 2")
 	ana.press("#param-max_iter", "3"+kb.Enter)

@@ -34,7 +34,7 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 	p.click("#truth button")
 	p.wait(`document.querySelector('#truth [aria-pressed="true"]')?.textContent === "setosa"`)
 	p.see("#learning", "Labels given: "+nodes[0].Name()+" 1")
-	p.see("#rounds", "All 3 say setosa")
+	p.see("#rounds", "All 3 predict setosa")
 
 	p.ready()
 	p.eval(`document.getElementById("decided").remove()`)

@@ -41,7 +41,7 @@ func Codes(set weight.ValidationSet, labels []string, known [][]int) (voters []i
 		return nil, Doubt{}
 	}
 	names := func(indexes []int) string { return question.ListNames(table.Pick(labels, indexes)) }
-	const text = "has the labels %s, and you have %s, for the same kind of rows. " +
+	const text = "has the classes %s, and you have %s, for similar rows. " +
 		"If they mean the same, use the same labels. Until then, it votes only on anyone's rows (--for anyone)."
 	return voters, Doubt{Text: fmt.Sprintf(text, names(other), names(own)), OtherCodes: true}
 }

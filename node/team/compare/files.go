@@ -92,7 +92,7 @@ func otherMeaning(files []*File, f *File) []api.Difference {
 	case slices.ContainsFunc(files, isThird) || !hasSimilarRows(own, f):
 		return nil
 	}
-	const text = namePlaceholder + " has the labels %s, and you have %s. If they mean the same, use the same labels."
+	const text = namePlaceholder + " has the classes %s, and you have %s. If they mean the same, use the same class labels."
 	return []api.Difference{{Kind: api.InLabels, Text: fmt.Sprintf(text, someOf(f.Labels, 5), someOf(own.Labels, 5))}}
 }
 

@@ -42,7 +42,7 @@ func said(files ...*compare.File) string {
 }
 
 func TestFindingsInOneColumn(t *testing.T) {
-	const unit, name, same = "Another unit?", "give it one name", "If these mean the same"
+	const unit, name, same = "If the units differ", "use one name", "If these categories mean the same"
 	dates := numbers("day", 19000, 19400, 19800)
 	dates.Date = "2.1.2006"
 	for _, c := range []struct {
@@ -74,13 +74,13 @@ func TestFindingsInOneColumn(t *testing.T) {
 
 		{"other words", "sex: male, female here, M, F at bo. " + same, words("sex", "male female", 0), words("sex", "M F", 0)},
 		{"one other word", same, words("pain", "rest effort none", 0), words("pain", "rest effort no", 0)},
-		{"words and numbers", "numbers in the other", words("sex", "male female", 0), numbers("sex", 0, 1, 1)},
+		{"words and numbers", "numeric in the other", words("sex", "male female", 0), numbers("sex", 0, 1, 1)},
 		{"dates, as texts in a notebook", "", words("day", "", 200), dates},
 		{"a few dates as texts", "", words("day", "1.2.2024 8.2.2024", 0), dates},
 		{"dates as texts, and a word for a gap", "", words("day", "2024-02-01 unknown", 0), dates},
-		{"dates in another format, as texts", "numbers in the other", words("day", "02/01/2024 02/08/2024", 0), dates},
-		{"dates and quarters", "numbers in the other", words("day", "Q1 Q2", 0), dates},
-		{"dates and days of the week", "numbers in the other", words("day", "Monday Friday", 0), dates},
+		{"dates in another format, as texts", "numeric in the other", words("day", "02/01/2024 02/08/2024", 0), dates},
+		{"dates and quarters", "numeric in the other", words("day", "Q1 Q2", 0), dates},
+		{"dates and days of the week", "numeric in the other", words("day", "Monday Friday", 0), dates},
 		{"other codes", "0 to 1 here, 1 to 2 at bo", numbers("sex", 0, 1, 1), numbers("sex", 1, 1, 2)},
 		{"capital letters", "", words("sex", "male female", 0), words("sex", "Female Male", 0)},
 		{"one word more", "", words("pain", "rest effort", 0), words("pain", "rest effort none", 0)},
@@ -106,7 +106,7 @@ func TestOnlyTheTableAsksAboutOneOddColumnOfEach(t *testing.T) {
 		told       int
 		bo         *compare.File
 	}{
-		{"other words", "bo has gender (M, F), and you have sex (male, female). The same column?", 0, file("bo", gender)},
+		{"other words", "bo has gender (M, F), and you have sex (male, female). If they are the same feature", 0, file("bo", gender)},
 		{"numbers", "bo has gender (0 to 1), and you have sex", 0, file("bo", numbers("gender", 0, 1, 1))},
 		{"the same words", "with similar values", 1, file("bo", words("gender", "male female", 0))},
 		{"two odd ones", "", 0, file("bo", gender, age)},
@@ -199,7 +199,7 @@ func BenchmarkTable(b *testing.B) {
 
 func TestLabelsThatLookAlike(t *testing.T) {
 	for _, c := range []struct{ ana, bo, want string }{
-		{"paper,rock,scissors", "Paper,Rock,Scissor", `bo has the label "Scissor", and you have "scissors". They count as two.`},
+		{"paper,rock,scissors", "Paper,Rock,Scissor", `bo has the class "Scissor", and you have "scissors". They count as two classes.`},
 		{"bean,tomato", "bean,Tomatoes", `"Tomatoes", and you have "tomato"`},
 		{"fist,thumbs_up", "fist,Thumbs up", `"Thumbs up", and you have "thumbs_up"`},
 		{"cup,glass,glasses", "cup,glasses", ""},

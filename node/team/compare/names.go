@@ -33,7 +33,7 @@ func otherNames(files []*File, f *File) (found []api.Difference) {
 	for _, p := range pairs {
 		if fitsMine[p[0]] == 1 && fitsIts[p[1]] == 1 || p[0] == p[1] && len(own.Columns) == len(f.Columns) {
 			a, b := own.Columns[p[0]].Name, f.Columns[p[1]].Name
-			const text = namePlaceholder + " has %.60s, and you have %.60s, with similar values. If it is the same, give it one name."
+			const text = namePlaceholder + " has %.60s, and you have %.60s, with similar values. If they are the same feature, use one name."
 			found = append(found, api.Difference{Kind: api.InName, Columns: []string{a, b}, Text: fmt.Sprintf(text, b, a)})
 		}
 	}
@@ -49,7 +49,7 @@ func oddColumns(files []*File, f *File) []api.Difference {
 		return nil
 	}
 	a, b := &own.Columns[mine[0]], &f.Columns[its[0]]
-	const text = namePlaceholder + " has %.60s (%s), and you have %.60s (%s). The same column? Then give it one name, and the same values."
+	const text = namePlaceholder + " has %.60s (%s), and you have %.60s (%s). If they are the same feature, use one name and one encoding."
 	return []api.Difference{{Kind: api.InName, Columns: []string{a.Name, b.Name}, Text: fmt.Sprintf(text, b.Name, values(b), a.Name, values(a))}}
 }
 
@@ -89,9 +89,9 @@ func otherCategories(files []*File, f *File) (found []api.Difference) {
 		switch a, b := &own.Columns[j], f.column(own.Columns[j].Name, own); {
 		case b == nil || areDates(a, b) || areDates(b, a):
 		case a.Text != b.Text && !isOneCategory(a) && !isOneCategory(b):
-			found = append(found, inColumn(api.InCategories, a, b, "Words in one file, numbers in the other. Use the same in both."))
+			found = append(found, inColumn(api.InCategories, a, b, "It is categorical in one table and numeric in the other. Use the same encoding in both."))
 		case hasOtherCodes(a, b) || hasOtherCodes(b, a) || hasOtherCategories(a, b):
-			found = append(found, inColumn(api.InCategories, a, b, "If these mean the same, use the same values in both files."))
+			found = append(found, inColumn(api.InCategories, a, b, "If these categories mean the same, use the same values in both tables."))
 		}
 	}
 	return found
@@ -119,7 +119,7 @@ func otherSpellings(files []*File, f *File) (found []api.Difference) {
 	for _, its := range f.Labels {
 		mine, ok := byForm[wordForms(its)[0]]
 		if ok && len(mine) >= 3 && ml.MatchLabel(own.Labels, its) < 0 && ml.MatchLabel(f.Labels, mine) < 0 && f.OtherTask == "" {
-			const text = namePlaceholder + " has the label %.60q, and you have %.60q. They count as two. The same label? Then give it one name."
+			const text = namePlaceholder + " has the class %.60q, and you have %.60q. They count as two classes. If they are the same, use one label."
 			found = append(found, api.Difference{Kind: api.InLabels, Text: fmt.Sprintf(text, its, mine)})
 		}
 	}

@@ -44,7 +44,7 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 		if question == unitHint { // different rows cannot explain such a gap; InAnswer makes predictions show the warning too
 			kind = api.InAnswer
 		}
-		found = append(found, inColumn(kind, a, b, question+" If only your rows differ, all is well."))
+		found = append(found, inColumn(kind, a, b, question+" If only your populations differ, ignore this."))
 	}
 	mayBeStandard := func(in *File, c *ml.Column) bool { // guess from the range if the member has no table
 		return !in.HasTable && c.Min < 0 && c.Max > 0 && math.Abs(c.Typical) < 1 && min(-c.Min, c.Max) < 5
@@ -76,7 +76,7 @@ func targetScaleHint(small, large *ml.Column) string {
 	}
 	switch middle := large.Typical; {
 	case middle > minLogRatio*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
-		return "Is one the logarithm of the other?"
+		return "Is one of them log-transformed?"
 	case small.Typical > 0 && middle > minUnitRatio*small.Typical && middle > small.Max:
 		return unitHint
 	}
@@ -109,7 +109,7 @@ func rangesOverlap(own, f *File) bool {
 
 const (
 	unitHint         = "Do both use the same unit?"
-	standardisedHint = "Are the columns of one file standardised?"
+	standardisedHint = "Are the features of one table standardised?"
 )
 
 // mostlyStandardised detects that only one of two tables was standardised: most shared columns are standardised in one, and

@@ -51,8 +51,8 @@ func TestOnlyEvidenceStopsAVote(t *testing.T) {
 		stops, asks string
 	}{
 		"alike":                      {shop{"Ely", same, same}, "", ""},
-		"a logarithm":                {shop{"Ely", same, math.Log}, "logarithm", ""},
-		"to the base 10":             {shop{"Ely", same, math.Log10}, "logarithm", ""},
+		"a logarithm":                {shop{"Ely", same, math.Log}, "log-transformed", ""},
+		"to the base 10":             {shop{"Ely", same, math.Log10}, "log-transformed", ""},
 		"in cents":                   {shop{"Ely", same, times(1000, 0)}, "same unit", ""},
 		"nine times as much":         {shop{"Ely", same, times(9, 0)}, "", ""},
 		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.02, 0)}, "", "logarithm"},

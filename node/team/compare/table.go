@@ -71,7 +71,7 @@ func addLine(lines []line, member string, c ml.Column, shared bool) []line {
 			if i < maxLines-1 || l.first.Text != c.Text {
 				continue
 			}
-			l.all.Values = []string{"other words"}
+			l.all.Values = []string{"other categories"}
 		}
 		l.members = append(l.members, member)
 		l.all.Min, l.all.Max = min(l.all.Min, c.Min), max(l.all.Max, c.Max)
@@ -94,7 +94,7 @@ func sideBySide(lines []line, team []string) api.SideBySide {
 		c := ml.Card{Columns: []ml.Column{l.all}}.Rounded().Columns[0]
 		v := api.Values{Who: someOf(l.members, 3), Text: values(&c)}
 		if hasRange(&c) {
-			v.Text += ", middle " + cell(&c, c.Typical)
+			v.Text += ", median " + cell(&c, c.Typical)
 			v.Range = []float64{c.Min, c.Typical, c.Max}
 		}
 		out.Values = append(out.Values, v)

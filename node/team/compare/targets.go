@@ -65,8 +65,8 @@ func Numbers(set weight.ValidationSet, voter int, target string) Doubt {
 	if times < 1 {
 		way, times = "lower", 1/times
 	}
-	const text = "has %s numbers for %s than you, for the same rows: by a factor of %s. If that is another unit, one of you must convert it."
-	return Doubt{Text: fmt.Sprintf(text, way, cmp.Or(target, "the answer"), ml.Round(times, times))}
+	const text = "predicts %s values of %s than yours for the same rows, by a factor of %s. If the units differ, convert one table."
+	return Doubt{Text: fmt.Sprintf(text, way, cmp.Or(target, "the target"), ml.Round(times, times))}
 }
 
 // Labels checks whether a voter's labels are swapped: whether a permutation of them fits the true labels clearly better.
@@ -94,11 +94,11 @@ func IsInverted(aucRange []float64) bool { return len(aucRange) == 2 && aucRange
 func Inverted(labels []string) Doubt { return swapDoubt(labels, []pair{{0, 1}, {1, 0}}) }
 
 func swapDoubt(labels []string, pairs []pair) Doubt {
-	says := []string{fmt.Sprintf("says %.40s where your rows have %.40s", labels[pairs[0].predicted], labels[pairs[0].truth])}
+	says := []string{fmt.Sprintf("predicts %.40s where your rows have %.40s", labels[pairs[0].predicted], labels[pairs[0].truth])}
 	if len(pairs) > 1 {
 		says = append(says, fmt.Sprintf("%.40s where they have %.40s", labels[pairs[1].predicted], labels[pairs[1].truth]))
 	}
-	text := strings.Join(says, ", and ") + ". Are its labels the other way round? Until you use the same ones, it has no weight here."
+	text := strings.Join(says, ", and ") + ". Are its class labels swapped? It has no weight here until they match yours."
 	return Doubt{Text: text, Swapped: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
 }
 

@@ -38,8 +38,8 @@ func TestMixedUpLabels(t *testing.T) {
 		want string
 	}{
 		{"sound", validationSetOf(1, 0, 1), ""},
-		{"swapped", validationSetOf(1, 1, 0), "says b where your rows have a, and a where they have b."},
-		{"two of three swapped", validationSetOf(1, 0, 2, 1), "says b where your rows have c, and c where they have b."},
+		{"swapped", validationSetOf(1, 1, 0), "predicts b where your rows have a, and a where they have b."},
+		{"two of three swapped", validationSetOf(1, 0, 2, 1), "predicts b where your rows have c, and c where they have b."},
 		{"it has no such rows", validationSetOf(0.1, 1, 0), ""},
 		{"it always says the same", validationSetOf(1, 1, 1), ""},
 		{"it mostly knows other labels", validationSetOf(1, 2, 3), ""},
@@ -79,7 +79,7 @@ func TestNumbersOnAnotherScale(t *testing.T) {
 		want string
 	}{
 		{"sound", func(x float64) float64 { return x + 5*random.NormFloat64() }, ""},
-		{"pounds", func(x float64) float64 { return 2.2*x + random.NormFloat64() }, "has higher numbers for weight than you, for the same rows: by a factor of 2.2."},
+		{"pounds", func(x float64) float64 { return 2.2*x + random.NormFloat64() }, "predicts higher values of weight than yours for the same rows, by a factor of 2.2."},
 		{"a little higher", func(x float64) float64 { return 1.2 * x }, ""},
 		{"always the same", func(float64) float64 { return 300 }, ""},
 	} {

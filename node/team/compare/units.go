@@ -94,7 +94,7 @@ func otherUnits(files []*File, f *File) (found []api.Difference) {
 		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
 		times := unitFactor(a, b)
 		if (times >= sureUnitFactor || times > 0 && alike) && !liesBetween(files, a, b) {
-			found = append(found, inColumn(api.InUnit, a, b, "Another unit? Then one of you must convert it."))
+			found = append(found, inColumn(api.InUnit, a, b, "If the units differ, convert one table."))
 		}
 	}
 	return found

@@ -59,7 +59,7 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 	var r request
 	limit := maxPerMessage(len(h.team.Now().Self.Labels))
 	if len(question) > 20*limit+100 || json.Unmarshal(question, &r) != nil || len(r.Positions) > limit {
-		return nil, fmt.Errorf("ask for the held-out votes at up to %d places", limit)
+		return nil, fmt.Errorf("request out-of-fold predictions for at most %d rows", limit)
 	}
 	proof := h.proof(from, r.InOrder)
 	if proof == nil || !hmac.Equal(r.Proof, proof) {
@@ -75,7 +75,7 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 	votes := make([]ml.Prediction, len(r.Positions))
 	for k, row := range r.Positions {
 		if row < 0 || row >= h.Table.Len() {
-			return nil, fmt.Errorf("the table has no place %d", row)
+			return nil, fmt.Errorf("the table has no row %d", row)
 		}
 		if !r.InOrder {
 			row = h.positions().rows[row]
@@ -85,7 +85,7 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 	return team.EncodePredictions(votes), nil
 }
 
-var errOtherTable = errors.New("you don't have the table of this node")
+var errOtherTable = errors.New("your table differs from this node's")
 
 // votesFor returns the out-of-fold predictions to send to a member whose table has the same target column. If that table
 // lacks some of this node's columns, cross-validation is rerun with those blanked in the held-out rows, so that the

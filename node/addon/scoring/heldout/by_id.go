@@ -109,7 +109,7 @@ func (h *Votes) askByID(ctx context.Context, m *team.Member, rows []int) ([]ml.P
 	return votes, nil
 }
 
-var errUnfit = errors.New("its votes don't fit to its card")
+var errUnfit = errors.New("its out-of-fold predictions don't match its model card")
 
 func fitCard(votes []ml.Prediction, m *team.Member) bool {
 	return !slices.ContainsFunc(votes, func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 })

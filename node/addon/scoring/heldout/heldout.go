@@ -183,5 +183,5 @@ func (votes *byRow) of(row int) ml.Prediction {
 			return p
 		}
 	}
-	return ml.Prediction{Abstain: "it has learnt from this row", Trained: true}
+	return ml.Prediction{Abstain: "it was trained on this row", Trained: true}
 }

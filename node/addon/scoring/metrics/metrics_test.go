@@ -43,15 +43,15 @@ func TestVerdict(t *testing.T) {
 		rows map[string]int
 		want string
 	}{
-		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "These rows cannot tell which member is best. Together you are better than each alone."},
-		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "These rows cannot tell which member is best."},
-		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, "ben is the best member. ben alone is better than all together."},
-		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "These rows cannot tell which member is best."},
+		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "No member is significantly better than all others. The ensemble beats every member."},
+		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "No member is significantly better than all others."},
+		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, "ben is the best member. ben alone beats the ensemble."},
+		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "No member is significantly better than all others."},
 		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "rw-": 20, "ww-": 30}, "ana is the best member."},
 		{"ana has no votes", map[string]int{"-rr": 50, "-wr": 20}, "cy is the best member."},
-		{"the others are silent", map[string]int{"-w-": 100}, "All these rows have the same answer, so they prove little."},
-		{"nobody has votes", map[string]int{"---": 100}, "Nothing was measured."},
-		{"nothing", nil, "Nothing was measured."},
+		{"the others are silent", map[string]int{"-w-": 100}, "All these rows have the same target value, so the scores say little."},
+		{"nobody has votes", map[string]int{"---": 100}, "Nothing was evaluated."},
+		{"nothing", nil, "Nothing was evaluated."},
 	} {
 		m := metrics.New(members, []string{"yes", "no"}, majority)
 		for letters, n := range c.rows {
@@ -115,7 +115,7 @@ func TestRareLabel(t *testing.T) {
 		m.Add(map[bool]string{true: "yes", false: "no"}[i < 4], votes)
 	}
 	e := m.Evaluation()
-	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, finding.Texts(metrics.Rare(e, 0))); got != "0.97always no0.96 [yes is rare: the joint answer found 1 of the 4 measured rows that have it, with 0 false alarms]" {
+	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, finding.Texts(metrics.Rare(e, 0))); got != "0.97always no0.96 [yes is rare: the ensemble recalled 1 of its 4 rows, with 0 false positives]" {
 		t.Errorf("got %s", got)
 	}
 }
@@ -174,7 +174,7 @@ func TestNumbers(t *testing.T) {
 	}
 	e := m.Evaluation()
 	got := fmt.Sprint(e.Joint.Number.Error, e.Mean.Number.Error, *e.Members[0].Number.Without, " ", e.Always.Name, " ", e.Verdict)
-	if got != "10 4 2 always 50.0 ben is the best member. ben alone is better than all together." {
+	if got != "10 4 2 always 50.0 ben is the best member. ben alone beats the ensemble." {
 		t.Errorf("got %s", got)
 	}
 }
@@ -182,7 +182,7 @@ func TestNumbers(t *testing.T) {
 func TestTheBetterChoiceIsAdvised(t *testing.T) {
 	own := func(votes []vote.Ballot) vote.Result { return majority.Joint(votes[:1]) }
 	for letters, want := range map[string]string{
-		"wrr": "These rows cannot tell which member is best. ben alone is better than all together. With votes weighted for anyone's rows (--for anyone), the ensemble has an accuracy of 100% here.",
+		"wrr": "No member is significantly better than all others. ben alone beats the ensemble. With votes weighted for anyone's rows (--for anyone), the ensemble has an accuracy of 100% here.",
 		"rww": "ana is the best member.",
 	} {
 		m := metrics.New(members, []string{"yes", "no"}, metrics.Ensembles{Joint: own, Mine: own, Anyone: majority.Joint})
@@ -199,8 +199,8 @@ func TestRareLabelSaysWhichAnswerItMeans(t *testing.T) {
 	e := api.Evaluation{Classes: []string{"yes", "no"}, Joint: api.Score{Counted: 100}, Confusion: [][]int{{2, 8}, {0, 90}}}
 	e.ConfusionAnyone = [][]int{{7, 3}, {4, 86}}
 	e.Members = []api.Score{{Name: "ana", Counted: 100, Counts: 1}, {Name: "bo", CountsAnyone: new(0.5)}, {Name: "cy"}}
-	const want = "yes is rare: without bo, the joint answer found 2 of the 10 measured rows that have it, with 0 false alarms. " +
-		"The answer for anyone found 7 (false alarms: 4). Real answers have all votes, and may find more or fewer"
+	const want = "yes is rare: without bo, the ensemble recalled 2 of its 10 rows, with 0 false positives. " +
+		"Without self weight, it recalled 7 (false positives: 4). Live predictions use all votes, so their recall may differ"
 	if got := finding.Join(metrics.Rare(e, 0)...); got != want {
 		t.Errorf("got %s", got)
 	}

@@ -15,7 +15,7 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 	const evil = `"><script>alert(1)</script>`
 	score := api.Score{Name: evil, Model: evil + "!", Note: evil, Counted: 100, Accuracy: 0.9, Low: 0.8, High: 0.95, Counts: 0.5}
 	e := api.Evaluation{
-		About: "Measured on your 100 rows.", Verdict: evil, Target: evil, Method: evil, Joint: score, Members: []api.Score{score, score},
+		About: "Evaluated on your 100 rows.", Verdict: evil, Target: evil, Method: evil, Joint: score, Members: []api.Score{score, score},
 		Classes: []string{"well", evil}, Confusion: [][]int{{85, 5}, {5, 5}}, Notes: []string{"age 104 is far outside"}, File: "/home/ana/a.csv",
 	}
 	page, err := report.Page(e, report.Columns{}, "0.5.0", time.Now())
@@ -24,7 +24,7 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 	}
 	for text, wanted := range map[string]bool{
 		"<script": false, "age 104": false, "/home/ana": false, "&lt;script&gt;": true, `<rect width="90.0%"`: true,
-		"found 5 of the 10 measured rows that have it, with 5 false alarms": true, "Wilson interval": true,
+		"recalled 5 of its 10 rows, with 5 false positives": true, "Wilson interval": true,
 	} {
 		if strings.Contains(string(page), text) != wanted {
 			t.Errorf("it has %q: %v", text, !wanted)
@@ -70,13 +70,13 @@ func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 		{0, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 5 rows have it"},
 		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "Ranges keep counts below 20 private"},
 		{20, 400, 400, [][]int{{369, 0}, {3, 28}}, "Ranges keep counts below 20 private"},
-		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "found 0 of the 31 measured rows that have it, with 0 false alarms"},
+		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "recalled 0 of its 31 rows, with 0 false positives"},
 		{20, 400, 3, nil, "bo: predicted fewer than 20 rows"},
 		{20, 12, 3, nil, "Evaluated on fewer than 20 rows"},
 	} {
 		all := api.Score{Name: "ana", Counted: c.rows}
 		e := api.Evaluation{
-			About: fmt.Sprintf("Measured on your %d rows.", c.rows), Joint: all, Members: []api.Score{all, {Name: "bo", Counted: c.answered}},
+			About: fmt.Sprintf("Evaluated on your %d rows.", c.rows), Joint: all, Members: []api.Score{all, {Name: "bo", Counted: c.answered}},
 			Classes: []string{"well", "ill"}, Confusion: c.confusion, MinRows: c.least,
 		}
 		report.AddCells(&e)

@@ -69,7 +69,7 @@ func TestAFileGivesALeakTheWeightThatItEarns(t *testing.T) {
 func TestIfAllHaveALeakNoNewRowsAreClaimed(t *testing.T) {
 	e := newClass(1, leaky("ana", 0.6, team.LeakColumn), leaky("bo", 0.6, team.LeakFrozen)).evidence(0)
 	for _, s := range scores(validation.Run(e)) {
-		if !strings.Contains(s.Note, "To settle this") || strings.Contains(s.Note, "counts") {
+		if !strings.Contains(s.Note, "For a reliable score") || strings.Contains(s.Note, "counts") {
 			t.Errorf("%s: %s", s.Name, s.Note)
 		}
 	}
