@@ -29,15 +29,15 @@ func (r Row) At(index int) Value {
 	return r[index]
 }
 
-// A Prediction is a model's answer for one row: a label or, in regression, a number.
+// A Prediction is a model's output for one row: a label or, in regression, a number.
 type Prediction struct {
 	Label         int       `json:"label"`                   // index into Card.Labels; need not be the label with the highest probability
 	Probabilities []float64 `json:"probabilities,omitempty"` // one per label; nil if the model has no probabilities
 	Number        float64   `json:"number,omitempty"`
-	Abstain       string    `json:"abstain,omitempty"` // why the model gives no answer; empty if it gives one
+	Abstain       string    `json:"abstain,omitempty"` // why the model gives no prediction; empty if it gives one
 	Trained       bool      `json:"trained,omitempty"` // the model was fitted on this very row
 
-	// The fields below are set only in an exam, where members are scored on labelled rows.
+	// The fields below are set only in validation, where members are scored on labelled rows.
 	KnowsPart bool `json:"-"` // some asked rows nearly equal training rows; to hide which, the batch is marked Trained
 	HeldOut   bool `json:"-"` // the row is a training row, and this is its out-of-fold prediction
 	Twins     bool `json:"-"` // training rows with these features got different predictions; this is the first one's
@@ -64,7 +64,7 @@ type Card struct {
 	Facts *Facts `json:"facts,omitempty" description:"diagnostics measured during training (since 0.5.0)"`
 
 	// LeftOut has the positions of the training file's columns that the model does not use, counted without the label
-	// column. With it, a user can paste a whole row of that file as a question; see Indexes.
+	// column. With it, a user can paste a whole row of that file as a request; see Indexes.
 	LeftOut []int `json:"left_out,omitempty" description:"positions of the training file's unused columns, counted without the target"`
 
 	// The fields below describe a model that runs on a remote service.

@@ -106,7 +106,7 @@ func ask[T any](cmd *cobra.Command, a *asker, request func(context.Context, *api
 	return nil
 }
 
-// countingFlags declares the flags that say how votes are combined into one answer.
+// countingFlags declares the flags that say how votes are combined into one prediction.
 func countingFlags(cmd *cobra.Command, o *api.Options) {
 	cmd.Flags().StringVar(&o.Method, "method", "", "voting `METHOD`: auto, majority, soft or learnt (default: auto)")
 	cmd.Flags().Func("for", "`WHOSE` rows these are: me (your model may get extra weight) or anyone (default: the node's setting)", func(whom string) error {

@@ -131,7 +131,7 @@ func answerFile(ctx context.Context, f batch.File, a *asker, o api.Options) erro
 	return quorumError(f.Predict(ctx, connect, o), o)
 }
 
-// showConsensus prints the answer, and then how it came about.
+// showConsensus prints the prediction, and then how it came about.
 func showConsensus(c api.Consensus) {
 	if isNumber(c) {
 		showNumber(c)
@@ -151,7 +151,7 @@ func showConsensus(c api.Consensus) {
 	showNotes(c.Notes)
 }
 
-// showWhy prints the result of --why: how the answer would change if each feature had a different value.
+// showWhy prints the result of --why: how the prediction would change if each feature had a different value.
 func showWhy(c api.Consensus) {
 	if c.Because == "" {
 		return
@@ -193,15 +193,15 @@ func withTarget(target, label string) string {
 	return target + ": " + label
 }
 
-// showAnyone prints what the team would answer with --for anyone, where this node's vote gets no extra weight. It prints
-// nothing unless that differs from the actual answer.
+// showAnyone prints what the ensemble would predict with --for anyone, where this node's vote gets no extra weight. It prints
+// nothing unless that differs from the actual prediction.
 func showAnyone(c api.Consensus) {
 	if c.Anyone != nil {
 		say("%s", c.Anyone.Text)
 	}
 }
 
-// noVotesError returns an error if every member failed. If a model abstains, "unsure" is a valid answer.
+// noVotesError returns an error if every member failed. If a model abstains, "unsure" is a valid prediction.
 func noVotesError(c api.Consensus) error {
 	responded := func(v api.Vote) bool { return api.Responded(v.Outcome, v.Down) }
 	if len(c.Votes) == 0 || slices.ContainsFunc(c.Votes, responded) {

@@ -145,7 +145,7 @@ func (e *evaluateOptions) show(reply api.Evaluation) {
 	showEvaluation(reply, e.columns, e.url)
 }
 
-// showEvaluation prints the scoreboard with its verdict and notes.
+// showEvaluation prints the leaderboard with its verdict and notes.
 func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 	board := report.New(e, columns)
 	if e.About != "" {

@@ -8,10 +8,10 @@ import (
 	"caucus/node/api"
 )
 
-// isNumber reports whether the team's answer is a regression result.
+// isNumber reports whether the ensemble's prediction is a regression result.
 func isNumber(c api.Consensus) bool { return c.Prediction != nil && len(c.Shares) == 0 }
 
-// answerOf formats the joint answer for display.
+// answerOf formats the ensemble prediction for display.
 func answerOf(c api.Consensus) string {
 	if isNumber(c) {
 		return ml.Thousands(c.Label)
@@ -19,7 +19,7 @@ func answerOf(c api.Consensus) string {
 	return c.Label
 }
 
-// showNumber prints the team's answer to a regression question, and each member's prediction.
+// showNumber prints the ensemble's prediction in regression, and each member's prediction.
 func showNumber(c api.Consensus) {
 	if c.Interval == nil {
 		showAnswer(c.Target, answerOf(c))

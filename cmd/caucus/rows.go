@@ -77,13 +77,13 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 	return readRow(nil)
 }
 
-// hasPictures reports whether an argument names a folder with pictures.
+// hasPictures reports whether an argument names a folder with images.
 func hasPictures(arg string) bool {
 	files, _ := picture.All(arg)
 	return picture.IsFolder(arg) && files != nil
 }
 
-// withPicture returns the row that was typed, or the picture that it names if the team predicts from pictures.
+// withPicture returns the row that was typed, or the image that it names if the team predicts from images.
 func withPicture(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
 	if len(args) != 1 || !picture.HasExtension(args[0]) && !state.Exists(args[0]) {
 		return row, nil

@@ -22,7 +22,7 @@ For an input row, show each member's weight and similarity: its share of the sim
 		Example: `  caucus weights
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var about api.Consensus // the joint answer for the row in args, if any
+			var about api.Consensus // the ensemble prediction for the row in args, if any
 			var board api.Evaluation
 			var nodeURL string
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Weights, error) {
@@ -40,7 +40,7 @@ For an input row, show each member's weight and similarity: its share of the sim
 					return w, err
 				}
 				nodeURL = c.URL
-				board, _ = c.Scoreboard(ctx, api.Options{}) // ignore the error: old nodes and nodes without rows have no scoreboard
+				board, _ = c.Scoreboard(ctx, api.Options{}) // ignore the error: old nodes and nodes without rows have no leaderboard
 				return w, nil
 			}, func(w api.Weights) {
 				if w.Worth.State == api.Measuring && len(w.Members) == 1 { // w lacks the new teammates so far: print only the status

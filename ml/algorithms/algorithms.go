@@ -1,4 +1,4 @@
-// Package algorithms implements the built-in classifiers and regressors. They learn from numeric and categorical features,
+// Package algorithms implements the built-in classifiers and regressors. They are trained on numeric and categorical features,
 // which may have missing values. Column names and model files are handled by package train.
 //
 // To add an algorithm (a "kind"), implement the model interface in a new file and add an entry to kinds.
@@ -26,7 +26,7 @@ type Data struct {
 	Words       [][]string  // for each row, the words of its free texts; nil if the table has none
 	Units       []int32     // for cross-validation: rows with the same id share a fold; nil if rows are independent
 	Keys        []uint64    // for cross-validation: a hash per row, the lowest are held out first; nil for a random split
-	IsEmbedding bool        // the rows are picture embeddings; this package does not read the field
+	IsEmbedding bool        // the rows are image embeddings; this package does not read the field
 
 	scale *scale // set by Fit, which standardises Numbers
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // forest is a random forest: many trees, each grown on a random draw of the rows, where each node
-// may choose only among a few random columns. The answer is the mean of the trees.
+// may choose only among a few random columns. The prediction is the mean of the trees.
 type forest struct {
 	Bins    bins      `json:"bins"`
 	Weights []float64 `json:"weights"` // class weights; above 1 for rare labels

@@ -33,7 +33,7 @@ type Dataset struct {
 	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
 	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
-	// Where the target and the rows are in the source file. Both fields are empty for pictures.
+	// Where the target and the rows are in the source file. Both fields are empty for images.
 	AnswerName string // the file's spelling of Target
 	InFile     []int  // for each row, its index in the table.Reader
 

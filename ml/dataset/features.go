@@ -25,7 +25,7 @@ const (
 )
 
 // selectFeatures adds the useful columns to t, and notes why the others are left out. Short texts that differ in most rows,
-// such as people's names, are not used: a model trained on them does worse on questions that omit them.
+// such as people's names, are not used: a model trained on them does worse on requests that omit them.
 func (f *file) selectFeatures(t *Dataset) {
 	out := map[string][]string{}    // names of the omitted columns, by reason
 	examples := map[string]string{} // for each reason, an example cell to quote in its message

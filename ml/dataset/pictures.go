@@ -17,7 +17,7 @@ import (
 	"caucus/ml/table"
 )
 
-// openPictures reads a folder with one subfolder per label, or a table whose only feature is the file name of a picture.
+// openPictures reads a folder with one subfolder per label, or a table whose only feature is the file name of an image.
 // For any other file it returns nil.
 func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 	if picture.IsFolder(path) {
@@ -64,7 +64,7 @@ func mayListPictures(path string, info os.FileInfo) bool {
 	return picture.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
 }
 
-// fromPictures builds a dataset with one row per readable picture. The features are the picture's embedding.
+// fromPictures builds a dataset with one row per readable image. The features are the image's embedding.
 func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
 	files, unlabelled := picture.WithLabel(files)
 	notes = append(notes, unlabelled...)
@@ -111,10 +111,10 @@ func (t *Dataset) addEmbeddings(pictures []*picture.Descriptor) {
 	}
 }
 
-// nearCopies returns a group id for each picture. Near-duplicates get the same id, so that cross-validation keeps them in one
+// nearCopies returns a group id for each image. Near-duplicates get the same id, so that cross-validation keeps them in one
 // fold. It returns nil if near-duplicates are rare.
 func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
-	atOnce := max(200, min(512, 3_000_000/t.Len())) // compare fewer pictures at a time in a large set, to save time
+	atOnce := max(200, min(512, 3_000_000/t.Len())) // compare fewer images at a time in a large set, to save time
 	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Descriptor, len(t.Labels))
 	for row, y := range t.Y {
 		rows[y], byLabel[y] = append(rows[y], int32(row)), append(byLabel[y], pictures[row])
@@ -128,7 +128,7 @@ func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
 		}
 		maxSize := len(some) * 3 / 4
 		for i, first := range scenes {
-			if sizes[first] > maxSize { // leave such a large group apart: holding it out would leave too few pictures of this label
+			if sizes[first] > maxSize { // leave such a large group apart: holding it out would leave too few images of this label
 				first = i
 			}
 			if first != i {

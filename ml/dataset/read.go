@@ -21,11 +21,11 @@ type Options struct {
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
 
-	IsForeign  bool     // the file came from a teammate, so never open local pictures that its cells name
+	IsForeign  bool     // the file came from a teammate, so never open local images that its cells name
 	TeamLabels []string // the team's target columns; if Label is empty, the first one found in the table is used
 }
 
-// Open reads a table from a file, or from a folder of pictures.
+// Open reads a table from a file, or from a folder of images.
 func Open(path string, o Options) (*Dataset, error) {
 	f, err := os.Open(path)
 	if err != nil {

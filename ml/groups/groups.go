@@ -13,7 +13,7 @@ import (
 )
 
 // A Set summarises a model's training data as groups of similar rows. Members use it to find out whose training data
-// resemble the row in a question.
+// resemble the row in a request.
 //
 // Only each group's size and feature means are shared. A numeric column is one feature, scaled from 0 (Min) to 1 (Max).
 // Each common category is a one-hot feature, and free text is ignored. The columns are redacted: ranges are rounded and

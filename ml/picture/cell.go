@@ -16,21 +16,21 @@ import (
 	"caucus/ml"
 )
 
-// A row stores a picture as a text cell, either inline or as a link:
+// A row stores an image as a text cell, either inline or as a link:
 //
 //	data:image/png;base64,iVBOR...     the file itself; the part before the comma is optional
 //	file:SHA256:/home/ana/rose.jpg     a link to a file on the machine of the node
 //
-// A link works only if the file has that hash, so callers cannot use it to read a picture that they do not already have.
+// A link works only if the file has that hash, so callers cannot use it to read an image that they do not already have.
 const linkPrefix = "file:"
 
-// Inline encodes a picture file as a data: URL, for use as a cell in a row.
+// Inline encodes an image file as a data: URL, for use as a cell in a row.
 func Inline(file []byte) string {
 	return "data:" + http.DetectContentType(file) + ";base64," + base64.StdEncoding.EncodeToString(file)
 }
 
-// Cell encodes the picture at path as a table cell. A node on this machine gets a link to the file; a remote node gets the
-// picture itself, downscaled and without metadata.
+// Cell encodes the image at path as a table cell. A node on this machine gets a link to the file; a remote node gets the
+// image itself, downscaled and without metadata.
 func Cell(ctx context.Context, path string, isLocal bool) (string, error) {
 	file, err := readFile(path)
 	if err != nil {
@@ -52,7 +52,7 @@ func Pixels(ctx context.Context, cell string) (string, error) {
 	return Shrink(ctx, cell)
 }
 
-// Shrink returns the picture in cell as an inline cell: upright, at most maxSide pixels a side, and without metadata.
+// Shrink returns the image in cell as an inline cell: upright, at most maxSide pixels a side, and without metadata.
 func Shrink(ctx context.Context, cell string) (string, error) {
 	p, err := open(ctx, cell, true)
 	if err != nil {
@@ -63,8 +63,8 @@ func Shrink(ctx context.Context, cell string) (string, error) {
 
 type sampledKey struct{}
 
-// For returns a context that makes Row compute embeddings as they were computed for model's training pictures. Release 0.5.0
-// shrinks large pictures by skipping pixels, so its models may rely on fine texture that averaging the pixels would remove.
+// For returns a context that makes Row compute embeddings as they were computed for model's training images. Release 0.5.0
+// shrinks large images by skipping pixels, so its models may rely on fine texture that averaging the pixels would remove.
 func For(ctx context.Context, model ml.Card) context.Context {
 	if len(model.Columns) == embeddingSize && !model.Columns[0].Averaged {
 		return context.WithValue(ctx, sampledKey{}, true)
@@ -72,8 +72,8 @@ func For(ctx context.Context, model ml.Card) context.Context {
 	return ctx
 }
 
-// Row converts a picture cell to a model's input: the embedding, plus one last value for the picture itself. For a link, that
-// value is the link. For an inline picture, it is a downscaled copy if withPixels is set, and otherwise missing. On error,
+// Row converts an image cell to a model's input: the embedding, plus one last value for the image itself. For a link, that
+// value is the link. For an inline image, it is a downscaled copy if withPixels is set, and otherwise missing. On error,
 // all values are missing.
 func Row(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {
 	row := make(ml.Row, embeddingSize+1)
@@ -92,17 +92,17 @@ func Row(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {
 	return row, nil
 }
 
-// Sample returns a synthetic single-colour picture for probing a model.
+// Sample returns a synthetic single-colour image for probing a model.
 func Sample() ml.Value {
 	var file bytes.Buffer
 	_ = jpeg.Encode(&file, image.NewYCbCr(image.Rect(0, 0, 64, 64), image.YCbCrSubsampleRatio420), nil) // cannot fail on a Buffer
 	return ml.Text(Inline(file.Bytes()))
 }
 
-// IsLink reports whether a cell refers to a local file instead of holding the picture inline.
+// IsLink reports whether a cell refers to a local file instead of holding the image inline.
 func IsLink(cell string) bool { return strings.HasPrefix(cell, linkPrefix) }
 
-// Content returns the bytes of the picture file in an inline cell. It does not follow links.
+// Content returns the bytes of the image file in an inline cell. It does not follow links.
 func Content(cell string) ([]byte, error) {
 	file, err := base64.StdEncoding.DecodeString(cell[strings.IndexByte(cell, ',')+1:])
 	if err != nil || len(file) == 0 {
@@ -111,7 +111,7 @@ func Content(cell string) ([]byte, error) {
 	return file, nil
 }
 
-// open reads the picture that a cell holds, or links to.
+// open reads the image that a cell holds, or links to.
 func open(ctx context.Context, cell string, withPixels bool) (decoded, error) {
 	if !IsLink(cell) {
 		file, err := Content(cell)

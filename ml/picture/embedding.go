@@ -22,7 +22,7 @@ const (
 	embeddingSize = grid*grid*(3+directions) + shades*shades*shades
 )
 
-// EmbeddingColumns returns the columns of an embedding. Their range is always 0 to 1, so no picture is out of range.
+// EmbeddingColumns returns the columns of an embedding. Their range is always 0 to 1, so no image is out of range.
 func EmbeddingColumns() []ml.Column {
 	columns := make([]ml.Column, embeddingSize)
 	for i := range columns {

@@ -13,16 +13,16 @@ import (
 	"caucus/ml/internal/parallel"
 )
 
-// A File is a picture on this machine.
+// A File is an image on this machine.
 type File struct {
 	Path  string
 	Label string // empty if it has none
 }
 
-// extensions lists picture file extensions. HEIC, AVIF and TIFF are included only to report them as unsupported.
+// extensions lists image file extensions. HEIC, AVIF and TIFF are included only to report them as unsupported.
 var extensions = []string{".jpg", ".jpeg", ".png", ".gif", ".webp", ".bmp", ".jfif", ".heic", ".heif", ".avif", ".tif", ".tiff"}
 
-// HasExtension reports whether name has the extension of a picture file.
+// HasExtension reports whether name has the extension of an image file.
 func HasExtension(name string) bool {
 	return slices.Contains(extensions, strings.ToLower(filepath.Ext(name)))
 }
@@ -30,7 +30,7 @@ func HasExtension(name string) bool {
 // isHidden reports whether name is a dot file, or the metadata folder that macOS adds to zip files.
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
 
-// All returns the pictures in the folder root, recursively. If root is a file, it returns just that file.
+// All returns the images in the folder root, recursively. If root is a file, it returns just that file.
 func All(root string) ([]File, error) {
 	if !IsFolder(root) {
 		return []File{{Path: root}}, nil
@@ -38,7 +38,7 @@ func All(root string) ([]File, error) {
 	return walk(nil, root, "")
 }
 
-// walk appends the pictures in a folder and below it.
+// walk appends the images in a folder and below it.
 func walk(files []File, folder, label string) ([]File, error) {
 	entries, err := fs.ReadDir(resolve(folder))
 	for _, entry := range entries {
@@ -61,10 +61,10 @@ var (
 	otherSplit = regexp.MustCompile(`(?i)(^|[-_ ])(dev|eval\w*|pred(ict\w*)?|unlabell?ed|hold-?out|samples?)$`)
 )
 
-// classesFile is the table of labels that Roboflow exports next to the pictures.
+// classesFile is the table of labels that Roboflow exports next to the images.
 const classesFile = "_classes.csv"
 
-// Labelled returns a folder's pictures with their labels, and notes for the user. Labels come from a _classes.csv file,
+// Labelled returns a folder's images with their labels, and notes for the user. Labels come from a _classes.csv file,
 // from subfolder names, or from file names. If the folder has splits, split (Train or Test) selects one.
 func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string, err error) {
 	root := labelRoot(folder, split)
@@ -102,7 +102,7 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 	return files, notes, nil
 }
 
-// WithLabel removes the unlabelled pictures, and returns a note if there were any.
+// WithLabel removes the unlabelled images, and returns a note if there were any.
 func WithLabel(all []File) (files []File, notes []string) {
 	files = slices.DeleteFunc(all, func(f File) bool { return f.Label == "" })
 	if len(files) < len(all) {
@@ -147,7 +147,7 @@ func labelRoot(folder string, split *regexp.Regexp) string {
 	return folder
 }
 
-// hasLabels reports whether a folder's pictures seem labelled: by subfolders, by a _classes.csv or, in a train or test
+// hasLabels reports whether a folder's images seem labelled: by subfolders, by a _classes.csv or, in a train or test
 // folder, by file names such as cat.0.jpg.
 func hasLabels(folder string) bool {
 	isSplit := Train.MatchString(filepath.Base(folder)) || Test.MatchString(filepath.Base(folder))
@@ -191,7 +191,7 @@ func subfolders(folder string) (names []string) {
 	return names
 }
 
-// IsFolder reports whether there is a folder with this path, or a zip file of pictures.
+// IsFolder reports whether there is a folder with this path, or a zip file of images.
 func IsFolder(path string) bool {
 	info, err := fs.Stat(resolve(path))
 	return err == nil && info.IsDir()

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Resource limits for decoding one picture.
+// Resource limits for decoding one image.
 const (
 	MaxBytes        = 20 << 20
 	maxPixels       = 65_000_000 // "64 MP" sensors have slightly more than 64 million
@@ -32,13 +32,13 @@ var (
 
 type untrustedKey struct{}
 
-// Untrusted marks ctx as a request from a client without the password. Such pictures are decoded one at a time with a
+// Untrusted marks ctx as a request from a client without the password. Such images are decoded one at a time with a
 // memory limit, and never block trusted requests.
 func Untrusted(ctx context.Context) context.Context {
 	return context.WithValue(ctx, untrustedKey{}, true)
 }
 
-// decode checks a picture against the resource limits, waits for the decoding semaphore, and decodes it.
+// decode checks an image against the resource limits, waits for the decoding semaphore, and decodes it.
 func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) {
 	pixels, memory, err := measure(file)
 	if err != nil {
@@ -55,14 +55,14 @@ func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) 
 		return decoded{}, err
 	}
 	defer queue.Release(weight)
-	if memory > untrustedMemory/5 { // collect garbage before and after a large picture to limit peak memory
+	if memory > untrustedMemory/5 { // collect garbage before and after a large image to limit peak memory
 		debug.FreeOSMemory()
 		defer debug.FreeOSMemory()
 	}
 	return decodeNow(file, withPixels, ctx.Value(sampledKey{}) != nil)
 }
 
-// measure returns how many pixels a picture has, and how many bytes its decoder needs. It reads only headers.
+// measure returns how many pixels an image has, and how many bytes its decoder needs. It reads only headers.
 func measure(file []byte) (pixels, memory int64, err error) {
 	if len(file) > MaxBytes {
 		return 0, 0, ErrTooLarge
@@ -118,7 +118,7 @@ func jpegBytesPerPixel(file []byte) (need float64) {
 			need *= 5 // progressive decoding also stores a 4-byte coefficient per sample
 		}
 		if frame[firstChannel] == 'R' || countSegments(file, adobeApp) > 0 {
-			need += 4 // the decoder makes an extra copy of RGB and CMYK pictures
+			need += 4 // the decoder makes an extra copy of RGB and CMYK images
 		}
 		break
 	}

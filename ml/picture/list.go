@@ -14,7 +14,7 @@ import (
 	"caucus/ml/table"
 )
 
-// A list is a table with picture file names in one column, as is common in contests.
+// A list is a table with image file names in one column, as is common in competitions.
 type list struct {
 	names  []string // column names
 	header []string // the raw header, in which a pandas index column has no name
@@ -23,7 +23,7 @@ type list struct {
 	pathOf func(name string) string
 }
 
-// readList reads the table at path. It returns nil if no cell of the first row names an existing picture.
+// readList reads the table at path. It returns nil if no cell of the first row names an existing image.
 func readList(path string) (*list, error) {
 	const searched = 100 // number of columns searched for a file name
 	files, name := resolve(path)
@@ -52,7 +52,7 @@ func readList(path string) (*list, error) {
 	return l, nil
 }
 
-// others returns the names of all named columns, except the picture column and the column at index except.
+// others returns the names of all named columns, except the image column and the column at index except.
 func (l *list) others(except int) (names []string) {
 	for j, name := range l.names {
 		if j != l.column && j != except && l.header[j] != "" {
@@ -85,10 +85,10 @@ func (l *list) oneHot() (labels []string, found int) {
 	return labels, found
 }
 
-// Listed reads a table of picture file names, such as Kaggle's train.csv, and returns each row's picture and label. If label
+// Listed reads a table of image file names, such as Kaggle's train.csv, and returns each row's image and label. If label
 // is "", the labels come from one-hot columns, a column with a typical label name, or the last column.
 //
-// It returns nil for an ordinary table: one that names no pictures, or has a feature column besides the picture and the
+// It returns nil for an ordinary table: one that names no images, or has a feature column besides the image and the
 // label. isFeature says which columns are features; if it is nil, none is.
 func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
 	l, err := readList(path)
@@ -118,7 +118,7 @@ func Listed(path, label string, isFeature func(name string) bool) (files []File,
 	return files, nil
 }
 
-// Columns returns the name of the table's column of picture files, and the names of its other columns except label.
+// Columns returns the name of the table's column of image files, and the names of its other columns except label.
 func Columns(path, label string) (pictures string, others []string) {
 	l, _ := readList(path)
 	if l == nil {
@@ -135,7 +135,7 @@ var (
 	onNetwork = regexp.MustCompile(`^[/\\][/\\?]+`)
 )
 
-// locate finds the cell of a row that names a picture, with or without extension, and returns a function from such names to
+// locate finds the cell of a row that names an image, with or without extension, and returns a function from such names to
 // paths. For test.csv it searches test/ first, because train/ may have the same file names.
 func locate(path string, cells []string) (column int, pathOf func(name string) string) {
 	folders, purpose := []string{filepath.Dir(path), ""}, strings.ToLower(pictureFolder.FindString(filepath.Base(path)))
@@ -188,7 +188,7 @@ func realPath(path string) string {
 	return filepath.Join(realPath(filepath.Dir(path)), filepath.Base(path))
 }
 
-// Names returns a CSV table with the path of each picture and, if columns is 2, its label.
+// Names returns a CSV table with the path of each image and, if columns is 2, its label.
 func Names(files []File, columns int) string {
 	lines := [][]string{[]string{ml.PictureColumn().Name, ml.PictureTarget}[:columns]}
 	for _, file := range files {

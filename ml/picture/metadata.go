@@ -20,7 +20,7 @@ const (
 )
 
 // segments yields the marker and bytes of each JPEG segment. A scan includes its compressed data. Anything after the end
-// marker is skipped: phones append more pictures there, and whole videos.
+// marker is skipped: phones append more images there, and whole videos.
 func segments(file []byte) iter.Seq2[byte, []byte] {
 	return func(yield func(byte, []byte) bool) {
 		for start := nextMarker(file, 2); start+4 <= len(file) && file[start+1] != endOfImage; {
@@ -70,10 +70,10 @@ func stripMetadata(file []byte) []byte {
 	return append(out, 0xff, endOfImage)
 }
 
-// upright is the orientation of a picture that need not be turned. Exif has seven others.
+// upright is the orientation of an image that need not be turned. Exif has seven others.
 const upright = 1
 
-// orientationOf returns a picture file's Exif orientation, or upright if it has none.
+// orientationOf returns an image file's Exif orientation, or upright if it has none.
 func orientationOf(file []byte, format string) int {
 	var exif []byte
 	switch format {

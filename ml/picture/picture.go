@@ -1,4 +1,4 @@
-// Package picture finds and decodes picture files, and turns them into rows for models. It does not depend on teams.
+// Package image finds and decodes image files, and turns them into rows for models. It does not depend on teams.
 //
 //	file ──> limits ──> upright ─┬─> embedding: 219 numbers, which models use like any other row
 //	                             └─> sanitized copy: at most 1,024 pixels a side, no metadata, for models that take files
@@ -23,10 +23,10 @@ import (
 	_ "golang.org/x/image/webp"
 )
 
-// maxSide is the maximum width and height, in pixels, of a picture that is sent to a model or another node.
+// maxSide is the maximum width and height, in pixels, of an image that is sent to a model or another node.
 const maxSide = 1024
 
-// decoded is the result of decoding a picture file.
+// decoded is the result of decoding an image file.
 type decoded struct {
 	embedding []float64
 	thumbnail *image.RGBA // the thumbnail that the embedding is computed from
@@ -37,7 +37,7 @@ type decoded struct {
 // OneDrive files, which Go marks as irregular.
 func IsFile(info fs.FileInfo) bool { return info.Mode().Type()&^fs.ModeIrregular == 0 }
 
-// readFile reads a file, unless it is too large for a picture.
+// readFile reads a file, unless it is too large for an image.
 func readFile(path string) ([]byte, error) {
 	info, err := fs.Stat(resolve(path))
 	switch {
@@ -51,7 +51,7 @@ func readFile(path string) ([]byte, error) {
 	return fs.ReadFile(resolve(path))
 }
 
-// Read decodes the picture at path and returns its descriptor.
+// Read decodes the image at path and returns its descriptor.
 func Read(path string) (*Descriptor, error) {
 	file, err := readFile(path)
 	if err != nil {
@@ -112,7 +112,7 @@ var standardStart = sync.OnceValue(func() []byte {
 	return slices.Concat(file[:2], file[at:bytes.Index(file, []byte{0xff, startOfScan})])
 })
 
-// sanitize returns the picture upright, within maxSide and without metadata. It resamples only if it has to.
+// sanitize returns the image upright, within maxSide and without metadata. It resamples only if it has to.
 func sanitize(file []byte, format string, source image.Image, orientation int) ([]byte, error) {
 	size := source.Bounds().Size()
 	long := max(size.X, size.Y)

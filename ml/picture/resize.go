@@ -8,7 +8,7 @@ import (
 )
 
 // resize scales source to width x height on a white background. The high-quality scalers of package draw would need 200 MB
-// more memory. So a large picture is first averaged down to 2^halvings times the target size, and then halved repeatedly.
+// more memory. So a large image is first averaged down to 2^halvings times the target size, and then halved repeatedly.
 // If sampled is set, that first step skips pixels instead of averaging them, as release 0.5.0 did.
 func resize(source image.Image, width, height, halvings int, sampled bool) *image.RGBA {
 	switch size := source.Bounds().Size(); {
@@ -68,7 +68,7 @@ func boxFilter(out []uint8, to image.Rectangle, channels, rows int, row func(y i
 	}
 }
 
-// makeUpright rotates and mirrors a picture according to its Exif orientation.
+// makeUpright rotates and mirrors an image according to its Exif orientation.
 func makeUpright(source *image.RGBA, orientation int) *image.RGBA {
 	w, h := float64(source.Rect.Dx()), float64(source.Rect.Dy())
 	moves := [...]f64.Aff3{ // the affine transform for each Exif orientation
@@ -83,7 +83,7 @@ func makeUpright(source *image.RGBA, orientation int) *image.RGBA {
 	return out
 }
 
-// widenRange converts a lossy WebP picture from video range (black 16, white 235) to the full range of 0 to 255, which
+// widenRange converts a lossy WebP image from video range (black 16, white 235) to the full range of 0 to 255, which
 // package image assumes.
 func widenRange(source image.Image) {
 	planes, ok := source.(*image.YCbCr)

@@ -11,9 +11,9 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// A Descriptor holds the feature vectors used to find near-duplicate pictures. It never leaves this machine.
+// A Descriptor holds the feature vectors used to find near-duplicate images. It never leaves this machine.
 type Descriptor struct {
-	Embedding []float64 // robust to shifts and to small movements in the picture
+	Embedding []float64 // robust to shifts and to small movements in the image
 	rings     []float64 // robust to rotation, mirroring and brightness changes
 }
 
@@ -50,16 +50,16 @@ func ringsOf(small *image.RGBA) []float64 {
 	return out
 }
 
-// A pair is two pictures and their distance. ratio is distance/r, where r is how far a picture is from its 30th nearest
+// A pair is two images and their distance. ratio is distance/r, where r is how far an image is from its 30th nearest
 // neighbour (a nearer one in a small set); the smaller r of the two counts. A low ratio means that they are unusually close.
 type pair struct {
 	a, b            int
 	distance, ratio float64
 }
 
-// Scenes groups near-duplicates among pictures of one label: rotated, mirrored or shifted copies, or frames of one video. It
-// returns each picture's group as the index of the group's first picture. A set of more than leafSize pictures is split into
-// parts, and only pictures in the same part are compared. For its accuracy, see
+// Scenes groups near-duplicates among images of one label: rotated, mirrored or shifted copies, or frames of one video. It
+// returns each image's group as the index of the group's first image. A set of more than leafSize images is split into
+// parts, and only images in the same part are compared. For its accuracy, see
 // docs/development/decisions/diagnostics.md.
 func Scenes(pictures []*Descriptor, leafSize int) []int {
 	const (
@@ -76,7 +76,7 @@ func Scenes(pictures []*Descriptor, leafSize int) []int {
 		scenes[max(a, b)] = min(a, b)
 	}
 	hasCopy := map[int]bool{}
-	likely := slices.Repeat([]pair{{ratio: stillClose}}, len(pictures)) // possible duplicates; entry i is picture i's closest pair
+	likely := slices.Repeat([]pair{{ratio: stillClose}}, len(pictures)) // possible duplicates; entry i is image i's closest pair
 	record := func(p pair, isCopy bool) {
 		if isCopy {
 			join(p)
@@ -150,7 +150,7 @@ func compareAll(points [][]float64, part []int, visit func(pair)) {
 	}
 }
 
-// findRoot returns the root of picture i in the union-find forest scenes. The root is the first picture of its group.
+// findRoot returns the root of image i in the union-find forest scenes. The root is the first image of its group.
 func findRoot(scenes []int, i int) int {
 	for scenes[i] != i {
 		scenes[i] = scenes[scenes[i]]

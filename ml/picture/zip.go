@@ -27,7 +27,7 @@ var (
 	tableName = regexp.MustCompile(`(?i)^[^._].*\.(csv|tsv|tab|data|arff|jsonl|ndjson|xlsx|parquet)$`) // does not match _classes.csv
 )
 
-// resolve returns the file system that holds a path, and the name in it. A zip of pictures acts as a folder:
+// resolve returns the file system that holds a path, and the name in it. A zip of images acts as a folder:
 // photos.zip/rose/1.jpg.
 func resolve(name string) (fs.FS, string) {
 	if parts := intoZip.FindStringSubmatch(filepath.ToSlash(name)); parts != nil {
@@ -57,7 +57,7 @@ func (name reopened) ReadAt(b []byte, offset int64) (int, error) {
 	return file.ReadAt(b, offset)
 }
 
-// lastZip caches the directory of the most recent zip file, so that it is not reread for each picture.
+// lastZip caches the directory of the most recent zip file, so that it is not reread for each image.
 var lastZip struct {
 	sync.Mutex
 	name  string
@@ -65,7 +65,7 @@ var lastZip struct {
 	files fs.FS
 }
 
-// openZip opens a zip file as a file system. It returns nil unless the archive has pictures and no table.
+// openZip opens a zip file as a file system. It returns nil unless the archive has images and no table.
 func openZip(name string) fs.FS {
 	name, _ = filepath.Abs(name) // on error, os.Stat below fails too
 	info, err := os.Stat(name)

@@ -44,7 +44,7 @@ func withoutZeros(cell string) string {
 }
 
 // ValueHash hashes a row and its answer. It is used instead of FileHashes for rows that do not come from a table file, such
-// as a picture's embedding.
+// as an image's embedding.
 func ValueHash(row ml.Row, answer string) uint64 {
 	hash := table.Hash(0, answer)
 	for _, value := range row {

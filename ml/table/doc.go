@@ -5,6 +5,6 @@
 //  2. column: infer each column's format from all of its cells (ScanForms, Read, Form);
 //  3. value: parse one cell in its column's format (Form.Read, Form.Number, Value).
 //
-// A Form is saved with a model, so that questions are parsed in the same way as the training rows.
+// A Form is saved with a model, so that requests are parsed in the same way as the training rows.
 // The package knows nothing of models.
 package table

@@ -13,7 +13,7 @@ import (
 	"caucus/node/vote"
 )
 
-// doubt returns why the answer for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
+// doubt returns why the prediction for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
 func (r *Round) doubt(row int, t tally) string {
 	switch loss := r.missingColumnsDoubt(t); {
 	case t.counted == 0:
@@ -65,7 +65,7 @@ func (r *Round) doubtAboutNumber(row int, t tally) string {
 	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Margin > 0 && math.Abs(b.Number-t.Number) > t.Margin })
 }
 
-// dissenters names the members that disagree with the answer and have at least half of the average weight.
+// dissenters names the members that disagree with the prediction and have at least half of the average weight.
 func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) string {
 	var others []string
 	for i := range r.voters {
@@ -117,8 +117,8 @@ func (t tally) confidence() float64 {
 	return t.Shares[t.Label]
 }
 
-// unmeasuredNote warns in a submission of members who lend answers and have other training rows. Nothing compares them with
-// this node's model, so in a contest one deleted row can cost the best model all its weight.
+// unmeasuredNote warns in a submission of members who lend predictions and have other training rows. Nothing compares them with
+// this node's model, so in a competition one deleted row can cost the best model all its weight.
 func (r *Round) unmeasuredNote() []string {
 	if r.options.For != api.ForAnyone || r.Labelled > 0 {
 		return nil

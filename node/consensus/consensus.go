@@ -1,4 +1,4 @@
-// Package consensus sends a question to all members, and combines their votes into one answer. Start reading at [Ask].
+// Package consensus sends a request to all members, and combines their votes into one prediction. Start reading at [Ask].
 //
 //	consensus.go, tally.go  ask all members, and pass their votes to package weight
 //	reply.go, summary.go    the answer as JSON, and in words
@@ -36,7 +36,7 @@ type Options struct {
 	MinTimeout time.Duration // raises that default, except for members that are down
 	WaitAll    bool          // wait for every vote, even if the label is already decided
 	Show       bool          // the votes are displayed, so wait a little longer for late ones
-	Explain    bool          // also explain which values decide the answer; only for a single row
+	Explain    bool          // also explain which values decide the prediction; only for a single row
 	Internal   bool          // Caucus made up the rows, as for --why: skip members with MaxRows set, and leave Round.Consensus nil
 	Here       bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
 	OutOfFold  bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
@@ -46,14 +46,14 @@ type Options struct {
 	NotJoined bool // the node has failed to join its team; the reply's first note then warns of that
 }
 
-// A Round is one question to all members, and what they answered.
+// A Round is one request to all members, and what they answered.
 type Round struct {
 	*team.View
 	ID      string
 	Elapsed time.Duration
 	Rows    question.Rows
 
-	Consensus *api.Consensus // the joint answer to a single row; see Batch for many rows
+	Consensus *api.Consensus // the ensemble prediction to a single row; see Batch for many rows
 
 	options   Options
 	voters    []voter  // one entry for each of View.Voters, in that order
@@ -68,7 +68,7 @@ type Round struct {
 // A voter is a member in a round, and what it answered.
 type voter struct {
 	*team.Member
-	outcome   string // api.OK, api.Timeout and so on; empty while the answer is pending
+	outcome   string // api.OK, api.Timeout and so on; empty while the prediction is pending
 	reason    string
 	down      bool          // it did not vote, and its model server is down
 	notNeeded bool          // the round ended early, since this vote could not change the label
@@ -82,7 +82,7 @@ type voter struct {
 // voted reports whether v voted on a row, and did not fail or abstain.
 func (v *voter) voted(row int) bool { return v.outcome == api.OK && v.ballots[row].Abstain == "" }
 
-// An arrival is a voter's answer, with the voter's index in Round.voters.
+// An arrival is a voter's prediction, with the voter's index in Round.voters.
 type arrival struct {
 	index int
 	voter
@@ -228,7 +228,7 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 		v.outcome, v.reason = api.Error, err.Error()
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
-	case v.byID && m.Lacking(r.Rows.Names) != nil: // its model had all its columns when it gave these answers
+	case v.byID && m.Lacking(r.Rows.Names) != nil: // its model had all its columns when it gave these predictions
 		for k := range ballots {
 			ballots[k].MissingShare = 0
 		}
@@ -262,7 +262,7 @@ func (r *Round) prepare(v *voter, given []ml.Row) bool {
 	return false
 }
 
-// Notes returns the warnings about the question and the team.
+// Notes returns the warnings about the request and the team.
 func (r *Round) Notes() []string { return r.notes }
 
 // Failures yields the name and outcome of each member that was asked, and gave no vote. That includes abstentions, since an error

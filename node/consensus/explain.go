@@ -16,7 +16,7 @@ import (
 // maxExplainedValues limits how many values explain varies, since each costs every member several predictions.
 const maxExplainedValues = 100
 
-// explain finds the values that decide an answer: it replaces one value at a time, and asks all members again. That works
+// explain finds the values that decide a prediction: it replaces one value at a time, and asks all members again. That works
 // for every kind of model.
 func (r *Round) explain(ctx context.Context) {
 	c, asked, o := r.Consensus, r.Rows.Values[0], r.options
@@ -24,7 +24,7 @@ func (r *Round) explain(ctx context.Context) {
 		c.Because = "Explanations need tabular data: an image has no features to vary one at a time."
 		return
 	}
-	// Row 0 is the unchanged row, as a baseline. The first answer cannot serve as one: members with a row limit (MaxRows)
+	// Row 0 is the unchanged row, as a baseline. The first prediction cannot serve as one: members with a row limit (MaxRows)
 	// voted on it, but are not asked about the changed rows.
 	questions, changed := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column changed in each row
 	tried := 0
@@ -93,7 +93,7 @@ func (r *Round) alternatives(column string, v ml.Value) []ml.Value {
 	return []ml.Value{{}}
 }
 
-// mean averages several answers. It picks the label by soft voting among them, so decision thresholds count.
+// mean averages several predictions. It picks the label by soft voting among them, so decision thresholds count.
 func mean(answers []vote.Result) (all vote.Result) {
 	var ballots []vote.Ballot
 	for _, a := range answers {
@@ -124,7 +124,7 @@ func because(c *api.Consensus) string {
 	return text + "."
 }
 
-// effect returns how much the answer changes when a value is replaced: the drop in the label's share or, in regression, the
+// effect returns how much the prediction changes when a value is replaced: the drop in the label's share or, in regression, the
 // shift relative to the width of the prediction interval.
 func effect(c *api.Consensus, without api.Reason) float64 {
 	if without.Prediction == nil {

@@ -11,12 +11,12 @@ import (
 	"caucus/node/vote"
 )
 
-// A lookup is the result of searching a member's lent answers (team.Answers) for the asked rows.
+// A lookup is the result of searching a member's lent predictions (team.Answers) for the asked rows.
 type lookup struct {
 	notLent   int    // number of rows that are not found
 	byID      bool   // rows were also matched by id
 	onlyByID  int    // number of rows that are found by their id, but not by their cells
-	otherRows bool   // its answers for the asked ids belong to another table
+	otherRows bool   // its predictions for the asked ids belong to another table
 	differing string // the column that keeps rows from being found, if known
 }
 
@@ -62,7 +62,7 @@ func (r *Round) withoutAnswers(m *team.Member, found lookup) voter {
 	return v
 }
 
-// notLentNotes names the members whose lent answers miss some rows of a batch, with the likely cause and its remedy.
+// notLentNotes names the members whose lent predictions miss some rows of a batch, with the likely cause and its remedy.
 func (r *Round) notLentNotes() (notes []string) {
 	if !r.isBatch() {
 		return nil
@@ -93,7 +93,7 @@ func (r *Round) notLentNotes() (notes []string) {
 	return notes
 }
 
-// onlyByIDNote names the members whose lent answers were made for rows with the same ids, but with other cells. Nothing tells
+// onlyByIDNote names the members whose lent predictions were made for rows with the same ids, but with other cells. Nothing tells
 // another way to read a file from an edit that should change the prediction.
 func (r *Round) onlyByIDNote() []string {
 	var names []string
@@ -109,7 +109,7 @@ func (r *Round) onlyByIDNote() []string {
 	return []string{fmt.Sprintf(text, withAnd(names), r.Self.IDColumn())}
 }
 
-// isOnScoreboard reports whether the scoreboard's ensemble counts m's out-of-fold predictions.
+// isOnScoreboard reports whether the leaderboard's ensemble counts m's out-of-fold predictions.
 func isOnScoreboard(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
 
 func scoreboardCaveat(m *team.Member) string {
@@ -119,7 +119,7 @@ func scoreboardCaveat(m *team.Member) string {
 	return ", so votes are missing there"
 }
 
-// lookupAdvice says why rows were not found in v's lent answers, and what to do.
+// lookupAdvice says why rows were not found in v's lent predictions, and what to do.
 func (r *Round) lookupAdvice(v voter) string {
 	own, cause := r.Self.IDColumn(), ""
 	if v.differing != "" {
@@ -136,7 +136,7 @@ func (r *Round) lookupAdvice(v voter) string {
 	return fmt.Sprintf("%sTo match rows by id instead of by their cells, each member sets --id %s", cause, cmp.Or(own, "COLUMN"))
 }
 
-// abstentionNotes names the members that the scoreboard counts, but whose models have abstained on rows of a batch.
+// abstentionNotes names the members that the leaderboard counts, but whose models have abstained on rows of a batch.
 func (r *Round) abstentionNotes() (notes []string) {
 	for _, v := range r.voters[1:] {
 		i := slices.IndexFunc(v.ballots, func(b vote.Ballot) bool { return b.Abstain != "" })

@@ -52,7 +52,7 @@ func missingColumnsText(names []string) string {
 	return fmt.Sprintf("%s on %s, which %s missing", who, question.WithAnd(names), what)
 }
 
-// findingNotes returns the first few differences between the members' tables that affect this answer.
+// findingNotes returns the first few differences between the members' tables that affect this prediction.
 func (r *Round) findingNotes() (notes []string) {
 	for _, d := range r.Findings() {
 		if len(notes) < maxNotes/2 && r.isAffectedBy(d) {
@@ -84,7 +84,7 @@ func (r *Round) isAffectedBy(d api.Difference) bool {
 	return false
 }
 
-// isGiven reports whether the question has a value in a column.
+// isGiven reports whether the request has a value in a column.
 func (r *Round) isGiven(column string) bool {
 	j := r.Rows.Find(column)
 	return j >= 0 && r.Rows.HasValue(j)

@@ -109,7 +109,7 @@ func (r *Round) isPrivate() bool {
 }
 
 // IsUnlisted reports whether the round is kept out of the list of recent rounds. That is for rounds that no person asked for,
-// such as the example that the page shows when it opens.
+// such as the example that the web UI shows when it opens.
 func (r *Round) IsUnlisted() bool { return r.options.Unlisted }
 
 func (r *Round) result() *result {

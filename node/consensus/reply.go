@@ -27,7 +27,7 @@ func (r *Round) countOutcome(outcome string) (n int) {
 	return n
 }
 
-// status returns the api.Status constant for an answer. voted is the number of members that voted on it.
+// status returns the api.Status constant for a prediction. voted is the number of members that voted on it.
 func (r *Round) status(tie bool, voted int) string {
 	switch invited := len(r.voters); {
 	case voted == 0:
@@ -45,7 +45,7 @@ func (r *Round) status(tie bool, voted int) string {
 }
 
 // isMinorityOf reports whether at most half of the given number of members answered. It is false if the round stopped
-// waiting because the remaining votes could not change the answer.
+// waiting because the remaining votes could not change the prediction.
 func (r *Round) isMinorityOf(members int) bool {
 	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.notNeeded })
 }
@@ -75,7 +75,7 @@ func (r *Round) Outcomes(yield func(name, outcome string) bool) {
 	}
 }
 
-// consensus builds the reply to a question of one row.
+// consensus builds the reply to a request with one row.
 func (r *Round) consensus() *api.Consensus {
 	result := r.count(0)
 	c := &api.Consensus{
@@ -100,7 +100,7 @@ func (r *Round) consensus() *api.Consensus {
 	return c
 }
 
-// votes lists each member's vote or failure, for the reply to a question of one row.
+// votes lists each member's vote or failure, for the reply to a request with one row.
 func (r *Round) votes(t tally) []api.Vote {
 	votes, known := make([]api.Vote, len(r.voters)), 0.0
 	for i, v := range r.voters {
@@ -153,7 +153,7 @@ func sharesByLabel(labels []string, shares []float64, exact bool) map[string]flo
 
 func roundToPercent(x float64) float64 { return math.Round(x*100) / 100 }
 
-// Batch is the joint answer to a question of many rows.
+// Batch is the ensemble prediction for a request with many rows.
 func (r *Round) Batch() api.Batch {
 	b := api.Batch{
 		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
@@ -219,8 +219,8 @@ func (r *Round) countAll() []tally {
 	return tallies
 }
 
-// anyone returns what the team would answer if this node's own vote had no extra weight. It returns nil if that hardly
-// differs from the actual answer: the same label, or a number within half the margin of error.
+// anyone returns what the ensemble would predict if this node's own vote had no extra weight. It returns nil if that hardly
+// differs from the actual prediction: the same label, or a number within half the margin of error.
 func (r *Round) anyone(t tally) *api.Anyone {
 	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Margin/2 {
 		return nil
@@ -272,7 +272,7 @@ func formatAnswer(labels []string, label int, number, margin float64) (*float64,
 	return new(float64(label)), labels[label]
 }
 
-// intervalOf returns the 90% prediction interval of a joint answer in regression.
+// intervalOf returns the 90% prediction interval of an ensemble prediction in regression.
 func (r *Round) intervalOf(t tally) []float64 {
 	var targetRange ml.NumberCard // the range of the target over all voters
 	for _, v := range r.voters {

@@ -15,7 +15,7 @@ import (
 	"caucus/node/vote"
 )
 
-// SingleAnswer is the answer of one member, as /predict returns it.
+// SingleAnswer is the prediction of one member, as /predict returns it.
 type SingleAnswer struct {
 	Name        string
 	Model       string
@@ -84,7 +84,7 @@ func voteAlone(ctx context.Context, view *team.View, m *team.Member, rows []ml.R
 	return ballots, nil
 }
 
-// Prediction is the reply to a question of one row.
+// Prediction is the reply to a request with one row.
 func (o *SingleAnswer) Prediction() api.Prediction {
 	b := o.Ballots[0]
 	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
@@ -98,7 +98,7 @@ func (o *SingleAnswer) Prediction() api.Prediction {
 	return p
 }
 
-// Predictions is the reply to a question of many rows.
+// Predictions is the reply to a request with many rows.
 func (o *SingleAnswer) Predictions() api.Predictions {
 	p := api.Predictions{Classes: o.Labels, Model: o.Model, Name: o.Name, Notes: o.notes}
 	hasShares := slices.ContainsFunc(o.Ballots, func(b vote.Ballot) bool { return b.Probabilities != nil && !b.LabelOnly })
@@ -110,7 +110,7 @@ func (o *SingleAnswer) Predictions() api.Predictions {
 		}
 		p.Predictions = append(p.Predictions, prediction)
 		p.Labels = append(p.Labels, label)
-		if hasShares { // a row without an answer gets null, so that the list stays aligned with the rows
+		if hasShares { // a row without a prediction gets null, so that the list stays aligned with the rows
 			p.Probabilities = append(p.Probabilities, b.Probabilities)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"caucus/node/team"
 )
 
-// PredictTable asks all members about each row of a CSV table, and adds the answers as columns. It runs one round per chunk
+// PredictTable asks all members about each row of a CSV table, and adds the predictions as columns. It runs one round per chunk
 // of rows, and passes that round to the callback. It fails once the output exceeds about maxBytes.
 func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
 	table, err := question.Open(view.Schema.Card.Card, q.CSV, q.Forms)
@@ -87,7 +87,7 @@ func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
 	return out, nil
 }
 
-// answerWriter writes the rows of a file with their answers as new columns.
+// answerWriter writes the rows of a file with their predictions as new columns.
 type answerWriter struct {
 	*csv.Writer
 	*api.ScoredTable          // lists the members and labels that get a column
@@ -119,7 +119,7 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	w.Flush()
 }
 
-// write writes a row followed by the probabilities, the prediction, the weighted agreement and each member's answer.
+// write writes a row followed by the probabilities, the prediction, the weighted agreement and each member's prediction.
 func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	cells = append(w.line[:0], cells...)
 	digits := 6

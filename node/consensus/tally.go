@@ -8,12 +8,12 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A tally is the joint answer for one row.
+// A tally is the ensemble prediction for one row.
 type tally struct {
 	vote.Result
-	anyone  vote.Result // the team's answer without the extra weight of this node's own vote
+	anyone  vote.Result // the ensemble's prediction without the extra weight of this node's own vote
 	counted int         // number of votes cast
-	weights []float64   // each voter's share of the answer; they add up to 1
+	weights []float64   // each voter's share of the prediction; they add up to 1
 	exact   bool        // a custom model voted alone, so the probabilities are its own, with all digits
 }
 

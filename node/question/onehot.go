@@ -41,7 +41,7 @@ func mayBeDummy(c ml.Column) bool {
 	return c.Min == 0 && (c.Max == 0 || c.Max == 1) && (c.Typical == 0 || c.Typical == 1)
 }
 
-// toDummies fills a member's missing one-hot columns from the question's categorical columns.
+// toDummies fills a member's missing one-hot columns from the request's categorical columns.
 func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 	for key, dummies := range names.dummies {
 		if len(r.alike[key]) != 1 || names.alike[key] != nil {

@@ -15,15 +15,15 @@ import (
 	"caucus/ml/picture"
 )
 
-// MaxPictures limits the pictures in one round, since all their pixels are in memory at once.
+// MaxPictures limits the images in one round, since all their pixels are in memory at once.
 const MaxPictures = 32
 
-// pictureNames are the columns of a question about pictures: the embedding, followed by the file.
+// pictureNames are the columns of a request about images: the embedding, followed by the file.
 var pictureNames = sync.OnceValue(func() Names {
 	return NewNames(ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn())))
 })
 
-// FromPictures turns pictures (links or inline data) into rows of embeddings, in parallel. It returns an error or nil for
+// FromPictures turns images (links or inline data) into rows of embeddings, in parallel. It returns an error or nil for
 // each.
 func FromPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []error) {
 	r, problems := Rows{Names: pictureNames(), Values: make([]ml.Row, len(cells))}, make([]error, len(cells))
@@ -42,7 +42,7 @@ func FromPictures(ctx context.Context, cells []string, withPixels bool) (Rows, [
 // ArePictures reports whether the rows come from FromPictures.
 func (r Rows) ArePictures() bool { return len(r.List) > 0 && r.List[0] == ml.FirstEmbeddingColumn }
 
-// WithoutPixels returns the rows in a form that may be stored: a picture keeps only its embedding and its link.
+// WithoutPixels returns the rows in a form that may be stored: an image keeps only its embedding and its link.
 func (r Rows) WithoutPixels() Rows {
 	if !r.ArePictures() {
 		return r
@@ -58,7 +58,7 @@ func (r Rows) WithoutPixels() Rows {
 
 var errNoPictures = errors.New("this team classifies images, and each row needs one. In a terminal, name a folder: caucus consensus photos/")
 
-// takePictures replaces the rows of p with the table's next pictures.
+// takePictures replaces the rows of p with the table's next images.
 func (t *TableReader) takePictures(p *Chunk) error {
 	if len(t.Pictures) < p.Len() {
 		return errNoPictures
@@ -79,4 +79,4 @@ func (t *TableReader) takePictures(p *Chunk) error {
 	return nil
 }
 
-const maxPictureNotes = 10 // limit on the notes about unreadable pictures
+const maxPictureNotes = 10 // limit on the notes about unreadable images

@@ -253,7 +253,7 @@ func (r Rows) Size(i int) int {
 	return n
 }
 
-// Known returns the values of row i by column name, without empty cells and without a picture's pixels.
+// Known returns the values of row i by column name, without empty cells and without an image's pixels.
 func (r Rows) Known(i int) map[string]ml.Value {
 	known := make(map[string]ml.Value, len(r.List))
 	for j, value := range (Rows{Names: r.Names, Values: r.Values[i : i+1]}).WithoutPixels().Values[0] {

@@ -24,7 +24,7 @@ const (
 type TableReader struct {
 	*table.Reader
 	Notes    []string // warnings about the file; Next may add more
-	Pictures []string // one picture for each row not yet read, if the team predicts from pictures
+	Pictures []string // one image for each row not yet read, if the team predicts from images
 
 	names    Names
 	forms    []table.Form
@@ -38,7 +38,7 @@ type TableReader struct {
 type Chunk struct {
 	Rows
 	Cells [][]string // the raw cells of the file
-	Truth []string   // each row's true answer; empty if it is unknown
+	Truth []string   // each row's true target; empty if it is unknown
 
 	table *TableReader
 }
@@ -65,7 +65,7 @@ func (p *Chunk) Known(i int) map[string]ml.Value {
 	return known
 }
 
-// Pick returns the rows at the given indexes, with their true answers.
+// Pick returns the rows at the given indexes, with their true targets.
 func (p *Chunk) Pick(indexes []int) (picked Rows, right []string) {
 	picked = p.Rows
 	picked.Values, picked.cells = table.Pick(p.Values, indexes), table.Pick(p.cells, indexes)
@@ -226,7 +226,7 @@ func (t *TableReader) Take(limit int) (*Chunk, error) {
 		}
 		row, right := make(ml.Row, len(cells)), ""
 		for i, cell := range cells {
-			if i == t.target { // keep the true answer out of the row that members get
+			if i == t.target { // keep the true target out of the row that members get
 				right = t.trueAnswer(i, cell)
 			} else {
 				row[i] = t.value(i, cell)

@@ -17,7 +17,7 @@ import (
 	"caucus/node/vote"
 )
 
-// Topics of the questions that members ask each other.
+// Topics of the requests that members ask each other.
 var (
 	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes, Drained: true}    // format: see wire.go
 	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes, Drained: true} // the name of topicVote in release 0.1.0
@@ -185,7 +185,7 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 }
 
 // voteHandler returns the handler that answers another member's remote.Predict. unweighted is for callers on release 0.1.0,
-// which count all votes equally: a model that knows only one label then abstains, or it would distort their answer.
+// which count all votes equally: a model that knows only one label then abstains, or it would distort their prediction.
 func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.Now().Self

@@ -19,7 +19,7 @@ import (
 	"caucus/node/api"
 )
 
-// cardsFile, in the state folder, stores all members' model cards, so that a reply can name the offline members that would
+// cardsFile, in the state directory, stores all members' model cards, so that a reply can name the offline members that would
 // have voted.
 const cardsFile = "cards.json"
 
@@ -68,7 +68,7 @@ func (t *Team) exchangeCards() {
 }
 
 // cardFor returns this node's model card, adapted to the release of the member that asks for it:
-//   - Before 0.5.0, a member cannot handle a model for pictures, and gets a request to update instead.
+//   - Before 0.5.0, a member cannot handle a model for images, and gets a request to update instead.
 //   - Before 0.4.0, it recognises a shared training table only by identical statistics, so it gets its own statistics back
 //     if the table is shared. It also gets a percentage target on its own scale (12 or 0.12).
 //   - Release 0.1.0 treats 007 and 7 as different labels, so it gets the labels in its own spelling.
@@ -143,7 +143,7 @@ func (v *View) withCurrentCards() (ids []identity.ID) {
 	return ids
 }
 
-// AwaitCards waits until this node and all online members have each other's cards, so that the next question gets all
+// AwaitCards waits until this node and all online members have each other's cards, so that the next request gets all
 // votes. Releases before 0.3.0 reject topicMet: they fetch cards on demand.
 func (t *Team) AwaitCards(ctx context.Context) {
 	const maxAsked = 12             // ask only some members: in a team of 100, everyone asking everyone is 10,000 requests
@@ -219,7 +219,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	}
 	self := t.Folder.Key().ID()
 	if last := saved[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
-		own.Credit = last.Credit // reuse the saved scores, so that a restart does not change the answers
+		own.Credit = last.Credit // reuse the saved scores, so that a restart does not change the predictions
 	}
 	own.Card, own.Format = t.UnredactedCard(model).Redacted(own.Least), CardFormat
 	t.facts.Cards[self] = NewProfile(own, 0, model)

@@ -43,7 +43,7 @@ type Answers interface {
 	// WithIDs returns Answers for exactly these rows, which also match by id. ok is false if the ids mean other rows.
 	WithIDs(rows []ml.Row, ids []string, lent rowmatch.Association) (_ ml.Model, ok bool)
 	Needs(column int) bool               // reports whether this column is part of the key for looking up a row
-	ByNearestGroup(*groups.Set) ml.Model // predicts the answer for the nearest cluster mean, for evaluation; may be nil
+	ByNearestGroup(*groups.Set) ml.Model // gives the prediction for the nearest cluster mean, for evaluation; may be nil
 }
 
 // IsAnswers reports whether the copy holds stored predictions (Answers) instead of a model. c may be nil.
@@ -74,7 +74,7 @@ func (m *Member) ByNearestGroup() *Member {
 	return rough
 }
 
-// IsLender reports whether teammates may fetch a copy of the member's model, or of its answers.
+// IsLender reports whether teammates may fetch a copy of the member's model, or of its predictions.
 func (c *Card) IsLender() bool { return c.Lends || c.LentAnswers > 0 }
 
 // An Edition is a version number that tells which of a node's cards is newer, even across restarts. It is zero for a node

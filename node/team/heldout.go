@@ -25,7 +25,7 @@ func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds 
 // A LeakCheck is the result of a notebook's check of its own model for target leakage.
 type LeakCheck struct {
 	Passed bool   `json:"passed,omitempty"` // the check ran, and found no leakage
-	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen; if set, the model has no held-out votes
+	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen; if set, the model has no out-of-fold predictions
 	Cells  string `json:"cells,omitempty"`  // hash of the columns that the model relies on
 }
 
@@ -94,7 +94,7 @@ func (t *Team) OwnCard() Card {
 	return t.facts.Cards[t.Folder.Key().ID()].Card
 }
 
-// OutOfFold returns a copy of m for evaluation on rows with known answers. For rows that it was trained on, the copy gives
+// OutOfFold returns a copy of m for evaluation on labelled rows. For rows that it was trained on, the copy gives
 // out-of-fold predictions (see LookUp). If its model fails, it returns an error instead of abstaining.
 func (m Member) OutOfFold() *Member {
 	m.outOfFold = true
@@ -109,13 +109,13 @@ func (m Member) OutOfFold() *Member {
 // predictions with out-of-fold ones.
 type LookUp func(asker identity.ID, rows []ml.Row, predictions []ml.Prediction)
 
-// IsFitting reports whether the member is online and still computing its held-out votes.
+// IsFitting reports whether the member is online and still computing its out-of-fold predictions.
 func (m *Member) IsFitting() bool { return m.Online && m.Profile != nil && m.Folds == FoldsSoon }
 
-// AnyIsFitting reports whether any voter is still computing its held-out votes.
+// AnyIsFitting reports whether any voter is still computing its out-of-fold predictions.
 func (v *View) AnyIsFitting() bool { return slices.ContainsFunc(v.Voters, (*Member).IsFitting) }
 
-// SharesTable reports whether a teammate was trained on this node's table, and has or is computing held-out votes.
+// SharesTable reports whether a teammate was trained on this node's table, and has or is computing out-of-fold predictions.
 func (v *View) SharesTable() bool {
 	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.Match >= SameOrder && m.Folds != "" })
 }

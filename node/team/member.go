@@ -22,7 +22,7 @@ type Member struct {
 	*Profile         // nil while its card is not known
 	OtherTask string // how its target, labels or columns conflict with this node's; empty if the two can vote together
 
-	Doubt           compare.Doubt // set if its answers seem to be coded unlike this node's, as with swapped labels
+	Doubt           compare.Doubt // set if its predictions seem to be coded unlike this node's, as with swapped labels
 	weight.Factors                // the factors of its weight that don't depend on the row
 	Match           Match         // how closely its training table matches this node's
 	TableID, PoolID int           // equal for members trained on the same table: see vote.Ballot

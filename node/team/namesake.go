@@ -3,7 +3,7 @@ package team
 import "slices"
 
 // findNamesakes returns the offline members whose lent copy votes beside a newer member of the same name. That happens when
-// somebody loses the state folder and joins again. A name does not prove a person, so such a copy keeps its vote.
+// somebody loses the state directory and joins again. A name does not prove a person, so such a copy keeps its vote.
 func findNamesakes(members []*Member) (older []*Member) {
 	for _, m := range members {
 		if m.Online || m.Copy == nil || m.Copy.Mailed || m.OtherTask != "" {

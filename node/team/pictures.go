@@ -11,14 +11,14 @@ import (
 	"caucus/node/question"
 )
 
-// picturesSince is the first release that knows pictures.
+// picturesSince is the first release that knows images.
 const picturesSince = "0.5.0"
 
-// updateForPictures is a dummy model card for teammates whose release cannot handle pictures. Those releases show Target to
+// updateForPictures is a dummy model card for teammates whose release cannot handle images. Those releases show Target to
 // their users, so it holds a request to update.
 var updateForPictures = Card{Card: ml.Card{Kind: "pictures", Target: "from pictures (update to Caucus " + picturesSince + " for that)"}, Format: 4}
 
-// otherInput returns a message if one model takes pictures and the other a table, or "".
+// otherInput returns a message if one model takes images and the other a table, or "".
 func otherInput(own, other *Profile) string {
 	switch {
 	case own.IsPictures() == other.IsPictures():
@@ -29,19 +29,19 @@ func otherInput(own, other *Profile) string {
 	return "it uses tabular data, and this node classifies images"
 }
 
-// NeedsPixels reports whether some voter needs the picture file itself, and not only its embedding.
+// NeedsPixels reports whether some voter needs the image file itself, and not only its embedding.
 func (v *View) NeedsPixels() bool {
 	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && m.TakesFile() })
 }
 
-// pictureTimeout returns the timeout for a number of pictures. It allows for a large neural network on a laptop.
+// pictureTimeout returns the timeout for a number of images. It allows for a large neural network on a laptop.
 func pictureTimeout(pictures int) time.Duration {
 	return 10*time.Second + time.Duration(pictures)*time.Second
 }
 
-// predictFiles sends pictures to a model in small batches. It sends each picture's content, never its local path.
+// predictFiles sends images to a model in small batches. It sends each image's content, never its local path.
 func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout time.Duration) ([]ml.Prediction, error) {
-	const messageBytes = 1 << 20 // a message may exceed this by one picture
+	const messageBytes = 1 << 20 // a message may exceed this by one image
 	ctx = WithContentKind(ctx, api.SentPictures)
 	predictions := abstain(len(asked), "it needs the image file, which is not available here")
 	for next := 0; next < len(asked); {

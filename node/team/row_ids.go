@@ -12,7 +12,7 @@ import (
 type RowIDs struct {
 	Column string               `json:"column"`
 	Table  rowmatch.Sketch      `json:"table,omitzero"` // of the training table
-	Lent   rowmatch.Association `json:"lent,omitzero"`  // of the rows whose answers it lends
+	Lent   rowmatch.Association `json:"lent,omitzero"`  // of the rows whose predictions it lends
 }
 
 // Matches reports whether both members match rows by id, and equal ids mean the same training rows. Either may be nil.
@@ -31,7 +31,7 @@ func (c Card) IDColumn() string {
 // IsTrainingRow reports for each asked row whether it is the row of this node's table that has its id.
 type IsTrainingRow func(asked question.Rows, ids []string) []bool
 
-// IDsOf returns the id under which each asked row may be found in lent answers, or "". It returns nil if this node has no
+// IDsOf returns the id under which each asked row may be found in lent predictions, or "". It returns nil if this node has no
 // id column, or the rows lack it. A training row gets "", because a test row may have the same id.
 func (v *View) IDsOf(asked question.Rows) []string {
 	if v.Self.RowIDs == nil {
@@ -52,7 +52,7 @@ func (v *View) IDsOf(asked question.Rows) []string {
 	return ids
 }
 
-// MatchedByID returns m set up to look up exactly these rows in its lent answers, by id where their cells are not found.
+// MatchedByID returns m set up to look up exactly these rows in its lent predictions, by id where their cells are not found.
 // ids is the result of IDsOf. It returns m itself if ids don't apply. otherRows is true if m's answers for these ids were
 // evidently made for another table. asker is this node's card.
 func (m *Member) MatchedByID(rows []ml.Row, ids []string, asker *Profile) (_ *Member, otherRows bool) {

@@ -68,7 +68,7 @@ func otherColumns(a, b *Profile) string {
 	if isSameDigest(a.Digest, b.Digest) || a.RowIDs.Matches(b.RowIDs) { // the models use different columns of one table
 		return ""
 	}
-	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // picture models need no common column
+	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // image models need no common column
 		return "it has no feature in common with this node. Use the same column names in both tables"
 	}
 	return ""

@@ -3,7 +3,7 @@
 //	cluster, cards, add-ons ──Update──> Facts ──Build──> View ──Now──> a question
 //	                                                       └──Watch──> add-ons
 //
-// A View is immutable, so a question uses the same one from start to end. This package imports no add-on: add-ons
+// A View is immutable, so a request uses the same one from start to end. This package imports no add-on: add-ons
 // write plain values into the Facts.
 package team
 

@@ -14,7 +14,7 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Trust holds a weight factor for each member, and the calibration of the joint answer. Both are fitted on rows that users
+// Trust holds a weight factor for each member, and the calibration of the ensemble prediction. Both are fitted on rows that users
 // have labelled, and on a training table that several members have. Package pack saves it with the team's models.
 type Trust struct {
 	Reason string                  `json:"reason"` // explanation for the user
@@ -35,7 +35,7 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 }
 
 // Factors returns the factors of a member's weight that don't depend on the row. TrustCap limits the member's trust when a
-// question lacks a column that its model relies on. It is the lowest trust among the members with the same table (equal
+// request lacks a column that its model relies on. It is the lowest trust among the members with the same table (equal
 // PoolID).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
 	f := weight.Factors{Trust: t.In(m.ID, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
@@ -84,7 +84,7 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 	for g := range m.Groups.Rows {
 		right = append(right, slices.Repeat([]float64{-1}, len(team)))
 		for j, other := range team {
-			// Skip a model that is not lent: it was scored only on its owner's rows, so it would look too good.
+			// Skip a model that is not lent: it was scored only on its owner's rows, so its score would be optimistic.
 			if c, ok := m.Credit[other.ID]; ok && include(other) && other.Lends {
 				right[g][j] = c.Right[g]
 			}

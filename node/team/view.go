@@ -27,20 +27,20 @@ type Facts struct {
 	Weights       api.Weights // Trust in the form that users see
 	OwnValidation OwnValidation
 	For           string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
-	Schema        *Profile // the columns that questions have; nil means those of this node's model
+	Schema        *Profile // the columns that requests have; nil means those of this node's model
 	LookUp        LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
 
 	IsTrainingRow IsTrainingRow // nil without a table or an id column
 }
 
-// A View is an immutable snapshot of the team, with everything precomputed that does not depend on the question.
+// A View is an immutable snapshot of the team, with everything precomputed that does not depend on the request.
 type View struct {
 	Self          *Member
 	Members       []*Member // this node first, then by name
 	Voters        []*Member // Members, except those whose model predicts something else
 	Away          []*Member // offline members that were seen in the last days
 	Labels        []string  // the union of the voters' labels; ballots index into it
-	Notes         []string  // warnings about the team, added to each joint answer
+	Notes         []string  // warnings about the team, added to each ensemble prediction
 	Labelled      int       // this field and the next four are copied from Facts
 	Trust         Trust
 	Weights       api.Weights
@@ -52,7 +52,7 @@ type View struct {
 	Similarity    func() *similarity.Index // finds the available voters whose data resembles a row; built lazily, as it is often unused
 	Findings      func() []api.Difference  // mismatches between the members' tables; built lazily
 
-	Schema *Profile // the columns that questions have: those of this node's model, or those saved in a Packed model
+	Schema *Profile // the columns that requests have: those of this node's model, or those saved in a Packed model
 	Asked  *View    // the view to ask: this one or, if this node's model is Packed and votes alone, the packed team's
 
 	Public         *View // the view for clients without the password: it omits teammates with --members-only

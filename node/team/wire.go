@@ -11,7 +11,7 @@ import (
 )
 
 // Members send each other rows and predictions in this binary format. With JSON, reading and writing
-// them was a quarter of the work for a joint answer.
+// them was a quarter of the work for an ensemble prediction.
 //
 //	rows:        how many rows, how many columns, then each value: a byte (0 unknown, 1 number,
 //	             2 text), the number or the text, and the cell's original text if 4 was added to that byte;

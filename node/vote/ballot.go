@@ -79,7 +79,7 @@ func NewNumber(number, margin float64) (Ballot, error) {
 	return Ballot{Number: number, Margin: min(max(margin, 0), limit)}, nil
 }
 
-// CapConfidence limits how sure a model with few training rows can be. It moves the probabilities towards uniform until none
+// CapConfidence limits how confident a model with few training rows can be. It moves the probabilities towards uniform until none
 // exceeds (rows+1)/(rows+2), which is Laplace's rule of succession: 0.9 for 8 rows.
 func (b *Ballot) CapConfidence(rows int) {
 	even, limit := 1/float64(len(b.Probabilities)), float64(rows+1)/float64(rows+2)

@@ -4,7 +4,7 @@ package vote
 // model's quality.
 type Origin uint8
 
-// The asker is the node that tests members on rows with known answers. "Out of fold" means predicted by a model that was
+// The asker is the node that tests members on labelled rows. "Out of fold" means predicted by a model that was
 // fitted without the row.
 //
 // A member reports only NewRow, HeldOut, Learnt or KnowsPart. The asker assigns the other origins.
@@ -25,15 +25,15 @@ const (
 	Refuted                     // the member did much worse on new rows than on rows that it may have trained on
 )
 
-// A Use is a purpose for which a vote on a row with a known answer may count.
+// A Use is a purpose for which a vote on a labelled row may count.
 type Use uint8
 
 // The uses are bit flags.
 const (
 	Rank       Use = 1 << iota // score and rank the voter
-	RaiseTrust                 // fit the voter's trust (its learnt weight) freely, so that it can rise above all others
+	RaiseTrust                 // fit the voter's trust (its learned weight) freely, so that it can rise above all others
 	LowerTrust
-	Answer       // be part of the team's answers on test rows, which tune how the votes are combined
+	Answer       // be part of the ensemble's predictions on test rows, which tune how the votes are combined
 	CheckLeakage // test whether the voter's score is implausibly good
 )
 

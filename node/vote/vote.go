@@ -45,10 +45,10 @@ func WithoutAbstentions(votes []Ballot) []Ballot {
 	return slices.DeleteFunc(slices.Clone(votes), func(b Ballot) bool { return b.Abstain != "" })
 }
 
-// A Result is the joint answer for one row.
+// A Result is the ensemble prediction for one row.
 type Result struct {
 	Label     int       // -1 if there are no ballots
-	Shares    []float64 // each label's share of the votes, or its joint probability
+	Shares    []float64 // each label's share of the votes, or its ensemble probability
 	Tie       bool      // another label has the same share
 	Unanimous bool      // every member voted for Label
 	Agreement float64   // share of the weight (for Majority, of the members) that voted for Label
@@ -59,8 +59,8 @@ type Result struct {
 	Number, Margin float64 // in regression: the prediction, and half the width of its 90% interval
 	Close          bool    // in regression: no two votes differ by more than the typical prediction error
 
-	Weights    []float64 // each ballot's share of the answer; they add up to 1
-	SelfWeight float64   // share of the answer reserved for this node's vote; included in Weights
+	Weights    []float64 // each ballot's share of the prediction; they add up to 1
+	SelfWeight float64   // share of the prediction reserved for this node's vote; included in Weights
 }
 
 // Epsilon is the tolerance for equal scores, since floating-point sums depend on their order.

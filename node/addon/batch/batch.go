@@ -1,5 +1,5 @@
 // Package batch predicts every row of a file through a node, and writes the predictions as CSV or as an Excel workbook. It
-// also reads the files uploaded on the web page, so that the page accepts the same formats as the command line.
+// also reads the files uploaded in the web UI, so that it accepts the same formats as the command line.
 package batch
 
 import (
@@ -24,7 +24,7 @@ import (
 
 // A File describes a batch prediction: the input file, and how to write the output.
 type File struct {
-	Data          string // path of the input: a table, or a folder of pictures
+	Data          string // path of the input: a table, or a folder of images
 	Save          string // path of the output; empty means standard output
 	Check         bool   // --check: also write the rows with uncertain predictions to a separate file
 	Resume        bool   // continue an interrupted run
@@ -61,7 +61,7 @@ type job struct {
 
 	waitShown time.Time // when showWaiting last printed
 
-	pictures []picture.File // one picture per input row, if the team predicts from pictures
+	pictures []picture.File // one image per input row, if the team predicts from images
 	progress func(part float64)
 }
 

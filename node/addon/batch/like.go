@@ -19,14 +19,14 @@ type plan struct {
 	source             []int                    // for each output column, the index of the reply column to copy, or rowNumber
 	inputs, prediction int                      // number of input columns; index of the prediction in a reply row
 	spelling           map[string]string        // maps each label to its spelling in the sample submission
-	pictureName        func(path string) string // turns a picture's path into its name in the output; nil if no column needs it
+	pictureName        func(path string) string // turns an image's path into its name in the output; nil if no column needs it
 	hasCommas          bool                     // the sample submission uses decimal commas, as in 0,5
 }
 
 // rowNumber in plan.source marks a column that is filled with consecutive row numbers.
 const rowNumber = -1
 
-// makePlan decides what fills each column of the submission: an input column, a picture's name, the row number, the
+// makePlan decides what fills each column of the submission: an input column, an image's name, the row number, the
 // prediction, or a label's probability. header has the input's column names.
 func (s *sample) makePlan(header, labels []string) error {
 	s.labels = labels
@@ -70,7 +70,7 @@ func hasDecimalComma(cell string) bool { return isFraction(cell) && strings.Cont
 func (s *sample) numberRows(column int) error {
 	name := s.names[column]
 	first, counts := s.countsFrom(column)
-	if !counts || !s.isID(column) || s.folder != nil { // pictures in a folder have no order to number them by
+	if !counts || !s.isID(column) || s.folder != nil { // images in a folder have no order to number them by
 		return s.unknownColumn(column)
 	}
 	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // the input seems to have these IDs under another name

@@ -76,7 +76,7 @@ func (s *sample) idColumns(l layout) []int {
 	return ids
 }
 
-// check compares the finished output with the sample submission, and warns about anything that a contest might reject.
+// check compares the finished output with the sample submission, and warns about anything that a competition might reject.
 func (s *sample) check() {
 	s.compareRows()
 	if n := s.written.unanswered; n > 0 {

@@ -17,15 +17,15 @@ import (
 // picturesPerRequest is small enough for a smooth progress bar and for a slow network.
 const picturesPerRequest = 16
 
-// ErrNoPictures is returned if the input is pictures, but the team predicts from a table.
+// ErrNoPictures is returned if the input is images, but the team predicts from a table.
 var ErrNoPictures = errors.New("the team uses tabular data. To classify images, start a node with a folder: caucus serve photos/")
 
-// pictureCells encodes each picture for a request (see picture.Cell). An unreadable one gets an empty cell and a note.
+// pictureCells encodes each image for a request (see picture.Cell). An unreadable one gets an empty cell and a note.
 func pictureCells(ctx context.Context, c *api.Client, files []picture.File) (cells, notes []string) {
 	return picture.Each(files, nil, func(path string) (string, error) { return picture.Cell(ctx, path, c.IsLocal) })
 }
 
-// testPictures reads a labelled test set of pictures from a folder, or from a table that lists them.
+// testPictures reads a labelled test set of images from a folder, or from a table that lists them.
 func testPictures(ctx context.Context, c *api.Client, path, column string, persisted bool) (test api.TestTable, notes []string, err error) {
 	var files []picture.File
 	var leftOut []string
@@ -44,7 +44,7 @@ func testPictures(ctx context.Context, c *api.Client, path, column string, persi
 	return test, append(notes, leftOut...), nil
 }
 
-// staysLocal reports whether pictures sent to the node stay on this machine. They do if the node runs on this machine, and
+// staysLocal reports whether images sent to the node stay on this machine. They do if the node runs on this machine, and
 // either has --here, or has neither teammates nor a remote model server.
 func staysLocal(ctx context.Context, c *api.Client) bool {
 	if !c.IsLocal {
@@ -55,7 +55,7 @@ func staysLocal(ctx context.Context, c *api.Client) bool {
 	return card.Here || card.Asks == "" && len(team.Members) == 1
 }
 
-// listed returns the picture files named in the table at path. Unless stayHere is set, they may be sent to other machines,
+// listed returns the image files named in the table at path. Unless stayHere is set, they may be sent to other machines,
 // so files outside the table's folder are refused.
 func listed(path, label string, stayHere bool) ([]picture.File, error) {
 	files, err := picture.Listed(path, label, nil)
@@ -68,7 +68,7 @@ func listed(path, label string, stayHere bool) ([]picture.File, error) {
 	return files, picture.CheckInside(path, files)
 }
 
-// openPictures is openInput for a team that predicts from pictures. For a folder, the input rows are the file names.
+// openPictures is openInput for a team that predicts from images. For a folder, the input rows are the file names.
 func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 	var rows io.Reader = file
 	if picture.IsFolder(j.Data) || picture.HasExtension(j.Data) {
@@ -78,7 +78,7 @@ func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 			j.sample.folder = j.pictures
 		}
 	} else {
-		j.options.Here = j.options.Here || staysLocal(ctx, j.client) // keep the pictures here even if a member joins during the run
+		j.options.Here = j.options.Here || staysLocal(ctx, j.client) // keep the images here even if a member joins during the run
 		j.pictures, err = listed(j.Data, "", j.options.Here && j.client.IsLocal)
 		if j.sample != nil && err == nil {
 			j.sample.input, _ = openExcerpt(j.Data, j.Layout) // ignore the error: listed has just read this file
@@ -93,7 +93,7 @@ func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 	return err
 }
 
-// nextPictures encodes the pictures of the next request, j.pictures[from:from+rows], and advances the progress bar.
+// nextPictures encodes the images of the next request, j.images[from:from+rows], and advances the progress bar.
 func (j *job) nextPictures(ctx context.Context, from, rows int) []string {
 	j.progress(float64(from+rows) / float64(len(j.pictures)))
 	found, notes := pictureCells(ctx, j.client, j.pictures[from:from+rows])

@@ -12,13 +12,13 @@ import (
 	"caucus/node/api"
 )
 
-// A Test locates a labelled test set: a table, or a folder of pictures.
+// A Test locates a labelled test set: a table, or a folder of images.
 type Test struct {
 	Path, Column, Sheet string
-	Persisted           bool // the node will store the test, so its pictures may reach members who join later
+	Persisted           bool // the node will store the test, so its images may reach members who join later
 }
 
-// Read loads the test set as pictures or as CSV, whichever the model card calls for. It also returns notes for the user.
+// Read loads the test set as images or as CSV, whichever the model card calls for. It also returns notes for the user.
 func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.TestTable, notes []string, err error) {
 	if card.IsPictures() {
 		return testPictures(ctx, c, t.Path, t.Column, t.Persisted)

@@ -27,7 +27,7 @@ type excerpt struct {
 	separator rune
 }
 
-// A sample is a contest's sample submission (--like), whose format the output must follow. This file classifies its
+// A sample is a competition's sample submission (--like), whose format the output must follow. This file classifies its
 // columns, like_columns.go and like.go decide how to fill them, and like_check.go validates the result.
 type sample struct {
 	Screen
@@ -39,7 +39,7 @@ type sample struct {
 	labels        []string       // empty if the team predicts a number
 	probabilities bool           // the user passed --probabilities
 	input         *excerpt       // first rows of the input file; nil for a folder
-	folder        []picture.File // the input pictures, if the input is a folder
+	folder        []picture.File // the input images, if the input is a folder
 
 	plan    plan
 	written outputStats
@@ -213,8 +213,8 @@ func (s *sample) hasAnswers(column int) bool {
 	return 2*answers >= len(s.values[column])
 }
 
-// pictureNamer returns a function that names pictures as a column of the sample submission does: test/7.jpg becomes 7.jpg
-// or 7. It returns nil if the column names no input picture.
+// pictureNamer returns a function that names images as a column of the sample submission does: test/7.jpg becomes 7.jpg
+// or 7. It returns nil if the column names no input image.
 func (s *sample) pictureNamer(column int) func(path string) string {
 	stem := func(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 	for _, nameOf := range []func(string) string{filepath.Base, stem} {

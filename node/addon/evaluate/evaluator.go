@@ -1,4 +1,4 @@
-// Package evaluate runs the exam: it asks the voters about rows with known answers, to learn how much each vote counts.
+// Package evaluate validates the team: it queries the voters on labelled rows, to learn how much each vote counts.
 //
 //	evidence.go, table.go, file.go ──> package collect ──> package validation ──────────────────> package finding
 //	choose the rows                    gets the votes      fits weights, scores the members  sentences for users
@@ -39,10 +39,10 @@ import (
 	"caucus/node/team"
 )
 
-// resultsFile, in the state folder, has the last evaluation's results. After a restart they apply until the next one ends.
+// resultsFile, in the state directory, has the last evaluation's results. After a restart they apply until the next one ends.
 const resultsFile = "worth.json"
 
-// Config says which rows with known answers the team is evaluated on, and what may be sent to teammates.
+// Config says which labelled rows the team is evaluated on, and what may be sent to teammates.
 type Config struct {
 	Table    *dataset.Dataset                  // the training data of this node's model; nil if unknown
 	HeldOut  *heldout.Votes                    // the out-of-fold votes on Table
@@ -54,7 +54,7 @@ type Config struct {
 	Test     *hiddentest.Contest               // provides the votes on this node's hidden test
 }
 
-// An Evaluator evaluates the team on rows with known answers (an exam) whenever the team changes, and holds the last result.
+// An Evaluator evaluates the team on labelled rows whenever the team changes, and holds the last result.
 type Evaluator struct {
 	Config
 	team        *team.Team
@@ -63,8 +63,8 @@ type Evaluator struct {
 	votes       collect.Cache
 	last        atomic.Pointer[validation.Result]
 
-	waiting   atomic.Int32 // number of callers that wait for the exam; see Hurry
-	isDelayed atomic.Bool  // true while debounce delays the exam
+	waiting   atomic.Int32 // number of callers that wait for the validation; see Hurry
+	isDelayed atomic.Bool  // true while debounce delays the validation
 
 	mu      sync.Mutex
 	results results
@@ -90,7 +90,7 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 	e.load()
 	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
 	e.votes.Load(t.Folder)
-	t.Refresh() // the first exam needs a view with the state that was just loaded
+	t.Refresh() // the first validation needs a view with the state that was just loaded
 
 	var again atomic.Bool
 	timer := time.AfterFunc(time.Hour, func() { again.Store(true); t.Changed() })
@@ -142,7 +142,7 @@ func (e *Evaluator) debounce(ctx context.Context, v *team.View) *team.View {
 	return e.team.Await(ctx, func(v *team.View) bool { return v.Role != api.Student || e.Credits || isNeeded() })
 }
 
-// StartNow starts an evaluation that debounce is delaying. Call it when a user asks the team a question.
+// StartNow starts an evaluation that debounce is delaying. Call it when a user queries the team.
 func (e *Evaluator) StartNow() {
 	if e.isDelayed.CompareAndSwap(true, false) {
 		e.team.Changed()
@@ -156,10 +156,10 @@ func (e *Evaluator) Hurry() (done func()) {
 	return func() { e.waiting.Add(-1) }
 }
 
-// examine runs one exam: it collects the votes, computes trust and weights, and publishes and saves them.
+// examine runs one validation: it collects the votes, computes trust and weights, and publishes and saves them.
 func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	evidence := e.gatherEvidence(ctx, v)
-	if ctx.Err() != nil { // the votes of a cancelled exam are incomplete
+	if ctx.Err() != nil { // the votes of a cancelled validation are incomplete
 		return
 	}
 	r := validation.Run(evidence)
@@ -202,7 +202,7 @@ func (e *Evaluator) load() {
 		if e.results.Trust.Of != nil {
 			f.Trust = e.results.Trust
 		}
-		f.OwnValidation.Fingerprint = 1 // matches no view, so the exam runs again
+		f.OwnValidation.Fingerprint = 1 // matches no view, so the validation runs again
 	})
 }
 
@@ -229,7 +229,7 @@ func (e *Evaluator) IsReady(v *team.View) bool {
 	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
 
-// Scoreboard returns the members' scores in the last exam, on this node's table and labelled rows.
+// Scoreboard returns the members' scores in the last validation, on this node's table and labelled rows.
 func (e *Evaluator) Scoreboard(o consensus.Options) *api.Evaluation {
 	r := e.last.Load()
 	var notes []api.EvaluationFinding

@@ -16,7 +16,7 @@ import (
 	"caucus/node/vote"
 )
 
-// gatherEvidence collects the votes on all rows with known answers: this node's table, labelled rows and hidden test.
+// gatherEvidence collects the votes on all labelled rows: this node's table, labelled rows and hidden test.
 func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev validation.Evidence) {
 	e.mu.Lock()
 	ev.View, ev.FileResults, ev.FileSwaps = v, maps.Clone(e.results.Tests), maps.Clone(e.results.Swaps)
@@ -36,7 +36,7 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 		e.Test.Test.SetFolds(ev.Test)
 		for k, unit := range units {
 			// Related rows, such as one person's, share a Case. Table rows use the same numbers, which is harmless: the test and
-			// the table are never on one scoreboard.
+			// the table are never on one leaderboard.
 			ev.Test[k].Case = 1 + int(unit)
 		}
 	}

@@ -23,7 +23,7 @@ import (
 // enough to show whether a model was trained on its rows.
 const fileBatchRows = 5000
 
-// Evaluate asks all members about a file, and compares their votes with its right answers.
+// Evaluate asks all members about a file, and compares their votes with its true targets.
 func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o consensus.Options) (*api.Evaluation, error) {
 	table, err := question.OpenTest(v.Schema.Card.Card, q)
 	if err != nil {
@@ -35,7 +35,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		finder = e.HeldOut.NewFinder()
 	}
 	var waiting []validation.Row
-	var answered int // number of rows that have a right answer
+	var answered int // number of labelled rows
 	var notes []string
 	var missing string // names the members that did not vote on some batch
 	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
@@ -89,8 +89,8 @@ func (e *Evaluator) resultFor(v *team.View) *validation.Result {
 	return &r
 }
 
-// addFile adds a batch of a test file's rows to the scoreboard, and saves what they show about each member's leakage (see
-// validation.FileResult). If that differs from what was saved before, the exam runs again.
+// addFile adds a batch of a test file's rows to the leaderboard, and saves what they show about each member's leakage (see
+// validation.FileResult). If that differs from what was saved before, the validation runs again.
 func (e *Evaluator) addFile(ctx context.Context, board *validation.Board, rows []validation.Row) {
 	if board.NeedsBaseline(rows) {
 		board.Baseline, _ = e.baseline(ctx, board.View) // on error, this node's model serves as the baseline
@@ -106,7 +106,7 @@ func (e *Evaluator) addFile(ctx context.Context, board *validation.Board, rows [
 	})
 }
 
-// saveSwaps saves whose classes the whole test file shows to be swapped. If that is news, the exam runs again.
+// saveSwaps saves whose classes the whole test file shows to be swapped. If that is news, the validation runs again.
 func (e *Evaluator) saveSwaps(board *validation.Board) {
 	e.updateResults(func(kept *results) {
 		if swaps := board.UpdateSwaps(kept.Swaps); !maps.Equal(swaps, kept.Swaps) {

@@ -83,7 +83,7 @@ func (s routes) report(c *gin.Context) (any, error) {
 	return nil, nil
 }
 
-// evaluate serves POST /evaluate: each member's score on a CSV file with the right answers.
+// evaluate serves POST /evaluate: each member's score on a labelled CSV file.
 func (s routes) evaluate(c *gin.Context) (any, error) {
 	var table api.TestTable
 	if err := server.DecodeJSON(c, &table); err != nil {
@@ -110,7 +110,7 @@ func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 		return reply, err
 	}
 	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) error {
-		// Persisted makes Read refuse a table that lists picture files outside the upload.
+		// Persisted makes Read refuse a table that lists image files outside the upload.
 		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), Persisted: true}
 		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
 		if err != nil {

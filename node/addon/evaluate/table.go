@@ -59,7 +59,7 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 	return e.ownRows(v, q.Rows, inTable, votes), nil
 }
 
-// needsTable reports whether the exam needs out-of-fold predictions for this node's table now: for a regression's prediction
+// needsTable reports whether the validation needs out-of-fold predictions for this node's table now: for a regression's prediction
 // interval, or to compute the weight of a teammate. If this node's model has none, a built-in model is cross-validated instead.
 func needsTable(v *team.View) bool {
 	isEvaluated := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
@@ -120,7 +120,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 }
 
 // onLentMeans collects votes for members that lent only their answers, in case they cannot be asked about this node's
-// cluster means. Lent answers include one for each of the lender's own cluster means; a row gets that of the nearest mean.
+// cluster means. Lent predictions include one for each of the lender's own cluster means; a row gets that of the nearest mean.
 func (e *Evaluator) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows question.Rows, inTable []int) [][]vote.Ballot {
 	q := collect.Questions{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
 	q.Answerers = func(m *team.Member) []*team.Member {
@@ -144,7 +144,7 @@ func (e *Evaluator) groupOf(row int) int {
 	return e.groups.Nearest(e.groups.ColumnsOf(e.initialCard), e.Table.Row(row))
 }
 
-// ownRows pairs the votes on this node's table with the right answers, for scoring. It drops rows whose answer no model can
+// ownRows pairs the votes on this node's table with the true targets, for scoring. It drops rows whose answer no model can
 // give.
 func (e *Evaluator) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	answers := make([]string, len(inTable))

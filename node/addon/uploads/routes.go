@@ -68,7 +68,7 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 	return s.store.Preview(path, o)
 }
 
-// ReadRemote reads a table that was sent from another machine. It refuses folders and pictures.
+// ReadRemote reads a table that was sent from another machine. It refuses folders and images.
 func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
 	if c.ContentType() == gin.MIMEMultipartPOSTForm || srv.Team.Now().Schema.IsPictures() {
 		return nil, api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")

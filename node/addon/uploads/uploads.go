@@ -1,4 +1,4 @@
-// Package uploads stores the tables and picture folders that a node's owner uploads on its web page.
+// Package uploads stores the tables and image folders that a node's owner uploads on its web page.
 //
 // An upload is written to a temporary folder, and moved to its final name once it is complete.
 package uploads
@@ -24,7 +24,7 @@ import (
 	"caucus/node/api"
 )
 
-// MaxBytes is the maximum size of one upload. The readers of tables and pictures have their own limits.
+// MaxBytes is the maximum size of one upload. The readers of tables and images have their own limits.
 const MaxBytes = 2 << 30
 
 // dirName is the name of the folder with the uploads of a node.
@@ -42,7 +42,7 @@ type Store struct {
 	used []string // paths of the files that the node uses, including files named on the command line
 }
 
-// Open returns the store of the node with this state folder, and deletes partial uploads left by a killed node.
+// Open returns the store of the node with this state directory, and deletes partial uploads left by a killed node.
 func Open(m *machine.Machine, folder *state.Folder) *Store {
 	s := &Store{dir: m.NonRoaming(folder.Path(dirName)), oldDir: folder.Path(dirName)}
 	var patterns []string
@@ -252,13 +252,13 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 	return upload, err
 }
 
-// install moves a complete upload to path, and rejects a table that lists pictures outside the uploads folder. The check
+// install moves a complete upload to path, and rejects a table that lists images outside the uploads folder. The check
 // comes after the move, because the table may name other uploads by relative paths.
 func install(whole, path string) error {
 	if err := state.Rename(whole, path); err != nil {
 		return state.CannotWrite(path, err)
 	}
-	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // ignore the error: most tables list no pictures
+	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // ignore the error: most tables list no images
 		return errors.Join(fmt.Errorf("%s names images that were not uploaded. Upload the folder that contains them", filepath.Base(whole)), os.Remove(path))
 	}
 	return nil

@@ -11,7 +11,7 @@ const (
 	minUnitRatio      = 300  // minimum ratio of two median targets that suggests different units
 	standardTolerance = 0.15 // how far a standardised column's mean may be from 0, and its deviation from 1
 
-	// Thresholds for testing, on rows with known answers, whether a member's predictions need a correction, such as
+	// Thresholds for testing, on labelled rows, whether a member's predictions need a correction, such as
 	// swapping two labels. In "make joint" they wrongly exclude a vote in none of 2,000 pairs of members (1 or 2 with
 	// minZScore 3 or minDensity 0.5). They detect 8 of the 14 members with swapped labels, and 10 if models are lent.
 	minDensity    = 0.6 // judge a member only on rows like its training data: those with at least this weight.Location.Density

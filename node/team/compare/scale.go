@@ -1,5 +1,5 @@
 // Package compare detects mismatches between the members' tables, such as other units, column names or label codes. It
-// works on model cards and on predictions for rows with known answers, and uses no network and no clock.
+// works on model cards and on predictions for labelled rows, and uses no network and no clock.
 //
 // Tables may rightly differ: one has young patients, and another old ones. So a vote is excluded only on strong evidence
 // (see limits.go). Any other difference is shown to the user as a question.

@@ -161,7 +161,7 @@ func (k *Index) scale(column int, x float64) float64 {
 	return min(max((x-c.Min)/(c.Max-c.Min), -maxScaled), maxScaled)
 }
 
-// cell encodes one value of a question: a number is min-max scaled, and a category is one-hot encoded.
+// cell encodes one value of a request: a number is min-max scaled, and a category is one-hot encoded.
 func (k *Index) cell(column int, v ml.Value) weight.Cell {
 	switch c := &k.columns[column]; {
 	case v.IsUnknown():

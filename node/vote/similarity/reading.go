@@ -24,7 +24,7 @@ func groupByKey(members []*Summary) columnsByKey {
 
 // Read arranges the asked rows into the columns of a model card, which may be that of a model outside the index. It also
 // parses units that only teammates know. In each row, the first cell that no member can parse becomes a missing value, so
-// that the row still gets an answer.
+// that the row still gets a prediction.
 func (k *Index) Read(card ml.Card, names question.Names, asked question.Rows) []ml.Row {
 	if !hasTextForNumber(card, names, asked) {
 		return asked.For(card, names)

@@ -33,7 +33,7 @@ const (
 
 	// These keep the weights from overfitting a few labelled rows. In FitTrust, each member starts with trustPriorRows
 	// imaginary rows on which it was average. In FitPower, powerPenalty pulls the exponent towards DefaultPower. Both count
-	// the probability of a true answer as at least minProbability, so that one bad miss cannot dominate. With 20 to 200
+	// the probability of a true target as at least minProbability, so that one bad miss cannot dominate. With 20 to 200
 	// labelled rows, the "joint" benchmark stays at 86.0, and "numbers" rises from 0.52 to 0.72.
 	trustPriorRows = 3
 	powerPenalty   = 10
@@ -80,12 +80,12 @@ const (
 	// with two labels for each member from 72.0 to 84.6.
 	unseenFadeStart, unseenFadeEnd = 0.25, 0.5
 
-	// If teammates were tested only on cluster means, and not on real rows, the answer may differ from this node's predicted
+	// If teammates were tested only on cluster means, and not on real rows, the prediction may differ from this node's predicted
 	// number by at most maxShift times its margin of error. In three splits, the worst owner with 300 rows has an error of
 	// 1.19 (1.29 with a limit of 1.5). The "alike" benchmark is unchanged.
 	maxShift = 1
 
-	// MinRows is how many rows with known answers it takes to score or compare models and, in classification, to give this
+	// MinRows is how many labelled rows it takes to score or compare models and, in classification, to give this
 	// node's vote extra weight. With 10 instead of 20, the "joint" benchmark with unequal labels loses 0.6 points. But 10
 	// rows are enough to detect far-off numbers or swapped labels.
 	MinRows = 20
@@ -98,6 +98,6 @@ const (
 // These constants are definitions, and were not tuned.
 const (
 	Negligible       = 1e-6 // the weight of a vote that only decides if nobody else votes
-	HighTrust        = 1.1  // a reply points out a member whose learnt weight multiplier is at least this
+	HighTrust        = 1.1  // a reply points out a member whose learned weight multiplier is at least this
 	influentialShare = 0.2  // a prediction interval is widened to cover every vote with at least this share of the total weight
 )

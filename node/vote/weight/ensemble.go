@@ -11,7 +11,7 @@ import (
 	"caucus/node/vote"
 )
 
-// A Formula holds the parameters for combining weighted ballots. Most are fitted on rows with known answers.
+// A Formula holds the parameters for combining weighted ballots. Most are fitted on labelled rows.
 type Formula struct {
 	Labels      int     // number of the team's labels; 0 in regression
 	Power       float64 // exponent that sharpens the mean probabilities (see ValidationSet.FitPower); 0 turns that off
@@ -19,7 +19,7 @@ type Formula struct {
 	Margin      float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
 	TargetRange float64 // maximum minus minimum of the training targets; 0 if unknown
 
-	SelfWeight     float64   // share of the answer reserved for this node's vote: see ValidationSet.FitSelfWeight
+	SelfWeight     float64   // share of the prediction reserved for this node's vote: see ValidationSet.FitSelfWeight
 	Spread         ml.Spread // margin of error on this node's rows
 	FromGroupMeans bool      // SelfWeight and Spread were fitted on cluster means of the training rows, not on real rows
 	ForMe          bool      // --for me: keep SelfWeight even on a foreign row, or if the team favours a label unknown here
@@ -41,7 +41,7 @@ func (f Formula) Ensemble(ballots []vote.Ballot) vote.Result {
 	return r
 }
 
-// Personalize shifts the team's answer towards this node's own vote. The team argument must be the result of Ensemble for
+// Personalize shifts the ensemble's prediction towards this node's own vote. The team argument must be the result of Ensemble for
 // the same ballots.
 func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Result {
 	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.OtherCodes }) {
@@ -76,7 +76,7 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 	return r
 }
 
-// minSelfWeight returns the least self weight that keeps the answer within maxShift margins of error of this node's vote;
+// minSelfWeight returns the least self weight that keeps the prediction within maxShift margins of error of this node's vote;
 // usually 0. A SelfWeight fitted on cluster means can be too low, because means hide the rare rows on which the team is far
 // off. Those rows often have large targets, where Margin is wide too, so the limit uses OverallMargin instead.
 func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
@@ -148,7 +148,7 @@ func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 
 // power returns the exponent with which Sharpen makes the mean probabilities more confident. It is f.Power for independent
 // voters and balanced classes. It is lower if voters share a training table, since their agreement proves less. It is also
-// lower for imbalanced classes, where sharpening would push every answer towards the common label.
+// lower for imbalanced classes, where sharpening would push every prediction towards the common label.
 func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	pairs := 1 - floats.Dot(weights, weights)
 	if pairs <= 0 || f.Power == 0 { // a single model needs no sharpening

@@ -20,7 +20,7 @@ func (r Row) residuals(shares []float64, number float64) []float64 {
 	return residuals
 }
 
-// FitSelfWeight returns how far to move the team's answers towards this node's votes, from 0 to 1. Least squares give an
+// FitSelfWeight returns how far to move the ensemble's predictions towards this node's votes, from 0 to 1. Least squares give an
 // estimate and its variance, which posteriorMean combines with a prior (see priorZero). So the fewer rows there are, the less
 // the estimate counts.
 func (e ValidationSet) FitSelfWeight(team []vote.Result) float64 {
@@ -86,7 +86,7 @@ func posteriorMean(measured, variance, none float64) float64 {
 	return stat.Mean(parts, chances)
 }
 
-// Compare returns 1 if the team's answers are significantly better than this node's votes, -1 if they are worse, and
+// Compare returns 1 if the ensemble's predictions are significantly better than this node's votes, -1 if they are worse, and
 // otherwise 0. It is a paired test of squared errors. Duplicates, or rows of one person, are summed into one sample.
 func (e ValidationSet) Compare(team []vote.Result) int {
 	gains, indexOfCase := make([]float64, 0, len(e)), map[int]int{}
@@ -121,7 +121,7 @@ func ZScore(values []float64) float64 {
 	return mean / max(stat.StdErr(deviation, float64(len(values))), tiny)
 }
 
-// OwnAnswers returns the answers of this node's model alone.
+// OwnAnswers returns the predictions of this node's model alone.
 func (e ValidationSet) OwnAnswers() []vote.Result {
 	own := make([]vote.Result, len(e))
 	for k, row := range e {
@@ -130,7 +130,7 @@ func (e ValidationSet) OwnAnswers() []vote.Result {
 	return own
 }
 
-// PersonalAnswers returns the team's answers as with --for me: this node's own vote gets its full extra weight on each row.
+// PersonalAnswers returns the ensemble's predictions as with --for me: this node's own vote gets its full extra weight on each row.
 func (e ValidationSet) PersonalAnswers(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))
@@ -142,7 +142,7 @@ func (e ValidationSet) PersonalAnswers(f Formula, team []vote.Result) []vote.Res
 	return answers
 }
 
-// Scores says for each answer whether its label is right (1) or not (0), or how far off its number is.
+// Scores says for each prediction whether its label is right (1) or not (0), or how far off its number is.
 func (e ValidationSet) Scores(answers []vote.Result) []float64 {
 	scores := make([]float64, len(e))
 	for k, row := range e {

@@ -9,10 +9,10 @@ import (
 	"caucus/node/vote"
 )
 
-// A ValidationSet holds rows with known answers, and every voter's ballot on them. The first voter is this node.
+// A ValidationSet holds labelled rows, and every voter's ballot on them. The first voter is this node.
 type ValidationSet []Row
 
-// A Row is a validation row: its true answer, and the votes on it.
+// A Row is a validation row: its true target, and the votes on it.
 type Row struct {
 	Label          int           // index of the true label, or -1 in regression
 	Number         float64       // the true value in regression
@@ -25,7 +25,7 @@ type Row struct {
 }
 
 // Ballots returns the votes without abstentions. The caller must not modify the result: it is r.Votes itself if nobody
-// abstains, since copies would be half of an exam's memory.
+// abstains, since copies would be half of the memory.
 func (r Row) Ballots() []vote.Ballot {
 	for i := range r.Votes {
 		if r.Votes[i].Abstain != "" {
@@ -68,7 +68,7 @@ func (e ValidationSet) medianError() float64 {
 
 // FitTrust returns a multiplier for each voter's weight; their mean is 1. It fits them like the weights of a mixture model,
 // by expectation-maximisation (EM). A voter's multiplier rises if its share of the probability that the team gives to the
-// true answers is larger than its share of the weight.
+// true targets is larger than its share of the weight.
 func (e ValidationSet) FitTrust(voters int) []float64 {
 	const steps = 200
 	trust, likelihoods := slices.Repeat([]float64{1}, voters), e.likelihoods()
@@ -90,7 +90,7 @@ func (e ValidationSet) FitTrust(voters int) []float64 {
 	return trust
 }
 
-// accumulate is FitTrust's expectation step for one row. earned[j] gets voter j's share of the true answer's likelihood.
+// accumulate is FitTrust's expectation step for one row. earned[j] gets voter j's share of the true target's likelihood.
 // promised[j] gets its share of the weight divided by trust[j], so that earned[j]/promised[j] is the new trust.
 func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
@@ -108,7 +108,7 @@ func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
 	}
 }
 
-// Credit rates each voter in each cluster of this node's rows, by its mean likelihood of the true answers. For smoothing,
+// Credit rates each voter in each cluster of this node's rows, by its mean likelihood of the true targets. For smoothing,
 // the voter's overall mean counts as one more row in each cluster. A voter that never votes gets nil.
 func (e ValidationSet) Credit(voters, groups int) [][]float64 {
 	credit, likelihoods := make([][]float64, voters), e.likelihoods()
@@ -129,7 +129,7 @@ func (e ValidationSet) Credit(voters, groups int) [][]float64 {
 	return credit
 }
 
-// Answers returns the team's answer for each row.
+// Answers returns the ensemble's prediction for each row.
 func (e ValidationSet) Answers(f Formula) []vote.Result {
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {

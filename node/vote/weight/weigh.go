@@ -1,4 +1,4 @@
-// Package weight weighs each vote, and combines the votes into one answer. It uses no network and no clock.
+// Package weight weighs each vote, and combines the votes into one prediction. It uses no network and no clock.
 //
 //	weight   = similarity x credit² x coverage x trust                        [Weigh]
 //	ensemble = sharpened weighted mean of probabilities, or a trimmed mean    [Formula.Ensemble]
@@ -13,8 +13,8 @@
 //	trust       fitted on rows with known answers: [ValidationSet.FitTrust], [ValidationSet.Stack]. It is Negligible if the member shows
 //	            leakage, swaps labels, or codes them differently (1/2 for 0/1). api.ForAnyone tolerates different codes
 //
-// The self weight is the share of the answer reserved for this node's own vote. Teammates with the same table and credible
-// out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on rows with known answers: an [ValidationSet].
+// The self weight is the share of the prediction reserved for this node's own vote. Teammates with the same table and credible
+// out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on labelled rows: an [ValidationSet].
 // constants.go has the tuned constants, and package similarity builds the Space from model cards.
 package weight
 
@@ -27,7 +27,7 @@ import (
 type Factors struct {
 	Similarity  float64 // the member's entry in Location.Weights: similarity x credit² in the package comment
 	Trust       float64
-	TrustCap    float64 // caps Trust if the question lacks columns that the model relies on; 0 means no cap
+	TrustCap    float64 // caps Trust if the request lacks columns that the model relies on; 0 means no cap
 	OwnRowScore float64 // this field and the next two are copied to the vote.Ballot
 	Foreignness float64
 	OtherCodes  bool
@@ -48,16 +48,16 @@ func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	return b
 }
 
-// A Combiner combines weighted ballots into one answer, by the method that the caller chose.
+// A Combiner combines weighted ballots into one prediction, by the method that the caller chose.
 type Combiner struct {
 	Formula
 	Method, For string // the voting method, such as api.Auto, and whether to favour this node's own vote, such as api.ForMe
 }
 
-// IsPersonal reports whether this node's own vote may get extra weight in the answer.
+// IsPersonal reports whether this node's own vote may get extra weight in the prediction.
 func (c Combiner) IsPersonal() bool { return c.Method == api.Auto && c.For != api.ForAnyone }
 
-// Anyone returns the team's neutral answer, in which this node's own vote gets no extra weight.
+// Anyone returns the ensemble's neutral prediction, in which this node's own vote gets no extra weight.
 func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
 	switch {
 	case c.Labels == 0 || c.Method == api.Auto:
@@ -81,7 +81,7 @@ func (c Combiner) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Resul
 	return c.Personalize(ballots, anyone)
 }
 
-// Count returns the answer for one row. votes has each voter's ballot or abstention, this node's first.
+// Count returns the prediction for one row. votes has each voter's ballot or abstention, this node's first.
 func (c Combiner) Count(votes []vote.Ballot) vote.Result {
 	ballots := vote.WithoutAbstentions(votes)
 	if c.For == api.ForMe && votes[0].Abstain == "" {

@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	cacheFile      = "votes.gob" // file name in the state folder
+	cacheFile      = "votes.gob" // file name in the state directory
 	maxLimitedRows = 50          // a rate-limited member is asked about at most this many rows of one Questions set
 )
 
@@ -67,7 +67,7 @@ type Cache struct {
 	unfinished bool // a rate-limited member has rows left to answer
 }
 
-// Load fills the cache from the state folder. A missing or damaged file leaves it empty.
+// Load fills the cache from the state directory. A missing or damaged file leaves it empty.
 func (c *Cache) Load(folder *state.Folder) {
 	if !Load(folder, cacheFile, &c.records) {
 		c.records = nil
@@ -203,7 +203,7 @@ func Hash(values ...any) uint64 {
 	return h.Sum64()
 }
 
-// quota returns how many missing rows to send to m now. It leaves most of a member's rate limit for users' questions.
+// quota returns how many missing rows to send to m now. It leaves most of a member's rate limit for users' requests.
 func quota(m *team.Member, missing, answered int) int {
 	if m.MaxRows == 0 {
 		return missing

@@ -1,8 +1,8 @@
-// Package collect gathers and stores the members' predictions on rows with known answers, for packages evaluate and
+// Package collect gathers and stores the members' predictions on labelled rows, for packages evaluate and
 // hiddentest.
 //
 // [Answerers] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load] persist
-// the answers. Package hiddentest calls these for one member at a time. The rows of package evaluate change between runs,
+// the predictions. Package hiddentest calls these for one member at a time. The rows of package evaluate change between runs,
 // so it uses a [Cache], which asks all voters at once and sends only the rows that they have not answered yet.
 package collect
 
@@ -68,7 +68,7 @@ func NoVotes(v *team.View, rows int) (votes [][]vote.Ballot) {
 	return votes
 }
 
-// Save writes votes to a gob file in the state folder.
+// Save writes votes to a gob file in the state directory.
 func Save(folder *state.Folder, file string, votes any) error {
 	var encoded bytes.Buffer
 	if err := gob.NewEncoder(&encoded).Encode(votes); err != nil {

@@ -41,12 +41,12 @@ type ExternalVotes struct {
 type Config struct {
 	Table *dataset.Dataset                // the training data of this node's model; nil if unknown
 	Given <-chan ExternalVotes            // delivers the votes of an external model; may be nil
-	Sent  func(to identity.ID, votes int) // reports how many held-out votes a member got for rows that it sent; see lookUp
+	Sent  func(to identity.ID, votes int) // reports how many out-of-fold predictions a member got for rows that it sent; see lookUp
 
 	RowIDs *team.RowIDs // nil unless rows are matched by id
 }
 
-// Votes has the held-out votes of this node.
+// Votes has the out-of-fold predictions of this node.
 type Votes struct {
 	Config
 	team   *team.Team
@@ -56,7 +56,7 @@ type Votes struct {
 	modelColumns []string // the names of the table's columns that the model has, too
 
 	refitting sync.Mutex
-	refitted  map[string]*byRow // held-out votes recomputed without some columns, keyed by those columns; see votesFor
+	refitted  map[string]*byRow // out-of-fold predictions recomputed without some columns, keyed by those columns; see votesFor
 
 	// Lookup tables, built on first use because that takes a second for a large table.
 	positions func() positions
@@ -65,7 +65,7 @@ type Votes struct {
 	byHash    func() map[uint64]ml.Prediction
 }
 
-// New returns the held-out votes of a model that belongs to no running node. It returns nil without a table. minRows is the
+// New returns the out-of-fold predictions of a model that belongs to no running node. It returns nil without a table. minRows is the
 // privacy threshold, ml.Card.Least.
 func New(c Config, m ml.Model, minRows int) *Votes {
 	if c.Table == nil {
@@ -150,7 +150,7 @@ func (h *Votes) receive(ctx context.Context) {
 	}
 }
 
-// Rows returns the indexes of the rows that have a held-out vote, ordered by SortByKey. Call it only once the votes are
+// Rows returns the indexes of the rows that have a out-of-fold prediction, ordered by SortByKey. Call it only once the votes are
 // ready.
 func (h *Votes) Rows() []int { return h.SortByKey(slices.Collect(maps.Keys(*h.own.Load()))) }
 
@@ -164,7 +164,7 @@ func (h *Votes) SortByKey(rows []int) []int {
 // Keys returns hashes that identify the given rows of the table, however the file is sorted.
 func (h *Votes) Keys(rows []int) []uint64 { return table.Pick(h.positions().keys, rows) }
 
-// byRow maps a row index to its held-out vote.
+// byRow maps a row index to its out-of-fold prediction.
 type byRow map[int]ml.Prediction
 
 func newByRow(rows []int, votes []ml.Prediction) *byRow {

@@ -16,7 +16,7 @@ import (
 // how many flags remain. The parameter chance is the probability that a new row equals a training row.
 //
 // The flags matter because lookUp answers a flagged row with an out-of-fold prediction. For a new row that only happens to
-// equal a training row, that would underrate the model: the real model has learnt from the equal row, the fold's has not.
+// equal a training row, that would underrate the model: the real model was trained on the equal row, the fold's was not.
 func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 	for _, p := range predictions {
 		if p.Trained {

@@ -15,7 +15,7 @@ import (
 	"caucus/node/team"
 )
 
-// sealed is the JSON form in which held-out votes travel with a lent copy of a model. The model's owner cannot check who
+// sealed is the JSON form in which out-of-fold predictions travel with a lent copy of a model. The model's owner cannot check who
 // reads a copy, so the votes are encrypted with keys that only somebody with the same rows can compute.
 type sealed struct {
 	ByCells []byte   `json:"by_cells"`           // the votes by position, for whoever has all cells of the table, in any order
@@ -28,7 +28,7 @@ type sealed struct {
 // maxSealed returns how many votes travel with a copy: about 3 MB of them.
 func maxSealed(labels int) int { return 400_000 / (2 + labels) }
 
-// Seal encrypts this node's held-out votes, to go with a copy of its model that owner signs. Even without votes, the result
+// Seal encrypts this node's out-of-fold predictions, to go with a copy of its model that owner signs. Even without votes, the result
 // lets a reader check whether it has the same table. Seal returns nil if h is nil, or if the table could be guessed.
 func (h *Votes) Seal(owner identity.ID) []byte {
 	if h == nil || h.hashes.Cells == nil {

@@ -98,7 +98,7 @@ type BinaryVote struct {
 	Probabilities []float64
 }
 
-// AUCRange returns the 95 % confidence interval of the votes' AUC, as on the scoreboard. It is nil without both labels.
+// AUCRange returns the 95 % confidence interval of the votes' AUC, as on the leaderboard. It is nil without both labels.
 func AUCRange(votes []BinaryVote) []float64 {
 	p, cases, previous := newScorer("", 2, allBins), 0, 0
 	for _, v := range slices.SortedStableFunc(slices.Values(votes), func(a, b BinaryVote) int { return a.Case - b.Case }) {

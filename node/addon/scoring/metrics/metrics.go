@@ -1,4 +1,4 @@
-// Package metrics scores votes against known answers, for each member and for the ensemble, and tests which differences are
+// Package metrics scores votes against true targets, for each member and for the ensemble, and tests which differences are
 // significant. It stores running sums, not votes.
 package metrics
 
@@ -18,7 +18,7 @@ import (
 // MeanName is the api.Score.Name of the unweighted mean of the votes. Scripts rely on it.
 const MeanName = "plain mean"
 
-// A CombineFunc combines the votes of all members, including abstentions, into one answer.
+// A CombineFunc combines the votes of all members, including abstentions, into one prediction.
 type CombineFunc func(votes []vote.Ballot) vote.Result
 
 // Ensembles are three ways to combine votes: as the user requested (Joint), with no extra weight for this node's own vote
@@ -37,10 +37,10 @@ type Board struct {
 	cases        int // number of independent samples: duplicates, or one person's rows, count as one; see caseSums
 	confusion    [][]int
 	forAnyone    [][]int      // confusion matrix of Ensembles.Anyone
-	calibration  [10]api.Sure // sums for the calibration curve, binned by the joint answer's confidence
+	calibration  [10]api.Sure // sums for the calibration curve, binned by the ensemble prediction's confidence
 	numbers      []float64    // the true values, for regression
-	unknown      int          // number of rows whose true answer no model can give
-	example      string       // one true answer that no model can give, for messages
+	unknown      int          // number of rows whose true target no model can give
+	example      string       // one true target that no model can give, for messages
 }
 
 // New returns an empty Board for the named members. Pass no classes for regression.
@@ -58,7 +58,7 @@ func New(members, classes []string, ensembles Ensembles) *Board {
 	return b
 }
 
-// A truth is the right answer of a row.
+// A truth is the true target of a row.
 type truth struct {
 	label  int // index in classes; len(classes) for an unknown label; -1 for regression
 	number float64
@@ -80,7 +80,7 @@ func indicator(yes bool) int {
 	return 0
 }
 
-// Add counts one row, given its true answer and each member's vote. Pass an abstention for a vote that must not be scored.
+// Add counts one row, given its true target and each member's vote. Pass an abstention for a vote that must not be scored.
 func (b *Board) Add(answer string, votes []vote.Ballot) {
 	b.cases++
 	b.AddToCase(answer, votes)
@@ -138,7 +138,7 @@ func (b *Board) read(answer string) (_ truth, known bool) {
 	return truth{label: len(b.classes)}, false
 }
 
-// addTogether scores each ensemble's answer for one row.
+// addTogether scores each ensemble's prediction for one row.
 func (b *Board) addTogether(right truth, votes []vote.Ballot) {
 	add := func(p *scorer, r vote.Result) { p.add(right, r.Label, r.Number, r.Shares) }
 	joint := b.ensembles.Joint(votes)
@@ -168,7 +168,7 @@ func (b *Board) addTogether(right truth, votes []vote.Ballot) {
 	sure.Accuracy += 1 - b.joint.last
 }
 
-// addWithout scores, for each member, the joint answer with that member left out.
+// addWithout scores, for each member, the ensemble prediction with that member left out.
 func (b *Board) addWithout(right truth, votes []vote.Ballot, voters int) {
 	for j, m := range b.members {
 		loss, own := b.joint.last, votes[j]
@@ -181,7 +181,7 @@ func (b *Board) addWithout(right truth, votes []vote.Ballot, voters int) {
 		case right.label < 0:
 			continue
 		default:
-			loss = 1 // without the only voter there is no answer, which counts as wrong
+			loss = 1 // without the only voter there is no prediction, which counts as wrong
 		}
 		m.withoutRows++
 		m.withoutLoss += loss

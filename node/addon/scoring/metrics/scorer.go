@@ -9,7 +9,7 @@ import (
 // z is the half-width of a 95 % confidence interval, in standard errors.
 const z = 1.96
 
-// A scorer accumulates the losses for one line of the scoreboard: a member or an ensemble.
+// A scorer accumulates the losses for one line of the leaderboard: a member or an ensemble.
 type scorer struct {
 	name                string
 	rows, loss, squares float64  // number of rows answered, sum of losses, sum of squared losses
@@ -19,14 +19,14 @@ type scorer struct {
 	probabilities       probabilityScores
 	pairs               map[*scorer]*pairedTest
 
-	withoutRows, withoutLoss float64 // row count and total loss of the joint answer without this member
+	withoutRows, withoutLoss float64 // row count and total loss of the ensemble prediction without this member
 }
 
 func newScorer(name string, labels, bins int) *scorer {
 	return &scorer{name: name, probabilities: newProbabilityScores(labels, bins), pairs: map[*scorer]*pairedTest{}}
 }
 
-// add counts one answer. probabilities may be nil.
+// add counts one prediction. probabilities may be nil.
 func (p *scorer) add(right truth, label int, number float64, probabilities []float64) {
 	p.last = right.loss(label, number)
 	p.rows++

@@ -30,7 +30,7 @@ func (b *Board) ranked() []*scorer {
 	return ranked
 }
 
-// matters reports whether a difference from the joint answer's mean loss is large enough to show.
+// matters reports whether a difference from the ensemble prediction's mean loss is large enough to show.
 func (b *Board) matters(difference float64) bool {
 	if len(b.classes) == 0 {
 		return math.Abs(difference) > minDifference*b.joint.mean()
@@ -79,7 +79,7 @@ func (b *Board) adviseChoice() []api.EvaluationFinding {
 	return []api.EvaluationFinding{finding.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score)}
 }
 
-// Rare reports the joint answer's true and false positives for rare labels, which accuracy hides. For privacy, the
+// Rare reports the ensemble prediction's true and false positives for rare labels, which accuracy hides. For privacy, the
 // sentences give no row count below minRows.
 func Rare(e api.Evaluation, minRows int) (found []api.EvaluationFinding) {
 	for l, label := range e.Classes {
@@ -119,7 +119,7 @@ func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
 	return rows, found, falseAlarms
 }
 
-// unmeasuredVoters names the members that influence the team's answers in normal use, but had no vote scored in e.
+// unmeasuredVoters names the members that influence the ensemble's predictions in normal use, but had no vote scored in e.
 func unmeasuredVoters(e api.Evaluation) (names []string) {
 	for _, s := range e.Members {
 		if s.Counted == 0 && (s.Counts >= minDifference || s.CountsAnyone != nil && *s.CountsAnyone >= minDifference) {

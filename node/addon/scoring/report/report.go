@@ -21,7 +21,7 @@ import (
 // Columns selects optional columns.
 type Columns struct{ AUC, LogLoss bool }
 
-// A Scoreboard is the scoreboard as the terminal and the printed report show it.
+// A Scoreboard is the leaderboard as the terminal and the printed report show it.
 type Scoreboard struct {
 	Titles  []string // column titles, without the column of names
 	Lines   []Line
@@ -29,13 +29,13 @@ type Scoreboard struct {
 	Missing []string // why a requested column is empty
 }
 
-// A Line is a line of the scoreboard with one cell for each of Scoreboard.Titles.
+// A Line is a line of the leaderboard with one cell for each of Scoreboard.Titles.
 type Line struct {
 	api.CellLine
 	Cells []string
 }
 
-// New builds the scoreboard of an evaluation, with the default columns plus the optional ones set in wanted.
+// New builds the leaderboard of an evaluation, with the default columns plus the optional ones set in wanted.
 func New(e api.Evaluation, wanted Columns) Scoreboard {
 	if e.Cells == nil { // nodes before 0.7.0 send no cells
 		AddCells(&e)
@@ -93,7 +93,7 @@ var pages = template.Must(template.New("report").Funcs(template.FuncMap{
 	"percent": func(share float64) string { return fmt.Sprintf("%.1f%%", 100*share) },
 }).Parse(reportText))
 
-// Page returns the scoreboard as an HTML page to print or send. For privacy, it leaves out the notes, which can quote
+// Page returns the leaderboard as an HTML page to print or send. For privacy, it leaves out the notes, which can quote
 // values of rows, and hides row counts below e.MinRows (set by --groups): see newConfusionTable.
 func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
 	e = redactSmallCounts(e)

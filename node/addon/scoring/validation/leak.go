@@ -17,7 +17,7 @@ func hasLeak(m *team.Member) bool {
 }
 
 // passedLeakCheck reports whether a member's notebook cross-validated on data that this node also has, and found no
-// leakage. Its held-out votes then count, however good they are.
+// leakage. Its out-of-fold predictions then count, however good they are.
 func (e *Evidence) passedLeakCheck(m *team.Member) bool {
 	return e.HasCells[m.ID] && m.Folds == team.FoldsReady && m.LeakCheck.Passed
 }

@@ -51,7 +51,7 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 }
 
 // NeedsMeans returns the voters whose votes on this node's training rows are unavailable or unusable. They must predict the
-// mean of each row's cluster instead, or their effect on this node's answers would be unknown. Voters with leakage are left
+// mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters with leakage are left
 // out: lowerLeaks mutes them.
 func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 	needs, standings := map[*team.Member]bool{}, e.review(nil)

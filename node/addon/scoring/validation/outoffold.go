@@ -9,11 +9,11 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// folds is the number of parts for cross-validating the joint answer. A row is in fold Row.Index % folds.
+// folds is the number of parts for cross-validating the ensemble prediction. A row is in fold Row.Index % folds.
 const folds = 5
 
-// foldFactors returns, for each fold, the voters' weight factors as learnt from the other folds. A teacher's node learns
-// them from its hidden test alone. The leaderboard has only the votes on that test, and the scoreboard must agree with it.
+// foldFactors returns, for each fold, the voters' weight factors as fitted on the other folds. A teacher's node learns
+// them from its hidden test alone. The leaderboard has only the votes on that test, and the leaderboard must agree with it.
 func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 	from := *r
 	if r.Test != nil && r.View.Role == api.Teacher {
@@ -26,8 +26,8 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 	return factors
 }
 
-// OutOfFold returns the joint answer to each row of a test, or an abstention if nobody has voted. This node's vote gets no
-// extra weight (--for anyone). The weights for a row are learnt from the other folds, so they don't depend on its right
+// OutOfFold returns the ensemble prediction to each row of a test, or an abstention if nobody has voted. This node's vote gets no
+// extra weight (--for anyone). The weights for a row are fitted on the other folds, so they don't depend on its right
 // answer, or on that of a row with the same Index. The votes are not reviewed for leakage.
 func OutOfFold(v *team.View, test []Row) []vote.Ballot {
 	r := &Result{Evidence: Evidence{View: v, Test: test}, standings: make([]Standing, len(v.Voters))}

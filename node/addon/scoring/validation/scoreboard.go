@@ -19,7 +19,7 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A Board accumulates rows into a scoreboard.
+// A Board accumulates rows into a leaderboard.
 type Board struct {
 	Result
 	combiner weight.Combiner
@@ -31,7 +31,7 @@ type Board struct {
 	lastCase int                   // Row.Case of the previous row, to count duplicates or one person's rows as one case
 }
 
-// NewBoard returns an empty scoreboard. An empty method or audience (--for) selects the default.
+// NewBoard returns an empty leaderboard. An empty method or audience (--for) selects the default.
 func (r *Result) NewBoard(method, audience string) *Board {
 	c := r.newCombiner(method, audience)
 	b, ensembles := &Board{Result: *r, combiner: c}, metrics.Ensembles{Joint: c.Count}
@@ -84,7 +84,7 @@ func (b *Board) comparable(rows []Row) []Row {
 }
 
 // Scoreboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
-// joint answer is cross-validated: each of five folds uses the vote weights learnt from the other four.
+// ensemble prediction is cross-validated: each of five folds uses the vote weights fitted on the other four.
 func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFinding) *api.Evaluation {
 	rows, onlyLabelled := r.rankingRows()
 	if r.Test != nil {
@@ -137,7 +137,7 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	return tests
 }
 
-// OfFile returns the scoreboard after the calls of AddFile. Its arguments are the test file's number of rows, and whether
+// OfFile returns the leaderboard after the calls of AddFile. Its arguments are the test file's number of rows, and whether
 // the rows stayed on this machine (--here).
 func (b *Board) OfFile(rows int, here bool, notes ...api.EvaluationFinding) *api.Evaluation {
 	b.shares, b.anyone = normalized(b.shares), normalized(b.anyone)

@@ -99,7 +99,7 @@ func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 }
 
 // measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, which
-// teammates seem to mean something else by their answers, the prediction interval, and whether the team beats this node
+// teammates seem to mean something else by their labels, the prediction interval, and whether the team beats this node
 // alone. The result's State is api.Measured if a teammate took part.
 func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
 	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalTrust())
@@ -203,8 +203,8 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Do
 	return doubts
 }
 
-// spread estimates prediction intervals from the errors of the answers. If the team predicted a cluster mean instead of the
-// real row, the answer is first corrected by how much that substitution changes this node's own prediction.
+// spread estimates prediction intervals from the errors of the predictions. If the team predicted a cluster mean instead of the
+// real row, the prediction is first corrected by how much that substitution changes this node's own prediction.
 func spread(set weight.ValidationSet, answers []vote.Result) ml.Spread {
 	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
 	for k, row := range set {

@@ -31,7 +31,7 @@ type FileSwap struct {
 	Digest  string `json:"digest,omitempty"`
 }
 
-// UpdateSwaps returns a copy of swaps, updated by the test file on the board. A teammate is added if its AUC is far below
+// UpdateSwaps returns a copy of swaps, updated by the test file on the leaderboard. A teammate is added if its AUC is far below
 // 0.5, and removed if it is above chance. Nothing changes unless this node is above chance, or the file may be the swapped one.
 func (b *Board) UpdateSwaps(swaps map[identity.ID]FileSwap) map[identity.ID]FileSwap {
 	updated := map[identity.ID]FileSwap{}

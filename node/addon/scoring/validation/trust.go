@@ -15,15 +15,15 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// labelled returns the rows with known answers: those labelled at this node or by the members in --labels-from, and the
+// labelled returns the labelled rows: those labelled at this node or by the members in --labels-from, and the
 // hidden test's. It skips test rows whose answer no model can give, such as a label unknown to the team.
 func (e *Evidence) labelled() []Row {
 	test := slices.DeleteFunc(slices.Clone(e.Test), func(row Row) bool { return math.IsNaN(row.Number) })
 	return slices.Concat(test, e.Taught, e.Labelled)
 }
 
-// withTwoDigits rounds voting weights that were fitted on a hidden test. Every joint answer shows the weights, and their
-// full precision would reveal individual answers of the test.
+// withTwoDigits rounds voting weights that were fitted on a hidden test. Every ensemble prediction shows the weights, and their
+// full precision would reveal individual targets of the test.
 func withTwoDigits(t team.Trust) team.Trust {
 	t.Power, t.Margin = ml.Digits(t.Power, 2), ml.Digits(t.Margin, 2)
 	for id, trust := range t.Of {
@@ -32,7 +32,7 @@ func withTwoDigits(t team.Trust) team.Trust {
 	return t
 }
 
-// learn fits each voter's weight (its trust), and calibrates the joint answer.
+// learn fits each voter's weight (its trust), and calibrates the ensemble prediction.
 func (r *Result) learn() team.Trust {
 	v := r.View
 	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
@@ -70,7 +70,7 @@ func (r *Result) allShareTable() bool {
 }
 
 // trustFrom fits the voters' weights on "proven" votes: those on rows that the voter is known not to have trained on.
-// Unproven votes, such as the out-of-fold votes that an owner reports, may look too good. So they cannot lift a member above
+// Unproven votes, such as the out-of-fold votes that an owner reports, may look better than they are. So they cannot lift a member above
 // the best proven member, but they lower its weight if they are worse. A member with no usable votes gets the default weight.
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
@@ -139,7 +139,7 @@ func (r *Result) weights() api.Weights {
 	return out
 }
 
-// meanShares returns each voter's share of the joint answer, averaged over rows, or nil without rows. This node's share
+// meanShares returns each voter's share of the ensemble prediction, averaged over rows, or nil without rows. This node's share
 // includes its self weight. A voter with no usable vote on any row gets, on each row, a copy of the first vote cast there.
 func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
 	var unevaluated []int
@@ -162,7 +162,7 @@ func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
 	return normalized(shares)
 }
 
-// addShares adds each vote's share of the joint answer to sums.
+// addShares adds each vote's share of the ensemble prediction to sums.
 func addShares(sums []float64, c weight.Combiner, votes []vote.Ballot) {
 	shares := c.Count(votes).Weights
 	for j, b := range votes {

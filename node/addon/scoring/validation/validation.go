@@ -1,4 +1,4 @@
-// Package validation evaluates votes on rows with known answers. It computes each member's score and trust (a multiplier for its
+// Package validation evaluates votes on labelled rows. It computes each member's score and trust (a multiplier for its
 // vote), and the self weight (extra weight for this node's vote on rows like its own). It uses no network, clock or file.
 //
 // To guard against leakage, each vote has a vote.Origin, which limits what the vote may be used for.
@@ -27,7 +27,7 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Evidence holds the members' votes on rows with known answers.
+// Evidence holds the members' votes on labelled rows.
 type Evidence struct {
 	View *team.View // the team when the votes were collected
 
@@ -48,17 +48,17 @@ type Evidence struct {
 	Problem       error // why the table could not be used
 }
 
-// A Row holds a known answer and each voter's vote, with its Origin set but not yet its Weight. Voter 0 is this node.
+// A Row holds a true target and each voter's vote, with its Origin set but not yet its Weight. Voter 0 is this node.
 type Row struct {
 	weight.Row
-	Answer      string    // the true answer, in the team's spelling
+	Answer      string    // the true target, in the team's spelling
 	Similarity  []float64 // how much the row resembles each voter's training data; see weight.Factors
 	OwnRowScore float64   // resemblance to this node's training rows, 0 to 1; scales the extra weight of this node's vote
 	Foreignness float64   // see weight.Location.Foreignness; 0 for a row that is taken as this node's own
 	TableRow    int       // index in this node's table, or -1 if the row is not in it
 }
 
-// NewRow bundles a row's true answer, its votes and its similarity to the members' data. An answer that no voter can give
+// NewRow bundles a row's true target, its votes and its similarity to the members' data. An answer that no voter can give
 // gets a Number of NaN.
 func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Location) Row {
 	row, known := weight.Row{Label: -1, Votes: votes, Density: location.Density}, false
@@ -99,7 +99,7 @@ func Run(e Evidence) *Result {
 	return r
 }
 
-// notLabelled returns the training rows that the user has not also given with "caucus label". The exam would else have them twice.
+// notLabelled returns the training rows that the user has not also given with "caucus label". The validation would else have them twice.
 func (e *Evidence) notLabelled(table []Row) []Row {
 	isLabelled := map[int]bool{}
 	for _, row := range e.Labelled {

@@ -40,7 +40,7 @@ func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
 	return finding.NoTeammate.With()
 }
 
-// worth reports whether the team predicts better than this node's model alone. Both lists hold the team's answers: mine
+// worth reports whether the team predicts better than this node's model alone. Both lists hold the ensemble's predictions: mine
 // gives this node's own vote its extra weight (selfWeight), and anyone does not.
 func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
 	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
