@@ -58,12 +58,12 @@ func (c *Card) AccuracyRange() []float64 {
 	if n <= 0 || p <= 0 || p > 1 {
 		return nil
 	}
-	middle := (p + z*z/(2*n)) / (1 + z*z/n)
+	centre := (p + z*z/(2*n)) / (1 + z*z/n)
 	margin := z / (1 + z*z/n) * math.Sqrt(p*(1-p)/n+z*z/(4*n*n))
-	if math.Abs(middle-p)+margin <= 0.05 {
+	if math.Abs(centre-p)+margin <= 0.05 {
 		return nil
 	}
-	return []float64{max(0, middle-margin), min(1, middle+margin)}
+	return []float64{max(0, centre-margin), min(1, centre+margin)}
 }
 
 // IsValid reports whether all figures of l, which may be nil, are in range.

@@ -132,10 +132,10 @@ func numbering(c *table.Column) string {
 	n, low, high := float64(len(numbers)), slices.Min(numbers), slices.Max(numbers)
 	rising := slices.IsSorted(numbers)
 	slices.Sort(numbers)
-	middle := numbers[len(numbers)/2]
+	median := numbers[len(numbers)/2]
 	// The rows may be a random sample of a larger numbered table. Their numbers then begin near 0 and are spread evenly, but
 	// not in equal steps.
-	isSample := n >= 20 && low <= 6*high/n && math.Abs(middle/high-0.5) < 1.5/math.Sqrt(n) && high-low != (n-1)*(numbers[1]-low)
+	isSample := n >= 20 && low <= 6*high/n && math.Abs(median/high-0.5) < 1.5/math.Sqrt(n) && high-low != (n-1)*(numbers[1]-low)
 	switch {
 	case IDName.MatchString(c.Name):
 		return different

@@ -83,8 +83,8 @@ func NewNumber(number, margin float64) (Ballot, error) {
 // exceeds (rows+1)/(rows+2), which is Laplace's rule of succession: 0.9 for 8 rows.
 func (b *Ballot) CapConfidence(rows int) {
 	even, limit := 1/float64(len(b.Probabilities)), float64(rows+1)/float64(rows+2)
-	if sure := slices.Max(b.Probabilities); sure > limit && even < limit {
-		kept := (limit - even) / (sure - even)
+	if highest := slices.Max(b.Probabilities); highest > limit && even < limit {
+		kept := (limit - even) / (highest - even)
 		for l, p := range b.Probabilities {
 			b.Probabilities[l] = even + kept*(p-even)
 		}

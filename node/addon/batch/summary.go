@@ -31,8 +31,8 @@ type summary struct {
 
 // A doubt is an output row with an uncertain prediction, which the user should check.
 type doubt struct {
-	sure  float64
-	cells []string
+	confidence float64
+	cells      []string
 }
 
 // maxDoubts limits the uncertain rows that are kept for --check.
@@ -82,7 +82,7 @@ func (s *summary) guessDoubt(cells []string) *api.Doubt {
 }
 
 func (s *summary) leastCertain() []doubt {
-	slices.SortStableFunc(s.doubts, func(x, y doubt) int { return cmp.Compare(x.sure, y.sure) })
+	slices.SortStableFunc(s.doubts, func(x, y doubt) int { return cmp.Compare(x.confidence, y.confidence) })
 	return s.doubts[:min(len(s.doubts), maxDoubts)]
 }
 

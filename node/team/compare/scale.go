@@ -74,10 +74,10 @@ func targetScaleHint(small, large *ml.Column) string {
 	isLogarithm := func(base float64) bool {
 		return isWithin(math.Log(large.Typical)/math.Log(base), small) && isWithin(math.Pow(base, small.Typical), large)
 	}
-	switch middle := large.Typical; {
-	case middle > minLogRatio*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
+	switch median := large.Typical; {
+	case median > minLogRatio*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
 		return "Is one of them log-transformed?"
-	case small.Typical > 0 && middle > minUnitRatio*small.Typical && middle > small.Max:
+	case small.Typical > 0 && median > minUnitRatio*small.Typical && median > small.Max:
 		return unitHint
 	}
 	return ""

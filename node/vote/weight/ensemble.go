@@ -130,18 +130,18 @@ func seenLabelFactor(b vote.Ballot, team vote.Result) float64 {
 // mean returns the weighted mean of the probabilities. A member cannot rule out a label that it was not trained on, so its
 // ballot gives such a label unseenLabelShare times the team's mean probability.
 func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
-	together := make([]float64, f.Labels)
+	average := make([]float64, f.Labels)
 	for i, b := range ballots {
-		floats.AddScaled(together, weights[i], b.Probabilities)
+		floats.AddScaled(average, weights[i], b.Probabilities)
 	}
-	shares := slices.Clone(together)
+	shares := slices.Clone(average)
 	for i, b := range ballots {
-		room := 0.0
+		toUnseen := 0.0
 		for _, l := range b.Unseen {
-			room += unseenLabelShare * together[l]
-			shares[l] += weights[i] * unseenLabelShare * together[l]
+			toUnseen += unseenLabelShare * average[l]
+			shares[l] += weights[i] * unseenLabelShare * average[l]
 		}
-		floats.AddScaled(shares, -weights[i]*room, b.Probabilities)
+		floats.AddScaled(shares, -weights[i]*toUnseen, b.Probabilities)
 	}
 	return shares
 }

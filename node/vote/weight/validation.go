@@ -38,7 +38,7 @@ func (r Row) Ballots() []vote.Ballot {
 // likelihoods scores each voter on each row from 0 to 1, or NaN if it abstains. The score is its probability for the true
 // label. In regression it decays exponentially with the error, and is 0.5 at the median error of all votes.
 func (e ValidationSet) likelihoods() [][]float64 {
-	usual := e.medianError()
+	medianError := e.medianError()
 	likelihoods := make([][]float64, len(e))
 	for k, row := range e {
 		for _, b := range row.Votes {
@@ -46,7 +46,7 @@ func (e ValidationSet) likelihoods() [][]float64 {
 			case b.Abstain != "":
 				likelihoods[k] = append(likelihoods[k], math.NaN())
 			case row.Label < 0:
-				likelihoods[k] = append(likelihoods[k], math.Exp2(-math.Abs(b.Number-row.Number)/usual))
+				likelihoods[k] = append(likelihoods[k], math.Exp2(-math.Abs(b.Number-row.Number)/medianError))
 			default:
 				likelihoods[k] = append(likelihoods[k], b.Probabilities[row.Label])
 			}

@@ -59,18 +59,18 @@ var (
 	Fitting  = Kind{"fitting", "not evaluated yet: it is still cross-validating its model"}
 	NotAsked = Kind{"not_asked", "not evaluated: has another table, and has lent {{if .answers}}only predictions{{else}}no model{{end}}" +
 		"{{if .swapped}}. Its class labels seem swapped, so it has no weight{{end}}"}
-	MissedTest  = Kind{"missed_test", "not evaluated: it is offline, and has not predicted the current test set"}
-	NoAnswer    = Kind{"no_answer", "no prediction for any row"}
-	Untestable  = Kind{"untestable", "cannot be evaluated on its own training rows"}
-	ByCopy      = Kind{"by_copy", "{{if .answers}}its lent predictions voted. If its model{{else}}its lent model voted. If that{{end}} was trained on these rows, the score is optimistic"}
-	OtherRows   = Kind{"other_rows", "has another table. If that has some of your rows in another form, the score is optimistic"}
-	FewInCommon = Kind{"few_in_common", "no rank: the held-out rows of this large table hardly overlap with yours. " + newRows}
-	Reported    = Kind{"reported", "out-of-fold predictions as reported by its owner. They earn no extra weight until new rows confirm them"}
-	KnowsPart   = Kind{"knows_part", "was trained on some of these rows, with other columns or rounding. " + newRows}
-	LacksColumn = Kind{"lacks_column", `not evaluated: may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
-	OtherValues = Kind{"other_values", `not evaluated: has your rows, with other values in {{printf "%.40s" .column}}. ` + newRows}
-	TooGood     = Kind{"too_good", "suspected leakage: it may have seen the targets of these rows. " + newRows}
-	Leak        = Kind{"leak", "no rank: {{if .frozen}}its model is frozen, so it cannot be cross-validated" +
+	MissedTest    = Kind{"missed_test", "not evaluated: it is offline, and has not predicted the current test set"}
+	NoAnswer      = Kind{"no_answer", "no prediction for any row"}
+	Untestable    = Kind{"untestable", "cannot be evaluated on its own training rows"}
+	ByCopy        = Kind{"by_copy", "{{if .answers}}its lent predictions voted. If its model{{else}}its lent model voted. If that{{end}} was trained on these rows, the score is optimistic"}
+	OtherRows     = Kind{"other_rows", "has another table. If that has some of your rows in another form, the score is optimistic"}
+	FewInCommon   = Kind{"few_in_common", "no rank: the held-out rows of this large table hardly overlap with yours. " + newRows}
+	Reported      = Kind{"reported", "out-of-fold predictions as reported by its owner. They earn no extra weight until new rows confirm them"}
+	KnowsPart     = Kind{"knows_part", "was trained on some of these rows, with other columns or rounding. " + newRows}
+	LacksColumn   = Kind{"lacks_column", `not evaluated: may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
+	OtherValues   = Kind{"other_values", `not evaluated: has your rows, with other values in {{printf "%.40s" .column}}. ` + newRows}
+	SuspectedLeak = Kind{"too_good", "suspected leakage: it may have seen the targets of these rows. " + newRows}
+	Leak          = Kind{"leak", "no rank: {{if .frozen}}its model is frozen, so it cannot be cross-validated" +
 		"{{else}}one of its features leaks the target{{end}}." +
 		"{{if .silenced}} Its vote has hardly any weight.{{end}} {{if .measured}}Its weight comes from new rows{{else}}" + newRows + "{{end}}"}
 	Swapped = Kind{"swapped", "its class labels seem swapped: its AUC is far below 0.5"}
@@ -109,14 +109,14 @@ const notMeasured = "The ensemble has not been evaluated on your rows: "
 var (
 	Untaught    = Kind{"untaught", similar + "{{with .labelled}}: the models were trained on your {{.}} labelled rows, or cannot predict them{{end}}"}
 	NobodyRight = Kind{"nobody_right", "No model predicts any labelled row correctly: are the labels correct?"}
-	EqualTrust  = Kind{"equal_trust", similar + ", and no model is much better than the others on " + taught}
-	ByHelp      = Kind{"by_help", "a member has more weight if its votes improved the ensemble on " + taught}
-	MostTrusted = Kind{"most_trusted", "{{.member}} scored best on " + taught}
+	EqualTrust  = Kind{"equal_trust", similar + ", and no model is much better than the others on " + labelledRows}
+	ByHelp      = Kind{"by_help", "a member has more weight if its votes improved the ensemble on " + labelledRows}
+	MostTrusted = Kind{"most_trusted", "{{.member}} scored best on " + labelledRows}
 )
 
 const (
-	similar = "models trained on similar rows have more weight"
-	taught  = "{{if .shared}}this node's labelled data{{else if eq .rows 1}}your labelled row{{else}}your {{.rows}} labelled rows{{end}}"
+	similar      = "models trained on similar rows have more weight"
+	labelledRows = "{{if .shared}}this node's labelled data{{else if eq .rows 1}}your labelled row{{else}}your {{.rows}} labelled rows{{end}}"
 )
 
 // With returns a finding of this kind, given the template's values as name-value pairs: Best.With("member", "ana").

@@ -37,17 +37,17 @@ func newProbabilityScores(labels, bins int) (c probabilityScores) {
 	return c
 }
 
-// add counts one row. right is the index of the true label, or len(probabilities) if no model knows that label.
-func (c *probabilityScores) add(right int, probabilities []float64) {
+// add counts one row. actual is the index of the true label, or len(probabilities) if no model knows that label.
+func (c *probabilityScores) add(actual int, probabilities []float64) {
 	given := minProbability
-	if right < len(probabilities) {
-		given = max(given, probabilities[right])
+	if actual < len(probabilities) {
+		given = max(given, probabilities[actual])
 	}
 	c.rows++
 	c.loss -= math.Log(given)
 	for label, bins := range c.bins {
 		b := &bins[int(stretchTails(probabilities[label])*float64(len(bins)-1))]
-		if label == right {
+		if label == actual {
 			b.with++
 		} else {
 			b.without++

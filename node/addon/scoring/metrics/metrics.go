@@ -22,16 +22,16 @@ const MeanName = "plain mean"
 type CombineFunc func(votes []vote.Ballot) vote.Result
 
 // Ensembles are three ways to combine votes: as the user requested (Joint), with no extra weight for this node's own vote
-// (Anyone), and with its full extra weight (Mine). The last two are nil if that vote has no extra weight.
-type Ensembles struct{ Joint, Anyone, Mine CombineFunc }
+// (Anyone), and with its full extra weight (Personal). The last two are nil if that vote has no extra weight.
+type Ensembles struct{ Joint, Anyone, Personal CombineFunc }
 
 // A Board accumulates scores row by row.
 type Board struct {
 	classes   []string // empty for regression
 	ensembles Ensembles
 
-	members                   []*scorer
-	joint, anyone, mine, mean *scorer
+	members                       []*scorer
+	joint, anyone, personal, mean *scorer
 
 	rows, nobody int // number of rows, and of rows that no member got right
 	cases        int // number of independent samples: duplicates, or one person's rows, count as one; see caseSums
@@ -50,7 +50,7 @@ func New(members, classes []string, ensembles Ensembles) *Board {
 		b.members = append(b.members, newScorer(name, len(classes), allBins/len(members)))
 	}
 	b.joint, b.mean = newScorer("together", len(classes), allBins), newScorer(MeanName, len(classes), allBins)
-	b.anyone, b.mine = newScorer("together", len(classes), allBins), newScorer("together", 0, 0)
+	b.anyone, b.personal = newScorer("together", len(classes), allBins), newScorer("together", 0, 0)
 	for range classes {
 		b.confusion = append(b.confusion, make([]int, len(classes)))
 		b.forAnyone = append(b.forAnyone, make([]int, len(classes)))
@@ -88,8 +88,8 @@ func (b *Board) Add(answer string, votes []vote.Ballot) {
 
 // AddToCase is like Add for a row that is not independent of the previous one: a duplicate, or a row of the same person.
 func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
-	right, known := b.read(answer)
-	right.caseID = b.cases
+	actual, known := b.read(answer)
+	actual.caseID = b.cases
 	if !known {
 		b.unknown, b.example = b.unknown+1, answer
 		if len(b.classes) == 0 {
@@ -102,22 +102,22 @@ func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 	for j, v := range votes {
 		if v.Abstain == "" {
 			m := b.members[j]
-			m.add(right, v.Label, v.Predicted(), probabilities(v))
+			m.add(actual, v.Label, v.Predicted(), probabilities(v))
 			voters = append(voters, m)
 		}
 	}
 	if voters == nil {
 		return
 	}
-	b.addTogether(right, votes)
-	b.addWithout(right, votes, len(voters))
+	b.addEnsembles(actual, votes)
+	b.addWithout(actual, votes, len(voters))
 	for _, m := range voters {
 		m.compareLast(b.joint)
 		for _, other := range voters {
 			m.compareLast(other)
 		}
 	}
-	b.nobody += indicator(right.label >= 0 && !slices.ContainsFunc(voters, func(m *scorer) bool { return m.last == 0 }))
+	b.nobody += indicator(actual.label >= 0 && !slices.ContainsFunc(voters, func(m *scorer) bool { return m.last == 0 }))
 }
 
 func probabilities(v vote.Ballot) []float64 {
@@ -138,38 +138,38 @@ func (b *Board) read(answer string) (_ truth, known bool) {
 	return truth{label: len(b.classes)}, false
 }
 
-// addTogether scores each ensemble's prediction for one row.
-func (b *Board) addTogether(right truth, votes []vote.Ballot) {
-	add := func(p *scorer, r vote.Result) { p.add(right, r.Label, r.Number, r.Shares) }
+// addEnsembles scores each ensemble's prediction for one row.
+func (b *Board) addEnsembles(actual truth, votes []vote.Ballot) {
+	add := func(p *scorer, r vote.Result) { p.add(actual, r.Label, r.Number, r.Shares) }
 	joint := b.ensembles.Joint(votes)
 	add(b.joint, joint)
 	add(b.mean, plainMean(votes, len(b.classes)))
 	if b.ensembles.Anyone != nil {
 		anyone := b.ensembles.Anyone(votes)
 		add(b.anyone, anyone)
-		if right.label >= 0 && right.label < len(b.classes) {
-			b.forAnyone[right.label][anyone.Label]++
+		if actual.label >= 0 && actual.label < len(b.classes) {
+			b.forAnyone[actual.label][anyone.Label]++
 		}
-		add(b.mine, b.ensembles.Mine(votes))
+		add(b.personal, b.ensembles.Personal(votes))
 		b.anyone.compareLast(b.joint)
-		b.mine.compareLast(b.joint)
+		b.personal.compareLast(b.joint)
 	}
-	if right.label < 0 {
-		b.numbers = append(b.numbers, right.number)
+	if actual.label < 0 {
+		b.numbers = append(b.numbers, actual.number)
 		return
 	}
-	if right.label < len(b.classes) {
-		b.confusion[right.label][joint.Label]++
+	if actual.label < len(b.classes) {
+		b.confusion[actual.label][joint.Label]++
 	}
 	share := joint.Shares[joint.Label]
-	sure := &b.calibration[min(int(share*float64(len(b.calibration))), len(b.calibration)-1)]
-	sure.Rows++
-	sure.Share += share
-	sure.Accuracy += 1 - b.joint.last
+	bucket := &b.calibration[min(int(share*float64(len(b.calibration))), len(b.calibration)-1)]
+	bucket.Rows++
+	bucket.Share += share
+	bucket.Accuracy += 1 - b.joint.last
 }
 
 // addWithout scores, for each member, the ensemble prediction with that member left out.
-func (b *Board) addWithout(right truth, votes []vote.Ballot, voters int) {
+func (b *Board) addWithout(actual truth, votes []vote.Ballot, voters int) {
 	for j, m := range b.members {
 		loss, own := b.joint.last, votes[j]
 		switch {
@@ -177,8 +177,8 @@ func (b *Board) addWithout(right truth, votes []vote.Ballot, voters int) {
 		case voters > 1:
 			votes[j].Abstain = "it is left out"
 			others := b.ensembles.Joint(votes)
-			votes[j], loss = own, right.loss(others.Label, others.Number)
-		case right.label < 0:
+			votes[j], loss = own, actual.loss(others.Label, others.Number)
+		case actual.label < 0:
 			continue
 		default:
 			loss = 1 // without the only voter there is no prediction, which counts as wrong
@@ -240,10 +240,10 @@ func (b *Board) Evaluation() api.Evaluation {
 // constantBaseline scores the best constant prediction: the most common label, or the median.
 func (b *Board) constantBaseline() api.Score {
 	if b.numbers != nil {
-		middle := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
-		p := newScorer("always "+ml.Thousands(ml.Round(middle, cmp.Or(b.joint.mean(), middle)/10)), 0, 0)
+		median := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
+		p := newScorer("always "+ml.Thousands(ml.Round(median, cmp.Or(b.joint.mean(), median)/10)), 0, 0)
 		for i, x := range b.numbers {
-			p.add(truth{-1, x, i}, 0, middle, nil)
+			p.add(truth{-1, x, i}, 0, median, nil)
 		}
 		return b.score(p)
 	}

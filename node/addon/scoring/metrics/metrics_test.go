@@ -185,7 +185,7 @@ func TestTheBetterChoiceIsAdvised(t *testing.T) {
 		"wrr": "No member is significantly better than all others. ben alone beats the ensemble. With votes weighted for anyone's rows (--for anyone), the ensemble has an accuracy of 100% here.",
 		"rww": "ana is the best member.",
 	} {
-		m := metrics.New(members, []string{"yes", "no"}, metrics.Ensembles{Joint: own, Mine: own, Anyone: majority.Joint})
+		m := metrics.New(members, []string{"yes", "no"}, metrics.Ensembles{Joint: own, Personal: own, Anyone: majority.Joint})
 		for range 200 {
 			m.Add("yes", row(letters))
 		}

@@ -27,17 +27,17 @@ func newScorer(name string, labels, bins int) *scorer {
 }
 
 // add counts one prediction. probabilities may be nil.
-func (p *scorer) add(right truth, label int, number float64, probabilities []float64) {
-	p.last = right.loss(label, number)
+func (p *scorer) add(actual truth, label int, number float64, probabilities []float64) {
+	p.last = actual.loss(label, number)
 	p.rows++
 	p.loss += p.last
 	p.squares += p.last * p.last
-	p.cases.add(right.caseID, p.last)
-	far := right.number - p.center // Welford's algorithm, which is stable for large numbers that differ little
+	p.cases.add(actual.caseID, p.last)
+	far := actual.number - p.center // Welford's algorithm, which is stable for large numbers that differ little
 	p.center += far / p.rows
-	p.spread += far * (right.number - p.center)
-	if right.label >= 0 && probabilities != nil {
-		p.probabilities.add(right.label, probabilities)
+	p.spread += far * (actual.number - p.center)
+	if actual.label >= 0 && probabilities != nil {
+		p.probabilities.add(actual.label, probabilities)
 	}
 }
 
@@ -85,9 +85,9 @@ func (b *Board) score(p *scorer) api.Score {
 	if p.rows == 0 {
 		return s
 	}
-	usual := p.mean()
-	margin := z * math.Sqrt(effect*max(0, p.squares/p.rows-usual*usual)/max(1, p.rows-1))
-	s.Number = &api.NumberScore{Error: usual, Low: max(0, usual-margin), High: usual + margin, RMSE: math.Sqrt(p.squares / p.rows)}
+	mae := p.mean()
+	margin := z * math.Sqrt(effect*max(0, p.squares/p.rows-mae*mae)/max(1, p.rows-1))
+	s.Number = &api.NumberScore{Error: mae, Low: max(0, mae-margin), High: mae + margin, RMSE: math.Sqrt(p.squares / p.rows)}
 	if p.spread > 0 {
 		s.Number.R2 = 1 - p.squares/p.spread
 	}
@@ -107,9 +107,9 @@ func withAccuracy(s api.Score, designEffect float64) api.Score {
 
 // wilson returns the 95 % Wilson confidence interval of a proportion, such as an accuracy, measured on n rows.
 func wilson(share, n float64) (low, high float64) {
-	middle := (share + z*z/(2*n)) / (1 + z*z/n)
+	centre := (share + z*z/(2*n)) / (1 + z*z/n)
 	margin := z / (1 + z*z/n) * math.Sqrt(share*(1-share)/n+z*z/(4*n*n))
-	return max(0, middle-margin), min(1, middle+margin)
+	return max(0, centre-margin), min(1, centre+margin)
 }
 
 // caseSums accumulates the sums for a cluster-robust variance. A case is a cluster of dependent rows: duplicates, or the

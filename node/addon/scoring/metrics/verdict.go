@@ -65,8 +65,8 @@ func (b *Board) verdict(ranked []*scorer) []api.EvaluationFinding {
 
 // adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
 func (b *Board) adviseChoice() []api.EvaluationFinding {
-	audience, ensemble := api.ForMe, b.mine
-	if b.anyone.loss < b.mine.loss {
+	audience, ensemble := api.ForMe, b.personal
+	if b.anyone.loss < b.personal.loss {
 		audience, ensemble = api.ForAnyone, b.anyone
 	}
 	if ensemble.lead(b.joint) <= zSignificant || ensemble.gain(b.joint) <= minDifference*ensemble.mean() {

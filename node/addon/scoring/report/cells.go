@@ -13,22 +13,22 @@ import (
 
 // Column titles. They are identifiers: the web UI and the Python package choose columns by title, so titles must not change.
 const (
-	right        = "right"
-	rightDecimal = "right, with decimal"
-	offBy        = "usually off by"
-	likely       = "likely"
-	auc          = "AUC"
-	logLoss      = "log loss"
-	rmse         = "RMSE"
-	r2           = "R²"
-	rowCount     = "rows"
-	weight       = "weight"
-	weightAnyone = "for anyone"
+	accuracy           = "right"
+	accuracyDecimal    = "right, with decimal"
+	mae                = "usually off by"
+	confidenceInterval = "likely"
+	auc                = "AUC"
+	logLoss            = "log loss"
+	rmse               = "RMSE"
+	r2                 = "R²"
+	rowCount           = "rows"
+	weight             = "weight"
+	weightAnyone       = "for anyone"
 )
 
 // columnLabels has the heading of each column whose title is not shown as it is.
 var columnLabels = map[string]string{
-	right: "accuracy", rightDecimal: "accuracy", offBy: "MAE", likely: "95% CI", weightAnyone: "weight (for anyone)",
+	accuracy: "accuracy", accuracyDecimal: "accuracy", mae: "MAE", confidenceInterval: "95% CI", weightAnyone: "weight (for anyone)",
 }
 
 // AddCells builds the leaderboard's table from the figures in e, and stores it in e.Cells.
@@ -58,8 +58,8 @@ func AddCells(e *api.Evaluation) {
 	}
 	if e.Mean != nil {
 		mean, joint := formatScore(*e.Mean, e.Joint), formatScore(e.Joint, e.Joint)
-		looksEqual := mean[right] == joint[right] && mean[offBy] == joint[offBy]
-		if !looksEqual || mean[rightDecimal] != joint[rightDecimal] {
+		looksEqual := mean[accuracy] == joint[accuracy] && mean[mae] == joint[mae]
+		if !looksEqual || mean[accuracyDecimal] != joint[accuracyDecimal] {
 			add(api.LineBaseline, e.Mean.Name, *e.Mean, looksEqual)
 		}
 	}
@@ -103,14 +103,14 @@ func lineLabel(kind, name string) string {
 // columns returns the columns for a table that shows the given scores.
 func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
 	all := []api.CellColumn{
-		{Title: right},
-		{Title: rightDecimal, Optional: true},
-		{Title: likely},
+		{Title: accuracy},
+		{Title: accuracyDecimal, Optional: true},
+		{Title: confidenceInterval},
 		{Title: auc, Optional: e.Joint.AUCRange == nil},
 		{Title: logLoss, Optional: true},
 	}
 	if e.Joint.Number != nil {
-		all = []api.CellColumn{{Title: offBy}, {Title: likely}, {Title: rmse}, {Title: r2}}
+		all = []api.CellColumn{{Title: mae}, {Title: confidenceInterval}, {Title: rmse}, {Title: r2}}
 	}
 	rowsDiffer := slices.ContainsFunc(scores, func(s api.Score) bool { return s.Counted > 0 && s.Counted != e.Joint.Counted })
 	all = append(all, api.CellColumn{Title: rowCount, Optional: !rowsDiffer})
@@ -127,25 +127,25 @@ func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
 // formatScore returns the figures of s as text, by column title. The whole team's score, joint, sets how they are rounded.
 func formatScore(s, joint api.Score) map[string]string {
 	if s.Counted == 0 && joint.Number != nil {
-		return map[string]string{offBy: "-"}
+		return map[string]string{mae: "-"}
 	} else if s.Counted == 0 {
-		return map[string]string{right: "-", rightDecimal: "-"}
+		return map[string]string{accuracy: "-", accuracyDecimal: "-"}
 	}
 	text := map[string]string{rowCount: fmt.Sprint(s.Counted)}
 	if n := s.Number; n != nil && joint.Number != nil {
 		round := func(x float64) string { return ml.Thousands(ml.Round(x, joint.Number.Error/10)) }
-		text[offBy], text[rmse], text[r2] = round(n.Error), round(n.RMSE), strings.Replace(fmt.Sprintf("%.2f", n.R2), "-0.00", "0.00", 1)
+		text[mae], text[rmse], text[r2] = round(n.Error), round(n.RMSE), strings.Replace(fmt.Sprintf("%.2f", n.R2), "-0.00", "0.00", 1)
 		if n.High != 0 {
-			text[likely] = round(n.Low) + " to " + round(n.High)
+			text[confidenceInterval] = round(n.Low) + " to " + round(n.High)
 		}
 		return text
 	}
-	text[right] = fmt.Sprintf("%.0f%%", 100*s.Accuracy)
-	text[rightDecimal] = fmt.Sprintf("%.1f%%", 100*s.Accuracy)
+	text[accuracy] = fmt.Sprintf("%.0f%%", 100*s.Accuracy)
+	text[accuracyDecimal] = fmt.Sprintf("%.1f%%", 100*s.Accuracy)
 	if joint.Counted >= 1000 {
-		text[right] = text[rightDecimal]
+		text[accuracy] = text[accuracyDecimal]
 	}
-	text[likely] = fmt.Sprintf("%.0f to %.0f%%", 100*s.Low, 100*s.High)
+	text[confidenceInterval] = fmt.Sprintf("%.0f to %.0f%%", 100*s.Low, 100*s.High)
 	if s.AUC != nil {
 		text[auc] = fmt.Sprintf("%.3f", *s.AUC)
 	}

@@ -55,7 +55,7 @@ func New(e api.Evaluation, wanted Columns) Scoreboard {
 		b.Titles = append(b.Titles, strings.ToUpper(column.Label))
 		for i, line := range b.Lines {
 			cell := line.Text[column.Title]
-			if line.Kind == api.LineBaseline && column.Title == likely { // a baseline needs no confidence interval
+			if line.Kind == api.LineBaseline && column.Title == confidenceInterval { // a baseline needs no confidence interval
 				cell = ""
 			}
 			b.Lines[i].Cells = append(line.Cells, cell)

@@ -26,16 +26,16 @@ type Standing string
 
 // The standings. Most members have the empty one: nothing is suspicious.
 const (
-	tooGood   Standing = "too good"
-	farAhead  Standing = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
-	refuted   Standing = "refuted"   // the member's lead was mostly gone on new rows
-	confirmed Standing = "confirmed" // the member's score held up on new rows
+	suspectedLeak Standing = "too good"
+	farAhead      Standing = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
+	refuted       Standing = "refuted"   // the member's lead was mostly gone on new rows
+	confirmed     Standing = "confirmed" // the member's score held up on new rows
 )
 
 // origin relabels a vote according to its member's standing: a Reported vote of a confirmed member becomes Confirmed.
 func (s Standing) origin(o vote.Origin) vote.Origin {
 	switch {
-	case s == tooGood && o.Allows(vote.CheckLeakage):
+	case s == suspectedLeak && o.Allows(vote.CheckLeakage):
 		return vote.SuspectedLeak
 	case s == refuted && isClaim(o):
 		return vote.Refuted
@@ -113,11 +113,11 @@ func (s sample) isAboveZero() bool { return s.mean > zSignificant*s.standardErro
 
 // A claim is a voter's unverified performance: its losses on rows that it may have trained on, next to a reference model's.
 type claim struct {
-	rows      []Row
-	losses    losses
-	reference losses  // out-of-fold losses of this node's model, or else of the built-in "auto" model
-	expected  float64 // plausible mean loss, as defined at claimOf if isTooGood; otherwise the mean of reference
-	isTooGood bool
+	rows        []Row
+	losses      losses
+	reference   losses  // out-of-fold losses of this node's model, or else of the built-in "auto" model
+	expected    float64 // plausible mean loss, as defined at claimOf if isSuspected; otherwise the mean of reference
+	isSuspected bool
 }
 
 // claimOf collects a voter's losses, and decides whether they are suspiciously low. It uses this node's rows (own), or the
@@ -149,9 +149,9 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	}
 	voterLoss := reference - gain.mean
 	matters := expected-voterLoss > gain.mean/20 // over 5% of the voter's lead over the reference is unexpected
-	c.isTooGood = c.has(voter, vote.CheckLeakage) && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
+	c.isSuspected = c.has(voter, vote.CheckLeakage) && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
 	c.expected = reference
-	if c.isTooGood {
+	if c.isSuspected {
 		c.expected = expected
 	}
 	return c
@@ -180,7 +180,7 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 		return false
 	}
 	for j, c := range e.claims(file) {
-		if _, ok := cardLoss(e.View.Voters[j]); c.isTooGood && !ok {
+		if _, ok := cardLoss(e.View.Voters[j]); c.isSuspected && !ok {
 			return true
 		}
 	}
@@ -193,10 +193,10 @@ func (e *Evidence) review(file []Row) []Standing {
 	claims, standings := e.claims(file), make([]Standing, len(e.View.Voters))
 	for j, c := range claims {
 		m := e.View.Voters[j]
-		if c.isTooGood && e.passedLeakCheck(m) {
+		if c.isSuspected && e.passedLeakCheck(m) {
 			standings[j] = farAhead
-		} else if c.isTooGood {
-			standings[j] = tooGood
+		} else if c.isSuspected {
+			standings[j] = suspectedLeak
 		}
 		if test, ok := e.FileResults[m.ID]; ok && test.holds(m, e.lossOnTable(j)) {
 			standings[j] = test.Standing
@@ -214,7 +214,7 @@ func (e *Evidence) claims(file []Row) []claim {
 	own := slices.Concat(e.notLabelled(e.Table), e.Labelled)
 	claims := []claim{e.claimOf(0, own, file, false)}
 	for j := 1; j < len(e.View.Voters); j++ {
-		claims = append(claims, e.claimOf(j, own, file, !claims[0].isTooGood || e.passedLeakCheck(e.View.Self)))
+		claims = append(claims, e.claimOf(j, own, file, !claims[0].isSuspected || e.passedLeakCheck(e.View.Self)))
 	}
 	return claims
 }
@@ -240,7 +240,7 @@ func settle(claims []claim, rows []Row) []Standing {
 	var witnesses []int // voters with verified out-of-fold votes, to compare the others with; lowest loss on new rows first
 	for j, c := range claims {
 		onNew[j] = lossesOf(rows, j, isNew)
-		if onNew[j].sample().rows >= weight.MinRows && !c.isTooGood && c.has(j, vote.RaiseTrust) {
+		if onNew[j].sample().rows >= weight.MinRows && !c.isSuspected && c.has(j, vote.RaiseTrust) {
 			witnesses = append(witnesses, j)
 		}
 	}
@@ -248,10 +248,10 @@ func settle(claims []claim, rows []Row) []Standing {
 	for j, c := range claims {
 		w := slices.IndexFunc(witnesses, func(w int) bool { return w != j })
 		switch {
-		case onNew[j].sample().rows < weight.MinRows || !c.isTooGood && !c.has(j, vote.LowerTrust):
+		case onNew[j].sample().rows < weight.MinRows || !c.isSuspected && !c.has(j, vote.LowerTrust):
 		case w >= 0 && isRefuted(lossesOf(c.rows, witnesses[w], isClaim).minus(c.losses), onNew[witnesses[w]].minus(onNew[j])):
 			settled[j] = refuted
-		case (c.isTooGood || !c.has(j, vote.RaiseTrust)) && c.holdsFor(onNew[j], onNew[0]):
+		case (c.isSuspected || !c.has(j, vote.RaiseTrust)) && c.holdsFor(onNew[j], onNew[0]):
 			settled[j] = confirmed
 		}
 	}

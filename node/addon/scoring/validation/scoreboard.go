@@ -36,7 +36,7 @@ func (r *Result) NewBoard(method, audience string) *Board {
 	c := r.newCombiner(method, audience)
 	b, ensembles := &Board{Result: *r, combiner: c}, metrics.Ensembles{Joint: c.Count}
 	if c.Method == api.Auto && c.SelfWeight > 0 {
-		ensembles.Anyone, ensembles.Mine = r.newCombiner(method, api.ForAnyone).Count, r.newCombiner(method, api.ForMe).Count
+		ensembles.Anyone, ensembles.Personal = r.newCombiner(method, api.ForAnyone).Count, r.newCombiner(method, api.ForMe).Count
 	}
 	var names []string
 	for _, m := range r.View.Voters {
@@ -290,5 +290,5 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 
 var notesOn = map[vote.Origin]finding.Kind{
 	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows, vote.Learnt: finding.Untestable, vote.Unchecked: finding.Untestable,
-	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.TooGood, vote.Refuted: finding.Refuted,
+	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
 }

@@ -146,15 +146,15 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
 	}
 	set := r.validationSet(vote.Answer, figures, 1, factors)
 	anyone := set.Answers(f)
-	mine := set.PersonalAnswers(f, anyone)
+	personal := set.PersonalAnswers(f, anyone)
 	if apart || stacked {
-		own.Worth = worth(v, set, f.SelfWeight, anyone, mine, onMeans)
+		own.Worth = worth(v, set, f.SelfWeight, anyone, personal, onMeans)
 	}
 	if !otherTable {
 		own.Choice = ""
 	}
 	if v.Self.Number != nil && len(set) >= weight.MinRows {
-		own.Spread = spread(set, mine)
+		own.Spread = spread(set, personal)
 	}
 	return own
 }

@@ -49,7 +49,7 @@ func (r *Result) learn() team.Trust {
 		if trust.Of[m.ID] > trust.Of[v.Voters[best].ID] {
 			best = j
 		}
-		if s := r.standings[j]; s == tooGood || s == refuted {
+		if s := r.standings[j]; s == suspectedLeak || s == refuted {
 			trust.Disbelieved = append(trust.Disbelieved, m.ID)
 		}
 	}

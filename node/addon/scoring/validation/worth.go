@@ -40,16 +40,16 @@ func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
 	return finding.NoTeammate.With()
 }
 
-// worth reports whether the team predicts better than this node's model alone. Both lists hold the ensemble's predictions: mine
+// worth reports whether the team predicts better than this node's model alone. Both lists hold the ensemble's predictions: personal
 // gives this node's own vote its extra weight (selfWeight), and anyone does not.
-func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
+func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, personal []vote.Result, onMeans bool) api.Worth {
 	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
 	if !slices.ContainsFunc(set, func(r weight.Row) bool { return r.Label != set[0].Label }) && len(v.Self.Labels) == 1 {
 		w.Text = finding.OneLabel.With().Text
 		return w
 	}
 	if v.For == api.ForAnyone {
-		mine = anyone
+		personal = anyone
 	}
 	score := func(answers []vote.Result) float64 { return stat.Mean(set.Scores(answers), nil) }
 	var found []api.EvaluationFinding
@@ -57,7 +57,7 @@ func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, m
 	if len(set) >= weight.MinRows {
 		scored := w
 		scored.Rows, scored.Number = len(set), v.Self.Number != nil
-		scored.Alone, scored.Together, scored.Anyone = score(set.OwnAnswers()), score(mine), score(anyone)
+		scored.Alone, scored.Together, scored.Anyone = score(set.OwnAnswers()), score(personal), score(anyone)
 		shown, verdict := figures(scored, set.Compare(anyone))
 		// Scores on cluster means are too low, so they are not shown. Only a "team is worse" verdict is kept: on real data, just
 		// 19 of 44 "team is better" verdicts held for new rows.
