@@ -1,4 +1,4 @@
-// Package image finds and decodes image files, and turns them into rows for models. It does not depend on teams.
+// Package picture finds and decodes image files, and turns them into rows for models. It does not depend on teams.
 //
 //	file ──> limits ──> upright ─┬─> embedding: 219 numbers, which models use like any other row
 //	                             └─> sanitized copy: at most 1,024 pixels a side, no metadata, for models that take files

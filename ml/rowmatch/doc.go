@@ -6,12 +6,12 @@
 //
 //	Key                  Ignores                          Needed by                          Stored or sent
 //	FileHashes*          column order, trailing zeros     dataset.Keys                       through ShuffleKeys
-//	ValueHash*           number format, column names      dataset.Keys, for pictures         through ShuffleKeys
+//	ValueHash*           number format, column names      dataset.Keys, for images           through ShuffleKeys
 //	ShuffleKeys          row order                        folds, heldout, hidden rows' draw  sent as row positions
 //	Fingerprint          what the model does not see      train: is this a training row?     stored in model files
 //	Encoded.Hash*        what the model does not see      heldout: the vote for a row        no
 //	CellHash*, RowKeys   number format, column names      hiddentest: records, row ids       stored
-//	PrintedHash*         number format, column names      hiddentest: order, picture ids     stored
+//	PrintedHash*         number format, column names      hiddentest: order, image ids       stored
 //	FeatureKey           column order, the label          labels: is this a correction?      stored
 //	ShortHash            nothing                          labels: sampling, transfers        sent
 //	SecretID             the label, later drops           labels: rows with dropped columns  stored

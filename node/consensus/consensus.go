@@ -53,7 +53,7 @@ type Round struct {
 	Elapsed time.Duration
 	Rows    question.Rows
 
-	Consensus *api.Consensus // the ensemble prediction to a single row; see Batch for many rows
+	Consensus *api.Consensus // the ensemble prediction for a single row; see Batch for many rows
 
 	options   Options
 	voters    []voter  // one entry for each of View.Voters, in that order

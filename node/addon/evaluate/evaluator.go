@@ -156,7 +156,7 @@ func (e *Evaluator) Hurry() (done func()) {
 	return func() { e.waiting.Add(-1) }
 }
 
-// validate runs one validation: it collects the votes, computes trust and weights, and publishes and saves them.
+// evaluateOnce runs one validation: it collects the votes, computes trust and weights, and publishes and saves them.
 func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	evidence := e.gatherEvidence(ctx, v)
 	if ctx.Err() != nil { // the votes of a cancelled validation are incomplete

@@ -1,4 +1,4 @@
-// Package uploads stores the tables and image folders that a node's owner uploads on its web page.
+// Package uploads stores the tables and image folders that a node's owner uploads in the web UI.
 //
 // An upload is written to a temporary folder, and moved to its final name once it is complete.
 package uploads

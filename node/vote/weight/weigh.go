@@ -2,7 +2,7 @@
 //
 //	weight   = similarity x credit² x coverage x trust                        [Weigh]
 //	ensemble = sharpened weighted mean of probabilities, or a trimmed mean    [Formula.Ensemble]
-//	answer   = self weight x this node's vote + (1 - self weight) x ensemble  [Formula.Personalize]
+//	result   = self weight x this node's vote + (1 - self weight) x ensemble  [Formula.Personalize]
 //
 // The factors of a member's weight are:
 //
@@ -10,11 +10,11 @@
 //	            latter counts if no clusters of rows are published: [Space]
 //	credit      how well copies of its model score on the teammates' nearby rows; equal for all if nobody shares a model
 //	coverage    the share of its model's feature importance that the row has values for: [Importance]
-//	trust       fitted on rows with known answers: [ValidationSet.FitTrust], [ValidationSet.Stack]. It is Negligible if the member shows
+//	trust       fitted on labelled rows: [ValidationSet.FitTrust], [ValidationSet.Stack]. It is Negligible if the member shows
 //	            leakage, swaps labels, or codes them differently (1/2 for 0/1). api.ForAnyone tolerates different codes
 //
 // The self weight is the share of the prediction reserved for this node's own vote. Teammates with the same table and credible
-// out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on labelled rows: an [ValidationSet].
+// out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on labelled rows: a [ValidationSet].
 // constants.go has the tuned constants, and package similarity builds the Space from model cards.
 package weight
 

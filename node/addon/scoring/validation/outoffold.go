@@ -26,7 +26,7 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 	return factors
 }
 
-// OutOfFold returns the ensemble prediction to each row of a test, or an abstention if nobody has voted. This node's vote gets no
+// OutOfFold returns the ensemble prediction for each row of a test, or an abstention if nobody has voted. This node's vote gets no
 // extra weight (--for anyone). The weights for a row are fitted on the other folds, so they don't depend on its right
 // answer, or on that of a row with the same Index. The votes are not reviewed for leakage.
 func OutOfFold(v *team.View, test []Row) []vote.Ballot {
