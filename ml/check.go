@@ -117,7 +117,7 @@ func (c *Column) Check(v Value) string {
 	case !ok:
 		return fmt.Sprintf("%s must be a number, not %.100q", c.Name, v)
 	case c.isOutOfBounds(x):
-		return fmt.Sprintf("%s ranges from %v to %v in the training data, far from %v", c.Name, Number(c.Min), Number(c.Max), v)
+		return fmt.Sprintf("%s %v is far outside the training range (%v to %v)", c.Name, v, Number(c.Min), Number(c.Max))
 	}
 	return ""
 }

@@ -110,7 +110,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 	case wrongType > len(row)/100 || far > len(row)/10:
 		return nil, nil, problem
 	case !known:
-		return x, words, "all of its features are missing"
+		return x, words, "no feature has a usable value"
 	}
 	return x, words, ""
 }

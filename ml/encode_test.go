@@ -22,7 +22,7 @@ func TestUnusualRows(t *testing.T) {
 	}{
 		{"usual", ml.Number(1), ml.Text("female"), ml.Number(29), ""},
 		{"one value is known", ml.Value{}, ml.Text("male"), ml.Value{}, ""},
-		{"nothing is known", ml.Value{}, ml.Value{}, ml.Value{}, "all of its features are missing"},
+		{"nothing is known", ml.Value{}, ml.Value{}, ml.Value{}, "no feature has a usable value"},
 		{"numbers as texts", ml.Text("1"), ml.Text("Female "), ml.Text("29"), ""},
 		{"a new word", ml.Number(1), ml.Text("unknown"), ml.Text("NA"), ""},
 		{"somewhat older", ml.Number(1), ml.Text("male"), ml.Number(110), ""},
@@ -105,8 +105,8 @@ func TestNotesForTheAsker(t *testing.T) {
 		{"Sex", ml.Text("x"), `unknown category "x" for Sex: choose one of male, female`},
 		{"Sex", ml.Number(1), `unknown category "1" for Sex: choose one of male, female`},
 		{"Agee", ml.Number(1), `unknown feature "Agee": did you mean Age?`},
-		{"Age", ml.Text("old"), `Age is a number, not "old"`},
-		{"Age", ml.Number(1e6), "Age ranges from 21 to 69 in the training data, far from 1000000"},
+		{"Age", ml.Text("old"), `Age must be a number, not "old"`},
+		{"Age", ml.Number(1e6), "Age 1000000 is far outside the training range (21 to 69)"},
 	} {
 		got := card.UnknownColumnNote(test.column)
 		if i := card.Find(test.column); i >= 0 {

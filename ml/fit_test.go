@@ -175,9 +175,9 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 		}
 	}
 	for name, test := range map[string]struct{ file, want string }{
-		"empty":           {"", "not a model"},
-		"a table":         {"a,b\n1,2\n", "not a model"},
-		"other JSON":      {compress(`{"a": 1}`), "not a model"},
+		"empty":           {"", "not a Caucus model"},
+		"a table":         {"a,b\n1,2\n", "not a Caucus model"},
+		"other JSON":      {compress(`{"a": 1}`), "not a Caucus model"},
 		"a newer version": {compress(`{"format": "caucus model", "version": 99}`), "retrain it"},
 		"no classifier":   {compress(`{"format": "caucus model", "version": 1, "card": {"kind": "knn"}}`), "knn model"},
 		"a bomb":          {compress(`{"format": "`) + strings.Repeat(compress(strings.Repeat("a", 10<<20)), 15), "too large"},

@@ -37,13 +37,13 @@ func TestWhatCellsMean(t *testing.T) {
 		want  float64
 		note  string
 	}{
-		{inParts("%dh %dm", 10), "2h 50m", 170, "x is read as minutes: 2h 0m counts as 120."},
+		{inParts("%dh %dm", 10), "2h 50m", 170, "x is read as minutes: 2h 0m becomes 120."},
 		{inParts("%d hours %d min", 10), "3h", 180, ""},
 		{inParts(`%d'%d"`, 12), "5'10", 70, "inches"},
 		{func(n int) string { return fmt.Sprintf("%d.5%c", n, "NS"[n%2]) }, "37.89° S", -37.89, "degrees"},
-		{each(3, "30 - 40"), "50 - 61", 55.5, "30 - 40 counts as 35"},
+		{each(3, "30 - 40"), "50 - 61", 55.5, "30 - 40 becomes 35"},
 		{like("R$ %d.650,00"), "R$ 34.650,00", 34650, ""},
-		{like("%[1]d0-%[1]d8"), "300-400", 350, "200-208 counts as 204"},
+		{like("%[1]d0-%[1]d8"), "300-400", 350, "200-208 becomes 204"},
 		{like("$%dK-$99K"), "$50K-$60K", 55000, ""},
 		{like("RM%d"), "US$ 40", 40, ""},
 		{like("28jan20%d"), "02jan1970", 1, ""},

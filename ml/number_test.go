@@ -55,7 +55,7 @@ func TestNumberOrLabels(t *testing.T) {
 		{"prices", prices, dataset.AsLabels, false, "y has too many distinct numbers for classification"},
 		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.AsNumber, false, "y cannot be a regression target: it holds text"},
 		{"the same price", column(func(int) string { return "5" }), dataset.AsNumber, false, "at least two distinct values"},
-		{"a wrong word", grades, "price", false, `choose number or labels`},
+		{"a wrong word", grades, "price", false, `choose number (regression) or labels (classification)`},
 	} {
 		table, err := dataset.Read(strings.NewReader(c.csv), dataset.Options{Label: "y", As: c.as})
 		text := fmt.Sprint(err)

@@ -46,13 +46,13 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 		file string
 		drop []string
 	}{
-		"180 of 240 rows repeat": {file: copies},
-		"for a new patient":      {file: visits("patient", code)},
-		"for a new Proband":      {file: visits("Proband", code)},
-		"for a new subject#":     {file: visits("subject#", func(p, _ int) string { return fmt.Sprint(p) })},
-		"for a new tree":         {file: visits("tree", func(p, _ int) string { return fmt.Sprint(101 + p) })},
-		"for a new name":         {file: visits("name", func(p, v int) string { return fmt.Sprint("voice_S", p, "_", v) })},
-		"for a new user_id":      {visits("user_id", code), []string{"user_id"}},
+		"180 of 240 rows are duplicates": {file: copies},
+		"for a new patient":              {file: visits("patient", code)},
+		"for a new Proband":              {file: visits("Proband", code)},
+		"for a new subject#":             {file: visits("subject#", func(p, _ int) string { return fmt.Sprint(p) })},
+		"for a new tree":                 {file: visits("tree", func(p, _ int) string { return fmt.Sprint(101 + p) })},
+		"for a new name":                 {file: visits("name", func(p, v int) string { return fmt.Sprint("voice_S", p, "_", v) })},
+		"for a new user_id":              {visits("user_id", code), []string{"user_id"}},
 	} {
 		table := read(t, c.file, dataset.Options{Drop: c.drop})
 		if !hasNote(table, note) {
@@ -96,7 +96,7 @@ func TestCopiesMakeNoPersonOfAnAge(t *testing.T) {
 		r := rand.New(rand.NewPCG(uint64(i%24), 0))
 		return fmt.Sprintf("%d,%d,%.1f,%d", 20+i%24*2, 50+r.IntN(50), 3+5*r.Float64(), r.IntN(2))
 	}), dataset.Options{})
-	if !hasNote(table, "72 of 96 rows repeat") || hasNote(table, "for a new") {
+	if !hasNote(table, "72 of 96 rows are duplicates") || hasNote(table, "for a new") {
 		t.Errorf("%q", table.Notes)
 	}
 }
@@ -110,7 +110,7 @@ func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
 		age := float64(i / 15)
 		return fmt.Sprintf("%v,%.1f,%.1f,%t", age, 60+7*age+r.Float64(), 5+3*age+r.Float64(), age > 5)
 	})
-	for file, note := range map[string]string{byChance: "", children: "", visits("shop_id", code): "for a shop_id that it knows"} {
+	for file, note := range map[string]string{byChance: "", children: "", visits("shop_id", code): "for a shop_id seen in training"} {
 		table := read(t, file, dataset.Options{})
 		if got := fitted(t, table, "randforest").Card().Accuracy; got < 0.95 || !hasNote(table, note) || hasNote(table, "same fold") {
 			t.Errorf("accuracy %.2f, and the notes %q", got, table.Notes)

@@ -96,10 +96,10 @@ func TestNotesNameTheCause(t *testing.T) {
 		{"x,ill,visit_complete", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",", min(i%7, 2)) }},
 		{"x,ill,Visit Complete", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",0") }},
 		{"x,ill,Complete?", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",Complete") }},
-		{"x,y,booking_complete", "", "It predicts booking_complete", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3, ",", i%2) }},
-		{"x,thirsty,_status,_index", "", "It predicts thirsty", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",sent,", i+1) }},
-		{"x,kind_id", "", "It predicts kind_id", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3) }},
-		{"x,mould,rust", "mould,rust", "a node predicts one column", func(i int, _ *rand.Rand) string { return fmt.Sprint(i%7, ",", i%2, ",", i%3) }},
+		{"x,y,booking_complete", "", "The target is booking_complete", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3, ",", i%2) }},
+		{"x,thirsty,_status,_index", "", "The target is thirsty", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",sent,", i+1) }},
+		{"x,kind_id", "", "The target is kind_id", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3) }},
+		{"x,mould,rust", "mould,rust", "a node predicts one target", func(i int, _ *rand.Rand) string { return fmt.Sprint(i%7, ",", i%2, ",", i%3) }},
 	} {
 		table, err := dataset.Read(strings.NewReader(madeUp(test.names, 60, test.line)), dataset.Options{Label: test.label})
 		if err != nil && !strings.Contains(err.Error(), test.want) || err == nil && !hasNote(table, test.want) {

@@ -44,7 +44,7 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 			},
 		},
 		"a logarithm": {
-			names, "logarithm", "",
+			names, "log-transformed", "",
 			func(area float64, heating int, rent float64) string { return usual(area, heating, math.Log(rent)) },
 		},
 	} {

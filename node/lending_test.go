@@ -179,7 +179,7 @@ func testATeammateWhoMixedUpTheLabels(t *simulation.T) {
 	ana := startLender(t, root, "ana", "randforest", berries(2, "good", "poison"))
 	startLender(t, root, "bo", "tree", berries(3, "good", "poison"), ana)
 	startLender(t, root, "cy", "tree", berries(5, "poison", "good"), ana)
-	eventually(t, "cy says good where your rows have poison, and poison where they have good. "+
+	eventually(t, "cy predicts good where your rows have poison, and poison where they have good. "+
 		"Are its class labels swapped? It has no weight here until they match yours.", func() string {
 		c, err := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(14), ml.Number(5)}}, api.Options{})
 		if err != nil || len(c.Votes) != 3 || c.Votes[2].Weight > 0.2 || c.Label != "good" {

@@ -74,7 +74,7 @@ func TestWhatHeldOutVotesShowStaysOnTheCard(t *testing.T) {
 				}
 				for _, n := range []*running{ana, bo} {
 					reply := get(n, "/consensus?weight=33&width=5&wait=all")
-					if !strings.Contains(reply, "all 2 predict plum") || strings.Contains(reply, "ana finds 0 of 40") != c.isTold {
+					if !strings.Contains(reply, "all 2 predict plum") || strings.Contains(reply, "ana recalls 0 of 40") != c.isTold {
 						t.Errorf("%s answers %s", n.Name(), reply)
 					}
 				}

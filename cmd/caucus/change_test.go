@@ -156,7 +156,7 @@ func TestTheOldModelVotesMeanwhile(t *testing.T) {
 	l.until("progress", func() bool { return strings.Contains(l.want(200, "", "GET /settings", ""), `"what":"learning"`) })
 	l.want(200, "setosa", "GET /consensus?features=5.1,3.5,1.4,0.2", "")
 	l.want(423, "another change", "PATCH /settings", `{"model":"svm"}`)
-	l.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
+	l.want(409, "is using ship.csv", "DELETE /files/ship.csv", "")
 	l.kill()
 	l.start("caucus", "serve").want(200, `"flowers":true`, "GET /settings", "")
 }
@@ -233,8 +233,8 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	for _, name := range []string{"..", ".unfinished", "..%5Cx.csv", "C:x.csv", "ship.csv.", "a%00"} {
-		l.want(400, "cannot be the name", "PUT /files/"+name, "a,b")
-		l.want(400, "cannot be the name", "DELETE /files/"+name, "")
+		l.want(400, "not a valid file name", "PUT /files/"+name, "a,b")
+		l.want(400, "not a valid file name", "DELETE /files/"+name, "")
 	}
 	for _, path := range []string{"../1.png", "/1.png", `cat\..\..\1.png`, "cat/../../1.png", "", "cat/1.png"} {
 		body, header := folderForm("cat/1.png", path)
@@ -283,7 +283,7 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 	l.want(200, `"test":"PETS-2"`, "PATCH /settings", `{"test":"PETS-2"}`)
 	l.want(200, `\npets`, "POST /table/pets", pets, header...)
 	l.want(200, `"rows":24`, "POST /evaluate/pets", pets, header...)
-	l.want(403, "only on the machine", "POST /table/pets", pets, append(header, "Via", "1.1 a")...)
+	l.want(403, "only from this node's machine", "POST /table/pets", pets, append(header, "Via", "1.1 a")...)
 }
 
 func TestFiftyChangesLeaveNothingBehind(t *testing.T) {

@@ -134,7 +134,7 @@ func TestFitSaysWhatIsWrong(t *testing.T) {
 		{"choose one of knn, randforest", "forest", t.Context(), made(10, 0.5), nil},
 		{`no parameter "trees"; it has n_estimators, min_samples_leaf`, "randforest", t.Context(), made(10, 0.5), map[string]float64{"trees": 5}},
 		{"n_neighbors is 0; it must be between 1 and 1000", "knn", t.Context(), made(10, 0.5), map[string]float64{"n_neighbors": 0}},
-		{"no rows", "knn", t.Context(), algorithms.Data{Labels: 2}, nil},
+		{"no training rows", "knn", t.Context(), algorithms.Data{Labels: 2}, nil},
 		{"row 3 has an infinite value in column 2", "knn", t.Context(), infinite, nil},
 		{"canceled", "boost", stopped, made(10, 0.5), nil},
 		{"canceled", "randforest", stopped, made(10, 0.5), nil},

@@ -75,7 +75,7 @@ func TestNumbersThatCannotBeLearned(t *testing.T) {
 	}{
 		{"bayes: it supports only classification", "bayes", houses(10, 1)},
 		{"the target is constant", "knn", same},
-		{"row 3 has the number NaN", "knn", missing},
+		{"row 3 has the invalid target NaN", "knn", missing},
 		{"both class labels and regression targets", "knn", both},
 	} {
 		if _, err := algorithms.Fit(t.Context(), c.kind, c.data, algorithms.Options{}); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -79,10 +79,10 @@ func TestNearCopiesAreHeldOutTogether(t *testing.T) {
 	}{
 		"no copies":  {80, []shot{{}}, ""},
 		"turned":     {30, []shot{{}, {angle: 0.3}, {angle: -0.5}, {angle: math.Pi / 2}}, "90 of 120 images seem to be near-duplicates"},
-		"mirrored":   {30, []shot{{}, {mirrored: true}}, "30 of 60 pictures"},
-		"darker":     {30, []shot{{}, {darker: 0.3}, {darker: 0.5, angle: 0.2, mirrored: true}}, "60 of 90 pictures"},
-		"shifted":    {30, []shot{{}, {shift: 2}, {shift: -2}}, "60 of 90 pictures"},
-		"clips":      {10, clip, "290 of 300 pictures"},
+		"mirrored":   {30, []shot{{}, {mirrored: true}}, "30 of 60 images"},
+		"darker":     {30, []shot{{}, {darker: 0.3}, {darker: 0.5, angle: 0.2, mirrored: true}}, "60 of 90 images"},
+		"shifted":    {30, []shot{{}, {shift: 2}, {shift: -2}}, "60 of 90 images"},
+		"clips":      {10, clip, "290 of 300 images"},
 		"two scenes": {4, clip, "of 0 and 1 show only one or two scenes"},
 		"one scene":  {2, clip, "of 0 and 1 show only one or two scenes"},
 	} {

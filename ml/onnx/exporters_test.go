@@ -38,8 +38,8 @@ func TestFilesThatSkl2onnxWritesWrongly(t *testing.T) {
 		file          []byte
 	}{
 		{"BaggingClassifier(SVC())", "4 predictions instead of 1", choosing("ArgMax", 0)},
-		{"SimpleImputer(add_indicator=True)", "lacks columns", model(1, linear("X", 1, 1, 1, 1, 1, 1))},
-		{"the same before trees", "lacks columns", []byte(narrow)},
+		{"SimpleImputer(add_indicator=True)", "lacks features", model(1, linear("X", 1, 1, 1, 1, 1, 1))},
+		{"the same before trees", "lacks features", []byte(narrow)},
 		{"ONNX's External Data", "Merge them", model(5, outside, 1, linear("X", 1, 1, 1, 1))},
 	} {
 		if _, err := onnx.Load(test.file, onnx.Options{}); err == nil || !strings.Contains(err.Error(), test.problem) {

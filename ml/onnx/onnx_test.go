@@ -193,7 +193,7 @@ func TestJSON(t *testing.T) {
 		{"DART without dropped trees", strings.Replace(file, `"tree_info":`, `"weight_drop":[1,1],"tree_info":`, 1), ""},
 		{"DART of 3.3", strings.Replace(file, `"tree_info":`, `"weight_drop":[1,0.5],"tree_info":`, 1), "the booster dart"},
 		{"3.4", strings.Replace(file, `"size_leaf_vector":"0"`, `"size_leaf_vector":"3"`, -1), "vector leaves"},
-		{"two columns to predict", strings.Replace(file, `"num_target":"1"`, `"num_target":"2"`, 1), "predicts 2 columns"},
+		{"two columns to predict", strings.Replace(file, `"num_target":"1"`, `"num_target":"2"`, 1), "has 2 outputs"},
 		{"CatBoost", `{ "features_info": {}, "oblivious_trees": [] }`, "This is a CatBoost model. Share it from Python"},
 		{"LightGBM", `{"name": "tree", "tree_info": []}`, "This is a LightGBM model. Share it from Python"},
 		{"something else", `{"name": "Ana"}`, "not an XGBoost model"},
@@ -229,7 +229,7 @@ func model(graph ...any) []byte {
 }
 
 func TestScoresOfOneLabelOnly(t *testing.T) {
-	for labels, problem := range map[string]string{"\x00\x01": "", "\x00\x01\x02": "scores for only one of its 3 labels"} {
+	for labels, problem := range map[string]string{"\x00\x01": "", "\x00\x01\x02": "scores for only one of its 3 classes"} {
 		stump := message(1, "X", 2, "Y", 4, "TreeEnsembleClassifier", 5, message(1, "classlabels_ints", 8, labels),
 			5, message(1, "nodes_treeids", 8, "\x00\x00\x00"), 5, message(1, "nodes_nodeids", 8, "\x00\x01\x02"), 5, message(1, "nodes_featureids", 8, "\x00\x00\x00"),
 			5, message(1, "nodes_truenodeids", 8, "\x01\x00\x00"), 5, message(1, "nodes_falsenodeids", 8, "\x02\x00\x00"),

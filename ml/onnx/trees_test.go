@@ -78,9 +78,9 @@ func TestXGBoostCategories(t *testing.T) {
 		file        []byte
 		cells, want string
 	}{
-		{citiesWith(), " a,NA,ö,01,,Oslo", `2 1 2 2 2 the model does not know the city "Oslo"`},
+		{citiesWith(), " a,NA,ö,01,,Oslo", `2 1 2 2 2 the model was not trained on the city "Oslo"`},
 		{citiesWith(`"default_left":[0`, `"default_left":[1`), "A,", "2 1"},
-		{citiesWith(cityNames, `{"values":[1000000000,1000000001]}`), "1000000000,1000000001,,1", `2 1 2 the model does not know the city "1"`},
+		{citiesWith(cityNames, `{"values":[1000000000,1000000001]}`), "1000000000,1000000001,,1", `2 1 2 the model was not trained on the city "1"`},
 		{citiesWith(cityNames, "", `"city"`, ""), "-1,0,1,2,3.5,4", "1 2 1 2 2 1"},
 	} {
 		if got := answers(t, test.file, strings.Split(test.cells, ",")...); got != test.want {

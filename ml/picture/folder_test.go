@@ -118,7 +118,7 @@ func TestACellNamesNoPathOnTheNetwork(t *testing.T) {
 func TestPicturesWithSeveralLabelsAreLeftOutWithANote(t *testing.T) {
 	inFolder(t, "1.jpg 2.jpg 3.jpg")
 	write(t, classesFile, "filename,a,b\n1.jpg,1,0\n2.jpg,1,1\n3.jpg,0,1\n")
-	if files, notes, _ := Labelled(".", Test); show(files) != "a=1.jpg b=3.jpg" || !strings.Contains(strings.Join(notes, " "), "1 of 3 pictures") {
+	if files, notes, _ := Labelled(".", Test); show(files) != "a=1.jpg b=3.jpg" || !strings.Contains(strings.Join(notes, " "), "1 of 3 images") {
 		t.Errorf("got %s, %q", show(files), notes)
 	}
 }

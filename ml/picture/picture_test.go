@@ -153,7 +153,7 @@ func TestWhatIsRefusedSaysWhatToDo(t *testing.T) {
 	huge := slices.Concat(good[:8], chunk("IHDR", []byte{0, 0, 0x27, 0x10, 0, 0, 0x19, 0x65, 8, 2, 0, 0, 0})) // only a header
 	for want, file := range map[string][]byte{
 		"10000 x 6501 pixels":  huge,
-		"more than 20 MB":      append(good, make([]byte, MaxBytes)...),
+		"larger than 20 MB":    append(good, make([]byte, MaxBytes)...),
 		"export it as JPEG":    []byte("\x00\x00\x00\x18ftypheic\x00\x00\x00\x00"),
 		"it is damaged":        good[:len(good)/2],
 		"animated WebP":        []byte("RIFF\x16\x00\x00\x00WEBPVP8X\x0a\x00\x00\x00\x02\x00\x00\x00\x07\x00\x00\x07\x00\x00"),

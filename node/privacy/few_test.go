@@ -42,7 +42,7 @@ func testATableOfThreeRowsTellsNoValue(t *simulation.T) {
 	bo := newWitness(t, ana)
 	ana.waitUntilMeasured()
 	all := probe(ana) + ana.stranger("GET /predict?born=soon&weight=7000") + bo.askAll() + ana.asOwner("GET /privacy")
-	has(t, all, "is far outside", "is a date, such as", `"rows":3`)
+	has(t, all, "is far outside", "must be a date, such as", `"rows":3`)
 	lacks(t, all, `[^.\w:](7300|7700|8100|5100|5500|5900)\b|193[0-3]-|-1[34]\d\d\d\b|Dr Xu|Dr Yew`)
 }
 

@@ -204,7 +204,7 @@ func testWhatANodeOfPicturesRefuses(t *simulation.T) {
 
 	// A member with a table gets no picture, also if somebody names it.
 	table := start(t, lab(t, "bo", patients(1, 40)), ana)
-	eventually(t, "predicts from a table", func() any { return ana.asOwner("GET /members") })
+	eventually(t, "it uses tabular data", func() any { return ana.asOwner("GET /members") })
 	members, err := ana.owner.Members(t.Context())
 	check(t, err)
 	has(t, ana.upload("/via/"+members.Members[1].ID+"/predict", photo(t, 240, 40, 1)), "bo is not queried")

@@ -134,7 +134,7 @@ func TestColumnsThatAFileLacks(t *testing.T) {
 		file += fmt.Sprintf("%d,%d,%d\n", i%2, i/2, 3*(i/2))
 	}
 	for names, want := range map[string]string{
-		"wind,x":          `lacks 1 of the 2 columns .* \(all guests\). all guests alone explains 9\d% of rides.* \(--ignore "all guests"\)$`,
+		"wind,x":          `lacks 1 of the 2 features .* \(all guests\). all guests alone explains 9\d% of rides.* \(--ignore "all guests"\)$`,
 		"AllGuests,x":     `less than 5% of rides.* \(--ignore wind\)$`,
 		"wind,all_guests": `^$`,
 	} {

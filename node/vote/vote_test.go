@@ -129,7 +129,7 @@ func TestNewChecksAnswers(t *testing.T) {
 		{0, []float64{0.75, 0.25}, "2 [0.25 0 0.75] <nil>"},
 		{0, nil, "2 [0.125 0.125 0.75] <nil>"},
 		{2, nil, "it predicted class 2, but the model has only 2 classes"},
-		{0, []float64{1}, "it sent 1 probabilities, but there are 2 labels"},
+		{0, []float64{1}, "it sent 1 probabilities for 2 classes"},
 		{0, []float64{math.NaN(), 1}, "it sent the probability NaN, which is not between 0 and 1"},
 		{0, []float64{0, 0}, "the probabilities sum to 0 instead of 1"},
 	} {

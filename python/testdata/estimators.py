@@ -159,7 +159,7 @@ class Estimators(unittest.TestCase):
             team = clone(caucus.load(os.path.join(os.path.dirname(__file__), "logistic.onnx")))  # it has no names
             self.assertEqual(team.predict(pandas.DataFrame([[6.3, 3.3, 6, 2.5]], columns=list("dcba"))).tolist(), [2])
             node, team = caucus.Node(team.node.url), None
-            self.assertRaisesRegex(RuntimeError, "not a model file", caucus.load, "table.csv")
+            self.assertRaisesRegex(RuntimeError, "does not recognise this model format", caucus.load, "table.csv")
             self.assertRaises(FileNotFoundError, caucus.load, "missing.caucus")
             gc.collect()
             self.assertRaisesRegex(RuntimeError, "no node responds", node.ask, "/card")

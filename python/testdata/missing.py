@@ -67,7 +67,7 @@ class Missing(unittest.TestCase):
             warnings.simplefilter("default")
             for _ in range(3):
                 team.predict(pandas.concat([X] * 4))
-        self.assertEqual([w.filename for w in said if "answers alone" in str(w.message)], [__file__] * 3)
+        self.assertEqual([w.filename for w in said if "predicts alone" in str(w.message)], [__file__] * 3)
         self.share(model, PRICE, name="sender", held_out=False, listen=sender.url.partition("//")[2])
         end = time.time() + 60
         while "NOT joined" in warned(lambda: team.predict(X[:3])):

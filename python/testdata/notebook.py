@@ -138,7 +138,7 @@ with caucus.share(tree, X_train, y_train, join=other.join_link, test=(X_test, y_
     assert [m["state"] for m in node.members] == ["online", "online"], node.members
     assert 1000 < node.members[0]["error"] < 20000, node.members
     answer = node.ask("/predict", {"features": {"area": "large", "year": 1990}})
-    assert answer["prediction"] and 'area is a number, not "large"' in answer["notes"], answer
+    assert answer["prediction"] and 'area must be a number, not "large"' in answer["notes"], answer
     answer = node.ask("/predict", {"features": {"area": "large", "year": "old"}})  # only one cell is treated as missing
     assert "year must be a number, not 'old'" in answer["abstain"], answer
     team = caucus.Regressor()

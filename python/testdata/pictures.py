@@ -162,7 +162,7 @@ for command in "consensus", "evaluate", "label":
 assert "15 rows" in run("label", "photos/test", *own)
 run("pack", "team.caucus", *own)
 assert run("consensus", "team.caucus", "new/cmyk.jpg").startswith("green")
-assert "for tables" in run("consensus", "new/cmyk.jpg", "--why", *own)
+assert "need tabular data" in run("consensus", "new/cmyk.jpg", "--why", *own)
 for command in "compare", "members", "privacy", "doctor", "weights":
     run(command, *own)
 

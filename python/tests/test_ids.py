@@ -78,7 +78,7 @@ def test_a_mailed_file_votes_only_on_its_own_rows(share: Share) -> None:
     assert rank_of_bo(ana) == 1
     for rows in TEST, TEST.set_index("Id"), TEST.astype({"Id": float}), TEST.assign(Id=TEST.Id.map("{:05}".format)):
         predictions, notes = ask(ana, rows)
-        assert numpy.abs(predictions - expected).mean() < 0.2 and "no answer" not in notes
+        assert numpy.abs(predictions - expected).mean() < 0.2 and "no prediction" not in notes
     assert ask(ana, TEST[7:8])[0] == pytest.approx(predictions[7])
 
     for area in TRAIN.area[0], 0.5:  # the reply must not confirm one cell of a training row

@@ -74,7 +74,7 @@ func testALessonNeedsOnlyThePage(t *simulation.T) {
 	startsAgain(ana, strings.Fields(flags)...)
 
 	teacher.want(200, `"name":"ship-2.csv"`, "PUT /files/ship.csv", ship(100))
-	teacher.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
+	teacher.want(409, "is using ship.csv", "DELETE /files/ship.csv", "")
 	teacher.want(200, `"hand-out":false`, "PATCH /settings", `{"data":"ship-2.csv"}`)
 	teacher.shows(`"hand-out" was for another table`)
 	teacher.want(200, "Secret is no longer dropped", "GET /settings", "")

@@ -46,12 +46,12 @@ func TestSwappedLabelsAreFoundInLentAnswers(t *testing.T) {
 		honest := bo.export("bo.caucus", append(args, bo.garden(2))...)
 		swapped := cy.export("cy.caucus", append(args, cy.garden(3, ",yes", ",no", ",no", ",yes"))...)
 		ana.serve(ana.garden(1), "--model=linear", "--drop=grower", "--with", honest+","+swapped)
-		ana.want(200, "other way round", "POST /consensus", `{"instances":[{"height":8000,"water":5}],"for":"anyone"}`)
+		ana.want(200, "class labels swapped", "POST /consensus", `{"instances":[{"height":8000,"water":5}],"for":"anyone"}`)
 		answer, _ := ana.askTall()
 		if v := answer.Votes; v[1].Weight < 0.2 || v[2].Weight > 0.001 || v[2].Outcome != api.OK {
 			t.Errorf("want bo to count, and cy not: %+v", answer)
 		}
-		ana.has(ana.send("GET /members", ""), "other way round")
+		ana.has(ana.send("GET /members", ""), "class labels swapped")
 		ana.has(ana.send("GET /evaluate", ""), "has lent only predictions. Its class labels seem swapped")
 	})
 }

@@ -63,7 +63,7 @@ func TestAnswersAreHeldAgainstTheSample(t *testing.T) {
 		"numbers for words":     {"id,c1,c2 1,0.5,0.5", "id,x 1,1", noYes, "The classes are no, yes"},
 		"row numbers":           {"Id,y 1,no 2,no", "x 7 8", noYes, "Id,y 1,no 2,no"},
 		"row numbers from 0":    {"y,ImageId 0,0 0,1", "x 7 8", three, "y,ImageId 0,0 0,1"},
-		"id with another name":  {"Id,y 1,no 2,no", "nr,x 2,7 1,8", noYes, `seems to call it "nr"`},
+		"id with another name":  {"Id,y 1,no 2,no", "nr,x 2,7 1,8", noYes, `seems to call "nr"`},
 		"id that is missing":    {"Key,y a~x~1,no b~x~1,no", "x 7 8", noYes, `Its first cell is "a x 1"`},
 		"two targets":           {"id,y,z 1,0.5,0.5 2,0.5,0.5", "id,x 1,1 2,2", noYes, `--label "z" --drop "y"`},
 		"decimal commas":        {"id;y 1;0,5 2;0,5", "id,x 1,1 2,2", noYes, "1;0,2 2;0,2"},

@@ -106,7 +106,7 @@ func (s *summary) show() {
 	s.Say("%s: %s confident, %s with low confidence.", ml.CountRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
 	s.showSure()
 	if s.differ > 0 {
-		s.Say("These predictions are for rows like your own. For anyone's rows, %s of %s differ (--for anyone).", thousands(s.differ), ml.CountRows(s.asked))
+		s.Say("These predictions are for rows like your own. Weighted for anyone, the ensemble differs on %s of %s (--for anyone).", thousands(s.differ), ml.CountRows(s.asked))
 	}
 	for _, name := range s.members {
 		if n := s.silent[name]; n > 0 {

@@ -27,7 +27,7 @@ func TestWhatIsDroppedBecomesTheDataOrTheTest(t *testing.T) {
 	const evil = "<img src=x onerror=alert(1)>, or not"
 	table := strings.Replace(passengers(), "Fare", `"`+evil+`"`, 1)
 	p.dropOn("#preview", write(t, filepath.Join(t.TempDir(), "100% #1 ship?.csv"), table))
-	p.see("#data-outcome", "cannot be the name")
+	p.see("#data-outcome", "not a valid file name")
 	p.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "100% #1 ship.csv"), table))
 	p.see("#preview-rows", evil)
 	p.press("#keep-5", " ")

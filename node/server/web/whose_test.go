@@ -46,7 +46,7 @@ func towns(t *testing.T, whose string, lent bool) *node.Node {
 func TestWhoseRowItIs(t *testing.T) {
 	p := open(t, towns(t, "", false).PageLink())
 	p.see("#worth", "are higher than yours")
-	p.see("#worth", "your model alone")
+	p.see("#worth", "your model on your rows")
 	p.click("#ask")
 	p.see("#answer .banner", "the team says 7")
 	p.wait(`!document.getElementById("for").parentElement.hidden`)

@@ -131,11 +131,11 @@ func TestFindingsInATeam(t *testing.T) {
 		name, want string
 		others     []*compare.File
 	}{
-		{"one line for all", "weight: 45 to 120 here, 104 to 270 at bo (like cy). Another", []*compare.File{file("bo", lb), file("cy", lb)}},
+		{"one line for all", "weight: 45 to 120 here, 104 to 270 at bo (like cy). If the units", []*compare.File{file("bo", lb), file("cy", lb)}},
 		{"one lies between", "", []*compare.File{file("bo", lb), file("cy", numbers("weight", 70, 110, 170))}},
 		{"other rows", "", []*compare.File{file("bo", lb, numbers("height", 200, 220, 240))}},
 		{"one label more", "", []*compare.File{with(file("bo", lb), "no yes very", "", "")}},
-		{"other labels", "bo has the labels ja, nein, and you have no, yes.", []*compare.File{with(file("bo"), "ja nein", "", "")}},
+		{"other labels", "bo has the classes ja, nein, and you have no, yes.", []*compare.File{with(file("bo"), "ja nein", "", "")}},
 		{"labels are shared out", "", []*compare.File{with(file("bo"), "a b", "", ""), with(file("cy"), "c d", "", "")}},
 		{"the exam knows more", "bo has other codes", []*compare.File{with(file("bo"), "ja nein", "", "has other codes")}},
 		{"no vote", "bo does not vote here: grams", []*compare.File{with(file("bo", lb), "no yes", "grams", "")}},
@@ -177,8 +177,8 @@ func TestALargeTeamShowsWhatDiffers(t *testing.T) {
 	}
 	const want = `(rows) | m0, m1, m2 and 97 more | 80
 ill | m0, m1, m2 and 97 more | no, yes
-c101 | m0, m1, m2 and 96 more | 10 to 96, middle 52
-c101 | m42 | 1000 to 9000, middle 5000
+c101 | m0, m1, m2 and 96 more | 10 to 96, median 52
+c101 | m42 | 1000 to 9000, median 5000
 `
 	if got != want || len(table.Columns) != 202 || len(table.Differences) != 1 {
 		t.Errorf("%d columns, %v, and\n%s", len(table.Columns), table.Differences, got)

@@ -55,11 +55,11 @@ func TestOnlyEvidenceStopsAVote(t *testing.T) {
 		"to the base 10":             {shop{"Ely", same, math.Log10}, "log-transformed", ""},
 		"in cents":                   {shop{"Ely", same, times(1000, 0)}, "same unit", ""},
 		"nine times as much":         {shop{"Ely", same, times(9, 0)}, "", ""},
-		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.02, 0)}, "", "logarithm"},
-		"a kiosk in another town":    {shop{"Rye", same, times(0.02, 0)}, "", "logarithm"},
-		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "", "Another unit"},
+		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.02, 0)}, "", "log-transformed"},
+		"a kiosk in another town":    {shop{"Rye", same, times(0.02, 0)}, "", "log-transformed"},
+		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "", "If the units differ"},
 		"standardised":               {shop{"Ely", standard, same}, "standardised", ""},
-		"from -3.5 to 4.5 by nature": {shop{"Ely", times(8.0/60, -4.8), same}, "", "Another unit"},
+		"from -3.5 to 4.5 by nature": {shop{"Ely", times(8.0/60, -4.8), same}, "", "If the units differ"},
 	} {
 		other := c.file(t, random)
 		for _, pair := range [][]*compare.File{{own, other}, {other, own}} {

@@ -56,7 +56,7 @@ func TestOtherCodes(t *testing.T) {
 		known [][]int
 		want  string
 	}{
-		{"1 and 2", 1, [][]int{{0, 1}, {1, 2}}, "has the labels 1, 2, and you have 0, 1,"},
+		{"1 and 2", 1, [][]int{{0, 1}, {1, 2}}, "has the classes 1, 2, and you have 0, 1,"},
 		{"other rows", 0.1, [][]int{{0, 1}, {1, 2}}, ""},
 		{"the same", 1, [][]int{{0, 1}, {1, 0}}, ""},
 		{"one more", 1, [][]int{{0, 1}, {0, 1, 2}}, ""},

@@ -97,7 +97,7 @@ func TestTheScoreboardHasTheSharesForAnyone(t *testing.T) {
 func TestTheScoreboardNamesTheFigureForLaterDates(t *testing.T) {
 	ana := builtIn("ana", 0.9).with(func(c *team.Card) { c.Later = &ml.Later{Column: "day", Accuracy: 0.7} })
 	notes := fmt.Sprint(validation.Run(newClass(1, ana).evidence(0)).Scoreboard("", "").Notes)
-	if want := "For later dates (day), ana is right in 70% of the rows"; !strings.Contains(notes, want) {
+	if want := "In a time-based split on day, ana has an accuracy of 70%"; !strings.Contains(notes, want) {
 		t.Errorf("got %s", notes)
 	}
 }

@@ -303,7 +303,7 @@ func TestCopiesOfARowProveNoMoreThanOne(t *testing.T) {
 		evidence.Table[k] = evidence.Table[k%24]
 	}
 	copies := validation.Run(evidence).Scoreboard("", "")
-	if times := timesAsWide(copies); times < 4 || times > 6 || !strings.Contains(copies.Verdict, "cannot tell") {
+	if times := timesAsWide(copies); times < 4 || times > 6 || !strings.Contains(copies.Verdict, "No member is significantly better") {
 		t.Errorf("with 25 copies of each row, the range is %.1f times as wide. %s", times, copies.Verdict)
 	}
 }
