@@ -29,7 +29,7 @@ func TestAClassFitsOnAProjector(t *testing.T) {
 	p := open(t, nodes[0].PageLink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.click("#to-test")
-	p.see("#scoreboard", "Measured on your 150 rows")
+	p.see("#scoreboard", "Evaluated on your 150 rows")
 	p.wait(`!/ensemble|together|team/i.test(document.getElementById("scoreboard").textContent)`)
 	for i := range 12 {
 		nodes = append(nodes, student(1+i, nodes))

@@ -74,7 +74,7 @@ func TestAskingWithoutThePassword(t *testing.T) {
 	p.click("#clear")
 	p.click("#ask")
 	p.see("#decided", "No prediction")
-	p.see("#answer .summary", "This node abstains: no known value was given.")
+	p.see("#answer .summary", "This node abstains: no feature has a usable value.")
 	p.wait(`!document.querySelector(".likely")`)
 	p.clean()
 }
@@ -103,7 +103,7 @@ func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
 	p.enter("#value-0", "15") // is long for one, and short for those who only know 100 and more
 	p.click("#ask")
 	p.see("#answer .asked", "length\u00a015") // the answer before it had the same summary
-	p.see("#answer .summary", "1 of 3 says long")
+	p.see("#answer .summary", "1 of 3 predicts long")
 	p.see("#answer .banner", "Confident prediction.") // the two others do not matter
 	p.see("#answer .votes", "has similar rows")
 
