@@ -55,7 +55,7 @@ func testAMarkOutlastsWhatTheKeeperChanges(t *simulation.T) {
 	here := keeper
 	here.Here = true
 	ana = start(t, here, bo)
-	eventually(t, "its last submission, because now it has lent no copy", func() any { return markOfBo(ana) })
+	eventually(t, "its last submission, because now it has not lent its model", func() any { return markOfBo(ana) })
 	has(t, markOfBo(ana), mark)
 	check(t, bo.Close())
 	check(t, ana.Close())

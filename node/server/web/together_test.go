@@ -34,7 +34,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 	teacher.see("#references", "Ensemble of 2")
 	teacher.see("#references", "Baseline (always 27.04)")
 	teacher.press("#board-name-field", "Ms Rivera?"+kb.Enter)
-	teacher.see("#board-name-outcome", "not a valid file name")
+	teacher.see("#board-name-outcome", "cannot be the name")
 	teacher.look("projector-3-unnamed")
 	teacher.keys(kb.Backspace + kb.Enter)
 	teacher.see("#board-title", "Ms Rivera’s hidden test")
