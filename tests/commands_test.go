@@ -89,7 +89,7 @@ done
 var wantedOutput = map[string][]string{"README.md": {
 	`Caucus itself answers at localhost:5001, localhost:5002, localhost:5003`,
 	`localhost:5003 says 1 \(versicolor\)\nConsensus Prediction: 1`, // the apps get no such note
-	`all 3 predict versicolor\n(  (knn|forest|svm) .*\n){3}`,
+	`all 3 predict versicolor\n  NAME .*\n(  (knn|forest|svm) .*\n){3}`,
 }}
 
 const flaskApp = `import flask
