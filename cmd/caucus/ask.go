@@ -26,7 +26,7 @@ type asker struct {
 
 func (a *asker) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.node, "node", "", "`NAME` of a node on this machine, or the URL of any (default: the one started last on this machine)")
-	cmd.Flags().BoolVar(&a.json, "json", false, "print the full response as JSON")
+	cmd.Flags().BoolVar(&a.json, "json", false, "Print the full response as JSON")
 }
 
 // asking builds a command that queries a running node, and adds the flags --node and --json to it.
@@ -108,7 +108,7 @@ func ask[T any](cmd *cobra.Command, a *asker, request func(context.Context, *api
 
 // countingFlags declares the flags that say how votes are combined into one prediction.
 func countingFlags(cmd *cobra.Command, o *api.Options) {
-	cmd.Flags().StringVar(&o.Method, "method", "", "voting `METHOD`: auto, majority, soft or learnt (default: auto)")
+	cmd.Flags().StringVar(&o.Method, "method", "", "Voting `METHOD`: auto, majority, soft or learnt (default: auto)")
 	cmd.Flags().Func("for", "`WHOSE` rows these are: me (your model may get extra weight) or anyone (default: the node's setting)", func(whom string) error {
 		if o.For = whom; whom != api.ForMe && whom != api.ForAnyone {
 			return errors.New("use --for me or --for anyone")

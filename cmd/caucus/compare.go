@@ -22,7 +22,7 @@ func compareCommand(a *asker) *cobra.Command {
 			}, func(c api.Comparison) { showComparison(c, all) })
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "show every column and mismatch, also of a wide table")
+	cmd.Flags().BoolVar(&all, "all", false, "Show every column and mismatch, also of a wide table")
 	return cmd
 }
 

@@ -87,10 +87,10 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 	}
 	fileFlags(cmd, &file)
 	countingFlags(cmd, &o)
-	cmd.Flags().BoolVar(&o.Here, "here", false, "predict locally, with your model and lent models; never send the input to peers")
-	cmd.Flags().BoolVar(&o.Why, "why", false, "also show which features drive the prediction")
-	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "fail if fewer than `N` members vote")
-	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "how long to wait for votes, such as `2s` (default for a file: until all members have voted)")
+	cmd.Flags().BoolVar(&o.Here, "here", false, "Predict locally, with your model and lent models; never send the input to peers")
+	cmd.Flags().BoolVar(&o.Why, "why", false, "Also show which features drive the prediction")
+	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "Fail if fewer than `N` members vote")
+	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "How long to wait for votes, such as `2s` (default for a file: until all members have voted)")
 	return cmd
 }
 
@@ -101,12 +101,12 @@ For a plain mean of such files: pandas.concat(map(pandas.read_csv, files)).group
 func fileFlags(cmd *cobra.Command, f *batch.File) {
 	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with the rows to predict")
 	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write the predictions there (default: print them)")
-	cmd.Flags().BoolVar(&f.Check, "check", false, "also write OUT-to-check.csv: the rows with low confidence")
-	cmd.Flags().BoolVar(&f.Sure, "sure", false, "add a column with each prediction's probability, or the half-width of its 90% prediction interval")
-	cmd.Flags().BoolVar(&f.Resume, "resume", false, "continue OUT where the last run stopped")
+	cmd.Flags().BoolVar(&f.Check, "check", false, "Also write OUT-to-check.csv: the rows with low confidence")
+	cmd.Flags().BoolVar(&f.Sure, "sure", false, "Add a column with each prediction's probability, or the half-width of its 90% prediction interval")
+	cmd.Flags().BoolVar(&f.Resume, "resume", false, "Continue OUT where the last run stopped")
 	cmd.Flags().StringVar(&f.Layout.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
 	cmd.Flags().StringVar(&f.Like, "like", "", "`SAMPLE.csv`: write exactly its columns, such as those of a sample submission; by default --for anyone")
-	cmd.Flags().BoolVar(&f.Probabilities, "probabilities", false, "add a probability column for each class")
+	cmd.Flags().BoolVar(&f.Probabilities, "probabilities", false, "Add a probability column for each class")
 }
 
 // answerFile checks the flags and the node, and then asks about each row.

@@ -49,6 +49,6 @@ The file has the same content as a lent model, and no training rows. A teammate 
 		},
 	}
 	s.ExportFlags(cmd.Flags())
-	cmd.Flags().StringVar(&save, "save", "", "write the model to this `FILE.caucus`")
+	cmd.Flags().StringVar(&save, "save", "", "Write the model to this `FILE.caucus`")
 	return cmd
 }

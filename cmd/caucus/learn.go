@@ -25,7 +25,7 @@ type labelledFile struct {
 func (a *labelledFile) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.file, "data", "", "`FILE.csv` with labelled rows")
 	cmd.Flags().StringVar(&a.sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
-	cmd.Flags().StringVar(&a.column, "label", "", "target `COLUMN` (default: the node's target)")
+	cmd.Flags().StringVar(&a.column, "label", "", "Target `COLUMN` (default: the node's target)")
 }
 
 // table reads the file, and matches its columns to those of the node's model.
@@ -99,9 +99,9 @@ For a row that it was trained on, a model gives its out-of-fold prediction.`,
 		},
 	}
 	data.flags(cmd)
-	cmd.Flags().StringVar(&answer, "answer", "", "true `LABEL` or target value of the row that you type")
-	cmd.Flags().BoolVar(&undo, "undo", false, "undo the last addition of labelled rows")
-	cmd.Flags().BoolVar(&all, "clear", false, "delete all labelled rows, after a confirmation")
+	cmd.Flags().StringVar(&answer, "answer", "", "True `LABEL` or target value of the row that you type")
+	cmd.Flags().BoolVar(&undo, "undo", false, "Undo the last addition of labelled rows")
+	cmd.Flags().BoolVar(&all, "clear", false, "Delete all labelled rows, after a confirmation")
 	return cmd
 }
 

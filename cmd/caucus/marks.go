@@ -40,7 +40,7 @@ Given a test's number, show its leaderboard with exact scores.`,
 			return ask(cmd, a, get, func(m api.Marks) { showBoard(m.Board) })
 		},
 	}
-	cmd.Flags().StringVar(&save, "save", "", "also write the leaderboard to this `FILE.csv` or FILE.html")
+	cmd.Flags().StringVar(&save, "save", "", "Also write the leaderboard to this `FILE.csv` or FILE.html")
 	return cmd
 }
 

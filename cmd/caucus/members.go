@@ -111,7 +111,7 @@ func removeCommand(a *asker) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&yes, "yes", false, "Do not ask for confirmation")
 	return cmd
 }
 

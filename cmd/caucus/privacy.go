@@ -58,7 +58,7 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&save, "save", "", "write a printable report to this `FILE.html`")
+	cmd.Flags().StringVar(&save, "save", "", "Write a printable report to this `FILE.html`")
 	a.flags(cmd)
 	s.SettingFlags(cmd.Flags())
 	return cmd

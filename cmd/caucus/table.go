@@ -57,9 +57,9 @@ This needs no node. A node that joins without its own table downloads it automat
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&save, "save", "", "write it to this `FILE.csv`, which must be new (default: print it)")
-	cmd.Flags().BoolVar(&plain, "plain", false, "write numbers without units, and missing values as empty cells")
-	cmd.Flags().BoolVar(&child, "child", false, "with --plain, for programs: a first line has the indices of the text columns, as JSON")
+	cmd.Flags().StringVar(&save, "save", "", "Write it to this `FILE.csv`, which must be new (default: print it)")
+	cmd.Flags().BoolVar(&plain, "plain", false, "Write numbers without units, and missing values as empty cells")
+	cmd.Flags().BoolVar(&child, "child", false, "With --plain, for programs: a first line has the indices of the text columns, as JSON")
 	_ = cmd.Flags().MarkHidden("child") // cannot fail: the flag is declared above
 	return cmd
 }
