@@ -23,12 +23,24 @@ type Advice struct {
 // Error returns the sentence for a terminal. It lets an error wrap an Advice with %w.
 func (a Advice) Error() string { return a.Text }
 
+// Mark returns err, and records that its message contains some advice.
+func Mark(err error, contained []Advice) error { return marked{err, contained} }
+
+type marked struct {
+	error
+	contained []Advice
+}
+
+func (m marked) Unwrap() error { return m.error }
+
 // In returns the advice among the arguments of a message, including advice that an error wraps.
 func In(args ...any) (found []Advice) {
 	for _, arg := range args {
 		switch arg := arg.(type) {
 		case Advice:
 			found = append(found, arg)
+		case marked:
+			found = append(append(found, arg.contained...), In(arg.error)...)
 		case interface{ Unwrap() error }:
 			found = append(found, In(arg.Unwrap())...)
 		case interface{ Unwrap() []error }:

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 
+	"caucus/internal/advice"
 	"caucus/ml/table"
 )
 
@@ -60,25 +61,25 @@ func Read(r io.Reader, o Options) (*Dataset, error) {
 	}
 	if names := reader.Names(); len(names) == 1 {
 		err := fmt.Errorf("there is only one column, %.60q: a table needs a target and at least one feature, separated by commas", names[0])
-		return nil, withNotes(err, reader.Notes())
+		return nil, withNotes(err, reader.Notes(), reader.Advice()...)
 	}
 	file, err := table.Read(reader)
 	if err != nil {
-		return nil, withNotes(err, reader.Notes())
+		return nil, withNotes(err, reader.Notes(), reader.Advice()...)
 	}
 	t, err := choose(file, o)
 	if err != nil {
-		return nil, withNotes(err, file.Notes)
+		return nil, withNotes(err, file.Notes, file.Advice...)
 	}
 	return t, nil
 }
 
 // withNotes appends the notes on how the file was parsed to err, since they often show the cause.
-func withNotes(err error, notes []string) error {
+func withNotes(err error, notes []string, contained ...advice.Advice) error {
 	if len(notes) == 0 {
 		return err
 	}
-	return fmt.Errorf("%w\nNote: %s", err, strings.Join(notes, "\nNote: "))
+	return advice.Mark(fmt.Errorf("%w\nNote: %s", err, strings.Join(notes, "\nNote: ")), contained)
 }
 
 //go:embed data/iris.csv

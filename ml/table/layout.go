@@ -140,6 +140,9 @@ func (t *Reader) Names() []string { return t.names }
 // Notes returns messages for the user about how the file was read. Reading rows may add more.
 func (t *Reader) Notes() []string { return t.notes }
 
+// Advice returns the advice in Notes.
+func (t *Reader) Advice() []advice.Advice { return t.advice }
+
 func (t *Reader) note(format string, a ...any) {
 	if note := fmt.Sprintf(format, a...); !slices.Contains(t.notes, note) && len(t.notes) < 20 {
 		t.notes, t.advice = append(t.notes, note), append(t.advice, advice.In(a...)...)

@@ -20,7 +20,7 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	rowsErr := firstRows(&p, path, o.Layout)
 	t, err := dataset.Open(path, o)
 	if err != nil && rowsErr != nil {
-		return p, errors.New(s.StripDir(err.Error()))
+		return p, advice.Mark(errors.New(s.StripDir(err.Error())), advice.In(err))
 	} else if err != nil {
 		p.Problem, p.Advice = s.StripDir(err.Error()), advice.In(err)
 		return p, nil

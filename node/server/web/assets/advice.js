@@ -3,10 +3,10 @@
 /** @typedef {{code: string, text: string, values?: Record<string, string>}} Advice */
 
 const features = "“Choose columns”";
-const target = "“Column to predict”";
-const reading = "“Not read as you meant it?”";
+const target = "“Target column”";
+const reading = "“Import options”";
 const handOut = "“Hand out my table”";
-const here = "“Keep all questions here”";
+const here = "“Predict locally”";
 const lend = "“Lend my model”";
 
 /**
@@ -16,20 +16,20 @@ const lend = "“Lend my model”";
 export const sentences = {
   choose_data: () => "Upload your table under “My node”.",
   choose_target: () => `For another target, change ${target}.`,
-  choose_sheet: () => `For another sheet, open ${reading}`,
-  use_regression: () => `For regression, open ${reading}`,
-  detect_task: () => `Choose “Caucus decides” under ${reading}`,
+  choose_sheet: () => `For another sheet, open ${reading}.`,
+  use_regression: () => `For regression, open ${reading}.`,
+  detect_task: () => `Choose “Automatic” under ${reading}.`,
   withhold_column: () => `To withhold some, untick them under ${features}.`,
   drop_columns: ({ columns }) => `To train without ${columns}, open ${features}.`,
-  ignore_columns: ({ columns }) => `To train without ${columns}, open ${features}.`,
+  ignore_columns: ({ columns }) => `Untick ${columns} under “Features”.`,
   train_without: (values) => `Choose ${values.target} under ${target}, and untick ${values.columns}.`,
 
   lend: () => `To lend, turn on ${lend} under “Privacy”.`,
   stop_lending: () => "You can stop lending under “Privacy”.",
-  choose_lendable: () => "Choose another model type, such as randforest.",
-  choose_smaller: () => "For a smaller model, choose the type boost.",
+  choose_lendable: () => "Choose another algorithm, such as randforest.",
+  choose_smaller: () => "For a smaller model, choose the algorithm boost.",
   replace_answers: () => "Put the file back, or stop lending under “Privacy”.",
-  remove_model_file: () => "Remove it under “Files of teammates”.",
+  remove_model_file: () => "Remove it under “Members from files”.",
 
   add_test: () => `Turn on ${handOut}, or press “Choose a test file”.`,
   choose_test_file: () => "Press “Choose a test file”.",
@@ -39,7 +39,7 @@ export const sentences = {
   name_hand_out: () => "Upload one under “My node”.",
   confirm_hand_out: () => `To agree, turn ${handOut} off, make the change, and turn it on again.`,
 
-  choose_truth: () => "Choose one under “Column with the right answers”.",
+  choose_truth: () => `Choose one under ${target}.`,
   delete_labels: () => "To delete them all, press “Delete all labelled rows” under “Privacy”.",
   predict_here: () => `To keep them on this machine, turn on ${here} under “Privacy”.`,
 

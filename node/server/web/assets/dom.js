@@ -91,7 +91,10 @@ export function tag(label, text = inFull(label)) {
 export const member = (name) => el("span", { class: "label" }, swatch(`dot ${memberColour(name)}`), whole(name));
 
 /** prose keeps names such as laptop-1, and flags, from breaking at their hyphens. */
-export const prose = (text) => forPage(text).split(/(\s+)/).map((word) => (word.includes("-") ? el("span", { class: "word whole" }, word) : word));
+export const prose = (text) => forPage(text).split(/(\s+)/).map((word) => {
+  if (/^--[a-z]/.test(word)) return el("abbr", { class: "word whole", title: "A command-line flag: start the node with it in a terminal" }, word);
+  return word.includes("-") ? el("span", { class: "word whole" }, word) : word;
+});
 
 /** banner shows judgements. Each has a level (good, warn or bad), a title and a text. */
 export function banner(judgements) {
