@@ -57,6 +57,15 @@ func TestOrder(t *testing.T) {
 	}
 }
 
+func TestAFileMayUseTheAliasOfAFlag(t *testing.T) {
+	for text, want := range map[string]string{"target: y\n": "y", "target: y\nlabel: z\n": "z", "label: z\ntarget: y\n": "z"} {
+		m, c, err := load(t, "--config", putFile(t, filepath.Join(t.TempDir(), "a.yaml"), text+"port: 8080\n"))
+		if err != nil || m.Label != want || c.Listen != ":8080" {
+			t.Errorf("%q gives the target %q and the address %q: %v", text, m.Label, c.Listen, err)
+		}
+	}
+}
+
 func TestPublicURL(t *testing.T) {
 	for given, want := range map[string]string{"ab12.ngrok-free.app": "https://ab12.ngrok-free.app", "http://10.0.0.7:5001/": "http://10.0.0.7:5001"} {
 		if _, c, err := load(t, "--public-url", given); err != nil || c.PublicURL != want {

@@ -52,7 +52,9 @@ func readFile(path string) (map[string]entry, error) {
 			if len(e.values) == 1 {
 				e.values[0] = resolvePath(path, key.Value, e.values[0])
 			}
-			found[key.Value] = e
+			if name := string(FlagAliases(nil, key.Value)); name == key.Value || found[name].values == nil { // the real name wins
+				found[name] = e
+			}
 		}
 	}
 	return found, nil
