@@ -80,3 +80,27 @@ func TestTheReadmeBeginsWithTheWaysToUseIt(t *testing.T) {
 		}
 	}
 }
+
+func TestTheIndexListsEachPage(t *testing.T) {
+	pages := manual()
+	for name := range readFiles(`^docs/[\w-]+/[\w-]+\.md$`) {
+		if !strings.Contains(pages["docs/README.md"], "]("+strings.TrimPrefix(name, "docs/")+")") {
+			t.Errorf("docs/README.md has no link to %s", name)
+		}
+	}
+}
+
+func TestTheManualUsesStandardTerms(t *testing.T) {
+	private := regexp.MustCompile(`(?i)\b(joint answer|scoreboard|held-out votes?|right answers?|own part|usually off by|exam|keeper|mend|state folder)\b`)
+	codeOrLink := regexp.MustCompile("`[^`\n]+`|\\]\\([^)]*\\)")
+	for name, page := range manual() {
+		page = strings.ReplaceAll(page, "stackoverflow, Exam", "") // the name of a data set
+		if word := private.FindString(codeOrLink.ReplaceAllString(page, "")); word != "" {
+			t.Errorf("%s says %q: use the term of scikit-learn", name, word)
+		}
+	}
+	ownTerms, _, _ := strings.Cut(manual()["docs/reference/glossary.md"], "| Name |")
+	if n := strings.Count(ownTerms, "\n| ") - 2; n < 1 || n > 8 { // without the table's two header lines
+		t.Errorf("the glossary has %d terms of our own, want at most 8", n)
+	}
+}
