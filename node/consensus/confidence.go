@@ -67,13 +67,20 @@ func (r *Round) doubtAboutNumber(row int, t tally) string {
 
 // dissenters names the members that disagree with the prediction and have at least half of the average weight.
 func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) string {
-	var others []string
+	var predictions, others []string
+	names := map[string][]string{} // by prediction
 	for i := range r.voters {
 		if v := &r.voters[i]; t.weights[i] >= 0.5/float64(t.counted) && disagrees(v.ballots[row]) {
 			b := v.ballots[row]
 			_, text := formatAnswer(r.Labels, b.Label, b.Predicted(), b.Margin)
-			others = append(others, v.Name+" predicts "+text)
+			if names[text] == nil {
+				predictions = append(predictions, text)
+			}
+			names[text] = append(names[text], v.Name)
 		}
+	}
+	for _, text := range predictions {
+		others = append(others, withAnd(names[text])+" "+predicts(len(names[text]), text))
 	}
 	return question.ListNames(others)
 }
