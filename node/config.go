@@ -49,7 +49,7 @@ type Config struct {
 	Nearby      bool                         // find teammates by mDNS; ignored if Listen is a loopback address
 	Join        []identity.Link              // members to join; one that answers is enough
 	Token       *identity.Token              // the team's token if it is set from outside, as in Compose
-	StateRoot   string                       // parent of all state directorys; the default is in the user's home
+	StateRoot   string                       // parent of all state directories; the default is in the user's home
 	Folder      *state.Folder                // the state directory, if it is open already; the node closes it
 	Port        *Port                        // an open port to reuse; if set, the caller must close both Port and Folder
 	Setup       server.Setup                 // lets the web UI change the node's settings

@@ -32,7 +32,7 @@ type Selection struct {
 	machine  *machine.Machine
 	terminal *terminal.Terminal
 
-	root   string // the directory that holds all state directorys
+	root   string // the directory that holds all state directories
 	Folder *state.Folder
 	Last   *configs.Last
 	others []*configs.Last

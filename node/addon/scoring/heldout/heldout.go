@@ -150,7 +150,7 @@ func (h *Votes) receive(ctx context.Context) {
 	}
 }
 
-// Rows returns the indexes of the rows that have a out-of-fold prediction, ordered by SortByKey. Call it only once the votes are
+// Rows returns the indexes of the rows that have an out-of-fold prediction, ordered by SortByKey. Call it only once the votes are
 // ready.
 func (h *Votes) Rows() []int { return h.SortByKey(slices.Collect(maps.Keys(*h.own.Load()))) }
 
