@@ -149,7 +149,7 @@ with open("train.csv", "w") as file:
     for i in range(30):
         file.write(f"p{i},{LABELS[i % 3]}\n")
         save(draw(LABELS[i % 3]), f"train_images/p{i}.png")
-assert "the label of a picture" in run("train", "train.csv", "--save", "contest.model")
+assert "the class of an image" in run("train", "train.csv", "--save", "contest.model")
 assert "p4,green,green" in run("consensus", "contest.model", "train.csv")
 os.mkdir("lists")
 with open("lists/outside.csv", "w") as file:

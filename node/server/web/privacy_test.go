@@ -74,9 +74,9 @@ func TestKeepingRowsHereOnThePage(t *testing.T) {
 	p.ready()
 	p.holds(`!document.body.textContent.includes("Quill") && document.getElementById("value-2").list.options.length === 2`)
 	p.click("#here")
-	p.see("#answer", "bo was not asked")
+	p.see("#answer", "bo was not queried")
 	p = open(t, n.URL()) // the browser remembers the choice of #here
-	p.see("#answer", "bo was not asked")
+	p.see("#answer", "bo was not queried")
 	p.click("#here")
 	p.clean()
 
