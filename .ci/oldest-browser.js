@@ -5,7 +5,7 @@ const mdn = require("@mdn/browser-compat-data");
 const css = require("css-tree");
 const ts = require("typescript");
 
-const oldestSafari = 16; // on an iPhone; docs/getting-started/installation.md promises it
+const oldestSafari = 16; // on an iPhone; docs/getting-started/web-ui.md promises it
 
 const allowed = new Set([
   "toSorted", "toReversed", "with", "read", "cancel", "anywhere", // Safari 16.0 has them, though this data says no

@@ -15,7 +15,7 @@ import (
 
 const (
 	fileFormat  = "caucus model"
-	fileVersion = 6 // the newest format; docs/guides/deployment.md lists what each version added
+	fileVersion = 6 // the newest format; docs/reference/storage.md lists what each version added
 
 	// Limits that keep a malicious model file from exhausting memory.
 	MaxFile    = 100 << 20 // bytes, unpacked

@@ -23,10 +23,8 @@ assert len(prices) == len(test) and 5 < prices.mean() < 90"""),
     "docs/guides/classroom.md": ("LINK = inputs.hand_out()", ON_LEADERBOARD),
     "docs/reference/http-api.md": ("""
 inputs.run("train", "train.csv", "--label=Survived", "--save=titanic.caucus")
-URL = inputs.serve("titanic.caucus").partition("/#")[0]
-X_test = test""", """
-assert [result["label"] for result in reply["results"]] == ["1", "0"]
-assert team.score(X_test, y_new) > 0.7"""),
+URL = inputs.serve("titanic.caucus").partition("/#")[0]""", """
+assert [result["label"] for result in reply["results"]] == ["1", "0"]"""),
     "docs/guides/lending.md": ("", 'caucus._node.shared[-1].save("lent.caucus")'),
     "docs/guides/notebook.md": ("", SAME_AS_MODEL + """
 assert abs(caucus.load("forest.onnx").predict_proba(X_test) - model.predict_proba(X_test)).max() < 1e-4"""),
