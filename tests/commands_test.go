@@ -77,13 +77,17 @@ go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built alrea
 `
 
 // beforeCommands has what other people have done before the reader of a document begins.
-var beforeCommands = map[string]string{"multi-site.md": `
+var beforeCommands = map[string]string{
+	"multi-site.md": `
 head -n 100 new-patients.csv >south.csv
 sed 2,100d new-patients.csv >west.csv
 for clinic in south west; do
 	caucus export $clinic.csv --label diagnosis --drop birthday --groups 20 --members-only --model linear --save $clinic.caucus
 done
-`}
+`,
+	"model-servers.md":    "caucus up\n",
+	"batch-prediction.md": "cut -d, -f1,2 test.csv >sample.csv\ncut -d, -f1,3- labelled.csv | tee new.csv >test.csv\n",
+}
 
 // wantedOutput has patterns that the output of a document's commands must match.
 var wantedOutput = map[string][]string{"README.md": {

@@ -26,7 +26,8 @@ inputs.run("train", "train.csv", "--label=Survived", "--save=titanic.caucus")
 URL = inputs.serve("titanic.caucus").partition("/#")[0]""", """
 assert [result["label"] for result in reply["results"]] == ["1", "0"]"""),
     "docs/guides/lending.md": ("", 'caucus._node.shared[-1].save("lent.caucus")'),
-    "docs/guides/notebook.md": ("", SAME_AS_MODEL + """
+    "docs/guides/notebook.md": ("", SAME_AS_MODEL),
+    "docs/guides/model-files.md": ("", """
 assert abs(caucus.load("forest.onnx").predict_proba(X_test) - model.predict_proba(X_test)).max() < 1e-4"""),
     "docs/concepts/leakage.md": ("node = caucus.share(model, X, y)", SAME_AS_MODEL),
     "docs/guides/images.md": ('inputs.draw_shapes("photos", 0)', """

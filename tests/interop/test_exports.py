@@ -55,7 +55,7 @@ def test_predictions_equal_the_library(binary: Path, exports: Path) -> None:
 
 
 def test_documented_losses_are_the_exporters(binary: Path, exports: Path) -> None:
-    """If an exporter stops losing something, remove it from docs/guides/notebook.md."""
+    """If an exporter stops losing something, remove it from docs/reference/external-models.md."""
     counts = {case.name: count_differences(binary, case) for case in (exports / "lossy").iterdir()}
     assert {name: count for name, count in counts.items() if count.get("onnxruntime") or not count["library"]} == {}
 
