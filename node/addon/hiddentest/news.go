@@ -53,71 +53,68 @@ func (q *Question) Error() string {
 
 // Question returns the warning that the test's owner must confirm before the change applies, or nil.
 func (n News) Question() *Question {
-	sentences := append(n.aboutNewContest(), n.aboutLeaving()...)
-	if sentences == nil {
+	var w warning
+	n.warnOfNewContest(&w)
+	n.warnOfLeaving(&w)
+	if w.shown == nil {
 		return nil
 	}
-	text := strings.Join(sentences, " ")
-	q := &Question{Text: text, Code: digest([]byte(fmt.Sprint(n.tests, n.content, text)))[:6]}
+	hashed := fmt.Sprint(n.tests, n.content, strings.Join(w.hashed, " "))
+	q := &Question{Text: strings.Join(w.shown, " "), Code: digest([]byte(hashed))[:6]}
 	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
 		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+shell.Columns(columns))
 	}
 	return q
 }
 
-func (n News) aboutNewContest() (sentences []string) {
-	add := func(format string, values ...any) { sentences = append(sentences, fmt.Sprintf(format, values...)) }
+func (n News) warnOfNewContest(w *warning) {
 	if !n.EndsContest && n.Known == 0 {
-		return nil
+		return
 	}
 	if n.IsLost {
-		add("This file has fewer than %d of your hidden rows.", MinRows)
+		w.add(fewHiddenRows, MinRows)
 	}
-	add("A new competition would begin. The current leaderboard is archived.")
+	w.add(newCompetition)
 	if n.Drawn == 0 {
-		add("Members may have seen its test rows, without their labels.")
-		return sentences
+		w.add(mayHaveSeenTest)
+		return
 	}
-	add("Its hidden test would have %s.", ml.CountRows(n.Drawn))
+	w.add(newTestSize, ml.CountRows(n.Drawn))
 	if n.Known > 0 {
-		add("Members may have %d of these with their labels: you have handed them out, or rows that Caucus cannot distinguish from them.", n.Known)
+		w.add(mayHaveLabels, n.Known)
 	}
 	if n.Asked > 0 {
-		add("Members may have seen %d of these in an earlier test, without their labels.", n.Asked)
+		w.add(mayHaveSeenRows, n.Asked)
 	}
 	if n.IsLearnt {
-		add("Your own model may have been trained on them while handing out was off.")
+		w.add(ownModelTrained)
 	} else if n.Known+n.Asked == 0 {
-		add("No member has received any of these.")
+		w.add(nobodyHasRows)
 	}
-	return sentences
 }
 
-func (n News) aboutLeaving() (sentences []string) {
-	add := func(format string, values ...any) { sentences = append(sentences, fmt.Sprintf(format, values...)) }
+func (n News) warnOfLeaving(w *warning) {
 	if n.HiddenRows > 0 {
-		add("Members would get %s that you have hidden so far, with their labels.", ml.CountRows(n.HiddenRows))
+		w.add(hiddenRowsLeave, ml.CountRows(n.HiddenRows))
 	}
 	if n.TestRows > 0 {
-		add("Members would get %s withheld for an earlier test, with their labels.", ml.CountRows(n.TestRows))
+		w.add(earlierTestLeaves, ml.CountRows(n.TestRows))
 	}
 	if n.UnsureRows > 0 {
-		add("Members would get %s that Caucus does not recognise, while some withheld rows are missing. "+
-			"They may be new rows, or edited versions of the withheld ones.", ml.CountRows(n.UnsureRows))
+		w.add(unknownRowsLeave, ml.CountRows(n.UnsureRows))
 	}
 	if n.UnsureRows > 0 && n.Deleted > 0 {
-		add("Scores would be recomputed without %d of the hidden rows. If this is a different table, start a new competition.", n.Deleted)
+		w.add(rescoredWithout, n.Deleted)
 	}
 	if n.Columns != nil {
-		add("Members would get the %s, which you have dropped so far.", nameColumns(n.Columns))
+		w.add(droppedColumnLeaves, nameColumns(n.Columns))
 	}
 	if n.UnsureColumns != nil {
-		add("Members would get the new %s, while a dropped column is missing. It may be that column under a new name.", nameColumns(n.UnsureColumns))
+		w.add(unknownColumnLeaves, nameColumns(n.UnsureColumns))
 	}
 	for _, name := range n.Answers {
-		add("Members would get the test rows with the column %s, which has been your test's target so far.", name)
+		w.add(targetLeaves, name)
 	}
-	return sentences
 }
 
 // Notes returns the messages for the test's owner that need no confirmation.

@@ -1,0 +1,19 @@
+package hiddentest_test
+
+import (
+	"testing"
+
+	"caucus/node/addon/hiddentest"
+)
+
+// A script that was written for 0.7.0 has these codes behind --yes.
+func TestConfirmationCodesOutliveTheirWording(t *testing.T) {
+	for want, news := range map[string]hiddentest.News{
+		"bdf960": {Columns: []string{"Phone"}},
+		"a82e40": {EndsContest: true, Drawn: 30, Asked: 12, HiddenRows: 2},
+	} {
+		if q := news.Question(); q.Code != want {
+			t.Errorf("%q has the code %s, want %s", q.Text, q.Code, want)
+		}
+	}
+}
