@@ -27,7 +27,7 @@ import (
 )
 
 // program is the path of caucus. It is set inside the private network only.
-var program = os.Getenv("CAUCUS_SCENES_PROGRAM")
+var program = os.Getenv("CAUCUS_E2E_PROGRAM")
 
 // TestMain builds the program and runs the tests again inside a private network. The kernel
 // removes that network, and all processes in it, when the tests end in any way.
@@ -67,7 +67,7 @@ func runIn(private []string) int {
 		return 1
 	}
 	cmd := exec.Command("unshare", append(private, os.Args...)...)
-	cmd.Env = append(os.Environ(), "CAUCUS_SCENES_PROGRAM="+program, "CAUCUS_SCENES_OLD_PROGRAM="+old)
+	cmd.Env = append(os.Environ(), "CAUCUS_E2E_PROGRAM="+program, "CAUCUS_E2E_OLD_PROGRAM="+old)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		fmt.Println(err)

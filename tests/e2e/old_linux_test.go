@@ -22,12 +22,12 @@ import (
 var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b", "0.6.0": "09c9ffa", "0.7.0": "b250d98f"}
 
 // oldProgram is the path of a released program without its version. It is set inside the private network only.
-var oldProgram = os.Getenv("CAUCUS_SCENES_OLD_PROGRAM")
+var oldProgram = os.Getenv("CAUCUS_E2E_OLD_PROGRAM")
 
 // buildOld builds the releases from the history, outside the private network: they may need modules.
 func buildOld(dir string) (program string, err error) {
 	program = filepath.Join(dir, "caucus-")
-	const unpack = `mkdir "$1"; git -C .. archive "$2" | tar -x -C "$1"`
+	const unpack = `mkdir "$1"; git -C ../.. archive "$2" | tar -x -C "$1"`
 	for version, commit := range releases {
 		source := filepath.Join(dir, version)
 		if out, err := exec.Command("sh", "-ec", unpack, "sh", source, commit).CombinedOutput(); err != nil {
