@@ -93,6 +93,7 @@ done
 var wantedOutput = map[string][]string{"README.md": {
 	`Caucus itself answers at localhost:5001, localhost:5002, localhost:5003`,
 	`localhost:5003 says 1 \(versicolor\)\nConsensus Prediction: 1`, // the apps get no such note
+}, "docs/guides/model-servers.md": {
 	`all 3 predict versicolor\n  NAME .*\n(  (knn|forest|svm) .*\n){3}`,
 }}
 
