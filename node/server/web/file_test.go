@@ -38,7 +38,7 @@ func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
 	p.see("#scored .warn", "sepal_length, sepal_width")
 	p.seeNoFlag()
 	p.wait(onScreen("#scored .warn"))
-	p.wait(`/^5,002.* says .*between/.test(document.querySelector(".doubts tbody").textContent)`)
+	p.wait(`/^5,002.* predicts .*between/.test(document.querySelector(".doubts tbody").textContent)`)
 	p.clean()
 }
 
