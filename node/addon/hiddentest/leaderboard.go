@@ -147,8 +147,9 @@ func (r result) note() string {
 	return strings.Join(notes, "; ")
 }
 
-// referenceName matches the names that a reader could take for Board.Together or Board.Always.
-var referenceName = regexp.MustCompile(`(?i)\b(together|always|ensemble|baseline)\b`)
+// referenceName matches the names that a reader could take for Board.Together or Board.Always. Scripts join on the
+// names in the CSV file, so "ensemble" and "baseline" stay as they are: their rank tells them from those rows.
+var referenceName = regexp.MustCompile(`(?i)\b(together|always)\b`)
 
 // rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. A member's short id is
 // appended to its name if that matches referenceName, or if another member has the same name. In the second case, the
