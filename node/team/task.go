@@ -61,7 +61,7 @@ func differentKinds(a, b *Profile) string {
 		}
 		return "the classes " + question.ListNames(p.Labels)
 	}
-	return fmt.Sprintf("it predicts %s, and this node %s. Both need the same task: classification or regression", what(b), what(a))
+	return fmt.Sprintf("it predicts %s, and this node predicts %s. Both need the same task: classification or regression", what(b), what(a))
 }
 
 func otherColumns(a, b *Profile) string {

@@ -26,7 +26,7 @@ var switches = map[string]string{
 	"here":         "No input and no labelled row leaves this machine: only your model and lent models vote.",
 	"members-only": "Only members of your team get predictions from your model. Guests without the password get none.",
 	"hand-out": "Anyone with your join link gets your table and its target, except the hidden test set and dropped columns. " +
-		"They also get names, ids and phone numbers that your model does not use.",
+		"That includes names and ids, unless you drop them.",
 	"tunnel": "Anyone on the Internet can reach this node through srv.us, which sees guests' inputs and predictions.",
 }
 

@@ -128,7 +128,7 @@ func (r result) note() string {
 		notes = append(notes, "its lent model was scored, which cannot report whether it was trained on test rows")
 	}
 	if r.isStale() {
-		notes = append(notes, "outdated score from before the test was corrected: its rank is not comparable")
+		notes = append(notes, "outdated score from before the test was corrected: not comparable until it submits a different model")
 	}
 	if r.HadOtherAnswers {
 		notes = append(notes, "most test rows of a class were relabelled after it was submitted")

@@ -129,6 +129,7 @@ func TestEachAdviceNamesControlsThatExist(t *testing.T) {
 	p.eval(fmt.Sprintf("advice.learnAdvice(%s)", reply))
 	for message, want := range map[string]string{
 		"Leakage. " + advice.Drop("a,b").Text: "Leakage. To train without a,b, open ",
+		"2 of 3 predict negative (--ve)":      "2 of 3 predict negative (--ve)",
 		"Lend your model (--lend). Add --x":   "Lend your model. Add --x",
 	} {
 		if got := p.eval(fmt.Sprintf("advice.forPage(%q)", message)); !strings.HasPrefix(got, want) {

@@ -47,6 +47,9 @@ export const sentences = {
   close_tunnel: () => "Turn off “Open a tunnel to the Internet”.",
 };
 
+/** flagHint matches a flag in parentheses. It names the flags, since a class may be called "negative (--ve)". */
+const flagHint = / \(--(?:answers|data|drop|for|groups|hand-out|ignore|label|lend|members-only|params|probabilities|sheet|test|tunnel|with)\b[^()]{0,500}\)/g;
+
 /** @type {Map<string, string>} the web UI's sentence, by the terminal's sentence that it replaces */
 const replacements = new Map();
 
@@ -72,5 +75,5 @@ export function forPage(message) {
   if (!message.includes("--")) return message;
   const longestFirst = [...replacements].sort(([a], [b]) => b.length - a.length); // "--drop a,b" contains "--drop a"
   const reworded = longestFirst.reduce((text, [from, to]) => text.split(`${from}.`).join(from).split(from).join(to), message);
-  return reworded.replace(/ \(--[^()]{1,500}\)/g, "");
+  return reworded.replace(flagHint, "");
 }

@@ -88,6 +88,7 @@ function show(answer, row) {
       el("p", { class: "decided", id: "decided" }, answer.label
         ? [task.target && el("span", { class: "muted" }, `${task.target}: `), el("span", { class: colour(answer.label) }, prose(said(answer, answer.label)))]
         : "No prediction"),
+      answer.label && !answer.clear && el("span", { class: "pill warn on-phones", "aria-hidden": "true" }, "Low confidence"),
       answer.label && (isNumber(answer) ? numberLine(answer) : shares(answer)),
       (answer.invited > 1 || !answer.label) && el("p", { class: "summary" }, prose(sentence(answer.summary)))),
     voteTable(voters, true),

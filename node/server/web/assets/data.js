@@ -23,7 +23,7 @@ export function dataPart() {
     el("div", { id: "data-zone", class: "zone" },
       el("p", null, el("strong", null, "Drop your own data here"), el("br", null), el("span", { class: "muted small" }, "CSV, Excel, Parquet, or images in one folder per class")),
       el("div", { class: "actions" }, chooser("data", ["Choose a table", "Choose a folder"], bringData)),
-      el("p", { class: "muted small" }, whereItStays({})),
+      el("p", { id: "data-promise", class: "muted small" }),
       el("button", { id: "data-stop", class: "link", onclick: stop }, "Stop using my data")),
     outcome("data-outcome"),
     el("div", { class: "folds" }, fold("data-notes", "Notes", el("div", { id: "data-note-list" })), uploadsPart()));
@@ -51,6 +51,7 @@ function show(setup, uploads) {
   settings = setup.settings;
   byId("data-zone").hidden = !setup.flowers;
   byId("data-table").classList.add("primary");
+  fill("data-promise", settings["hand-out"] ? "You choose next whether to hand it out." : whereItStays({}));
   byId("data-stop").hidden = setup.flowers || Boolean(setup.taken);
   byId("data-notes").hidden = setup.flowers || !setup.notes?.length;
   fill("data-notes-title", `Notes (${setup.notes?.length})`);

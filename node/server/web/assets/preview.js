@@ -219,7 +219,7 @@ function markColumns(columns, unused) {
     for (const cell of cells) cell.className = uses[cell.cellIndex];
   }
   rows.querySelectorAll("input").forEach((box, i) => { box.checked = uses[i] !== "dropped"; });
-  rows.querySelectorAll("small").forEach((text, i) => { text.textContent = { predicted: "target", unused: "model skips it", dropped: "", used: "" }[uses[i]]; });
+  rows.querySelectorAll("small").forEach((text, i) => { text.textContent = { predicted: "target", unused: "not a feature: untick if private", dropped: "", used: "" }[uses[i]]; });
 }
 
 /** @param {Event} event */

@@ -105,4 +105,4 @@ function drawTry(one, fullBar, hasOutdated) {
 /** @param {Try} one */
 const goBack = ({ number, settings, is_outdated: isOutdated }) => change(settings, "tries-outcome", () =>
   ({ outcome: "tries-outcome", focus: "tries-outcome", text: isOutdated
-    ? `Retrained with the settings of submission ${number}, except for features that the table no longer has.` : `Restored submission ${number}.` }));
+    ? `Retrained submission ${number} on the current table. Its new score replaces the outdated one.` : `Restored submission ${number}.` }));
