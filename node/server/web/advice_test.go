@@ -39,18 +39,19 @@ var (
 	}, "|"))
 )
 
+func flagsWithControls() []string {
+	flags := []string{"for"}
+	for field := range reflect.TypeFor[api.Settings]().Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		flags = append(flags, name)
+	}
+	return flags
+}
+
 // advisesFlag reports whether a sentence names a flag for which the web UI has a control, and does not send its reader to
 // a terminal.
 func advisesFlag(text string) bool {
-	hasControl := func(match []string) bool {
-		flag := match[1]
-		for field := range reflect.TypeFor[api.Settings]().Fields() {
-			if strings.HasPrefix(field.Tag.Get("json"), flag+",") {
-				return true
-			}
-		}
-		return flag == "for" || flag[0] == '%'
-	}
+	hasControl := func(match []string) bool { return slices.Contains(flagsWithControls(), match[1]) || match[1][0] == '%' }
 	return slices.ContainsFunc(sentenceEnd.Split(text, -1), func(sentence string) bool {
 		return slices.ContainsFunc(flagName.FindAllStringSubmatch(sentence, -1), hasControl) && !strings.Contains(sentence, "a terminal")
 	})
@@ -122,6 +123,12 @@ func TestEachAdviceNamesControlsThatExist(t *testing.T) {
 			if !strings.Contains(page.String(), `"`+name[1]+`"`) && !strings.Contains(page.String(), ">"+name[1]) {
 				t.Errorf("the page has no %s: %s", name[0], text)
 			}
+		}
+	}
+
+	for _, flag := range flagsWithControls() {
+		if got := p.eval(fmt.Sprintf(`advice.forPage("Do it (--%s X).")`, flag)); got != "Do it." {
+			t.Errorf("add %s to hintedFlags in advice.js: %s", flag, got)
 		}
 	}
 
