@@ -94,7 +94,7 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	c := n.config
 	c.Machine = m
 	if c.For != "" && c.For != api.ForMe && c.For != api.ForAnyone {
-		return c, fmt.Errorf(`--for %s: use --for me or --for anyone. With --for= the node decides per row`, c.For)
+		return c, fmt.Errorf(`--for %s: use --for me or --for anyone. With an empty value, the node decides per row`, c.For)
 	}
 	if err := tunnel.Check(c.Tunnel); err != nil && c.Tunnel != "" {
 		return c, fmt.Errorf("--tunnel: %w", err)

@@ -66,7 +66,7 @@ def share(
         Held-out rows for the score on the model card.
     lend : bool or DataFrame, default=False
         True gives teammates a copy of the model, which votes while this node is offline. That needs `skl2onnx`,
-        except for XGBoost. Rows like `X` lend only the predictions for those rows, which works with any model.
+        except for XGBoost. A table, such as `X_test`, lends only the predictions for its rows; any model can.
         Teammates can keep what you lend.
     here : bool, optional
         Predict locally; never send inputs or labelled rows to peers. The model still votes for others.

@@ -217,7 +217,7 @@ class Contest(unittest.TestCase):
             self.assertEqual((node.name, node.password), (new.name, new.password))
 
     def test_advice_is_python(self) -> None:
-        with self.assertRaisesRegex(RuntimeError, 'write for_="me" or for_="anyone"'):
+        with self.assertRaisesRegex(RuntimeError, 'use for_="me" or for_="anyone"'):
             caucus.share(lambda rows: rows.Pclass // 3, TRAIN[["Pclass"]], Y, for_="you")
         with warned() as said:
             self.share(lambda rows: rows.Pclass // 3, TRAIN[["Pclass"]], Y, tunnel="127.0.0.1:1")

@@ -92,7 +92,7 @@ class Missing(unittest.TestCase):
         command = ["caucus", "serve", "--child", "--name", "lab", "--model", "logistic", "patients.csv"]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as lab:
             url = json.loads(lab.stdout.readline())["page"].partition("/#")[0]
-            self.assertIn("lab finds 0 of ", warned(lambda: caucus.Classifier(url).predict(X[:14])))
+            self.assertIn("lab recalls 0 of ", warned(lambda: caucus.Classifier(url).predict(X[:14])))
         for weights, is_missed in (None, True), ({"ill": 100}, False):
             model = LogisticRegression(class_weight=weights).fit(X, STATE)
             node = self.share(model, STATE, name=f"ana-{is_missed}", held_out=False)

@@ -154,7 +154,7 @@ with caucus.share(tree, X_train, y_train, join=other.join_link, test=(X_test, y_
 try:
     caucus.share(tree, X_train, y_train, name="eve", join=other.url + "/#join=" + "A" * 43)
 except RuntimeError as e:
-    assert "Ask a teammate for a new link" in str(e), e
+    assert "Ask a teammate for a new join link" in str(e), e
 else:
     raise AssertionError("a wrong token let a node in")
 

@@ -159,7 +159,7 @@ assert "p4.png,green,green" in run("consensus", "--here", "lists/outside.csv", *
 for command in "consensus", "evaluate", "label":
     refused = subprocess.run(["caucus", command, "lists/outside.csv", *own], capture_output=True, text=True)
     assert "outside its folder" in refused.stderr, refused
-assert "15 rows" in run("label", "photos/test", *own)
+assert "15 labelled rows" in run("label", "photos/test", *own)
 run("pack", "team.caucus", *own)
 assert run("consensus", "team.caucus", "new/cmyk.jpg").startswith("green")
 assert "need tabular data" in run("consensus", "new/cmyk.jpg", "--why", *own)

@@ -17,7 +17,7 @@ ON_LEADERBOARD = 'assert node.evaluate()["board"]["keeper"] == "teacher"'
 # For each page: the code before its snippets, and the check after them.
 PAGES = {
     "README.md": ('LINK = inputs.serve("train.csv", "--label=Survived")', """
-assert len(node.members()) == 2 and (predictions == model.predict(X_test)).mean() > 0.8"""),
+assert len(node.members) == 2 and (predictions == model.predict(X_test)).mean() > 0.8"""),
     "docs/guides/competition.md": ("", """
 assert (pd.read_csv("submission.csv").Survived == inputs.y_new).mean() > 0.8
 assert len(prices) == len(test) and 5 < prices.mean() < 90"""),
