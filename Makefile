@@ -27,9 +27,9 @@ release: ## build the binaries and Python packages for Linux, macOS and Windows 
 	rm -rf dist
 	python3 python/tools/release.py $(PLATFORMS)
 
-test: ## run the tests that need only Go
+test: ## run the quick tests, which need only Go
 	go test ./...
-	@echo "make test-all also runs the tests that need a browser, Python or root."
+	@echo "make test-all also runs the slow tests, and those that need a browser, Python or root."
 
 test-all: build test-python ## run all tests; needs Linux, root, Chromium, Python and more: see CONTRIBUTING.md
 	CAUCUS_TEST_BIN="$(CURDIR)/bin" go test -tags full -count=1 -timeout 30m ./...

@@ -275,6 +275,7 @@ func (r release) startAna(t *testing.T, root string) *api.Client {
 func startWith(t *testing.T, file string, c node.Config) *api.Client {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	c.Model, c.Listen, c.For = must(train.Load(bytes.NewReader(must(os.ReadFile(file))))), "127.0.0.1:0", api.ForAnyone
+	c.DrainTimeout = time.Millisecond // no request is in flight when the test ends
 	n := must(node.Start(t.Context(), c))
 	t.Cleanup(func() { n.Close() })
 	_, password, _ := strings.Cut(n.PageLink(), "#password=")

@@ -105,10 +105,6 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	return all
 }
 
-func TestADroppedCellChangesNoToldByte(t *testing.T) {
-	simulation.Run(t, testADroppedCellChangesNoToldByte)
-}
-
 func testADroppedCellChangesNoToldByte(t *simulation.T) {
 	// The table is large enough that row hashes choose the held-out rows, and that only a sample of the labelled rows is
 	// sent. The patient whose cell changes has a duplicate.

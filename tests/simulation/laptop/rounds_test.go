@@ -1,3 +1,5 @@
+//go:build full || bench
+
 package laptop_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build full || simulate
+
 package scenarios
 
 import (
