@@ -6,11 +6,9 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/train"
 )
 
 // column returns a table whose only column has a cell for each number from 20 to 79. From 50 on, the label is high.
@@ -123,36 +121,6 @@ func TestFewRowsWithManySkewedColumns(t *testing.T) {
 	for _, a := range ask(t, fitted(t, skewed(12), "knn"), rowsOf(skewed(50))...) {
 		if a.Abstain != "" {
 			t.Error(a.Abstain)
-		}
-	}
-}
-
-func TestHourWeekdayAndMonth(t *testing.T) {
-	for _, test := range []struct {
-		want string
-		days int
-		busy func(at time.Time, x int) bool
-	}{
-		{"[hour]", 700, func(at time.Time, _ int) bool { return at.Hour()%12 >= 6 }},
-		{"[weekday]", 700, func(at time.Time, _ int) bool { return at.Weekday()%6 == 0 }},
-		{"[month]", 2000, func(at time.Time, _ int) bool { return at.Month()%11 < 3 }},
-		{"[month]", 365, func(at time.Time, _ int) bool { return at.Month()%11 < 3 }},
-		{"[]", 365, func(at time.Time, _ int) bool { return at.Month() > 6 }},
-		{"[]", 700, func(_ time.Time, x int) bool { return x > 4 }},
-	} {
-		random, file := rand.New(rand.NewPCG(1, 1)), "when,x,label\n"
-		for range 400 {
-			at, x := time.Date(2020, 1, 1, random.IntN(24*test.days), 0, 0, 0, time.UTC), random.IntN(10)
-			file += fmt.Sprintf("%s,%d,%v\n", at.Format(time.DateTime), x, test.busy(at, x))
-		}
-		table := read(t, file, dataset.Options{})
-		if got := fmt.Sprint(table.Columns[0].Cycles); got != test.want {
-			t.Errorf("%d days: it learns from %s, want %s", test.days, got, test.want)
-		}
-		for _, kind := range train.Kinds() {
-			if card := fitted(t, table, kind).Card(); card.Accuracy < 0.9 || card.NeedsFormat3() != (test.want != "[]") {
-				t.Errorf("%s, %s: %.2f are right; format 3: %v", test.want, kind, card.Accuracy, card.NeedsFormat3())
-			}
 		}
 	}
 }

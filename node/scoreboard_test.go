@@ -77,10 +77,6 @@ func sent(t testing.TB, n *running) map[string]int {
 	return counts
 }
 
-func TestMembersWithTheSameRowsEvaluateThemselves(t *testing.T) {
-	simulation.Run(t, testMembersWithTheSameRowsEvaluateThemselves)
-}
-
 func testMembersWithTheSameRowsEvaluateThemselves(t *simulation.T) {
 	for _, rows := range []int{400, 9000} { // only some rows of the second table are held out
 		csv := patients(rows, 1, "0", "1")

@@ -19,26 +19,55 @@ type metric struct {
 }
 
 var (
-	requestsMetric = metric{"caucus_http_requests_total", "counter",
-		"HTTP requests, by route pattern and status code. The web UI and unknown paths have the route other.", []string{"route", "code"}}
-	durationsMetric = metric{"caucus_http_request_duration_seconds", "histogram",
-		"Duration of HTTP requests, except /events and /gossip.", []string{"route"}}
-	roundsMetric = metric{"caucus_rounds_total", "counter",
-		"Voting rounds for this node's clients, by status: ok, partial, minority, single, tie or unsure.", []string{"status"}}
-	roundSecondsMetric = metric{"caucus_round_duration_seconds", "histogram",
-		"Duration of those rounds.", nil}
-	votesMetric = metric{"caucus_votes_total", "counter",
-		"Each member's outcome in those rounds: ok, abstain, timeout, offline, error or not asked.", []string{"member", "outcome"}}
-	membersMetric = metric{"caucus_members", "gauge",
-		"Members, this node included, by state: online, offline or other task.", []string{"state"}}
-	weightMetric = metric{"caucus_member_weight", "gauge",
-		"Learned weight of a member. The weights add up to 1.", []string{"member"}}
-	errorMetric = metric{"caucus_member_error", "gauge",
-		"Mean absolute error of a member on labelled rows. Only in regression.", []string{"member"}}
-	recordsMetric = metric{"caucus_gossip_records_total", "counter",
-		"Gossiped rounds received from peers, by result: accepted, duplicate, invalid or rate_limited.", []string{"result"}}
-	buildMetric = metric{"caucus_build_info", "gauge",
-		"Always 1. The label has the node's Caucus version.", []string{"version"}}
+	requestsMetric = metric{
+		"caucus_http_requests_total", "counter",
+		"HTTP requests, by route pattern and status code. The web UI and unknown paths have the route other.",
+		[]string{"route", "code"},
+	}
+	durationsMetric = metric{
+		"caucus_http_request_duration_seconds", "histogram",
+		"Duration of HTTP requests, except /events and /gossip.",
+		[]string{"route"},
+	}
+	roundsMetric = metric{
+		"caucus_rounds_total", "counter",
+		"Voting rounds for this node's clients, by status: ok, partial, minority, single, tie or unsure.",
+		[]string{"status"},
+	}
+	roundSecondsMetric = metric{
+		"caucus_round_duration_seconds", "histogram",
+		"Duration of those rounds.", nil,
+	}
+	votesMetric = metric{
+		"caucus_votes_total", "counter",
+		"Each member's outcome in those rounds: ok, abstain, timeout, offline, error or not asked.",
+		[]string{"member", "outcome"},
+	}
+	membersMetric = metric{
+		"caucus_members", "gauge",
+		"Members, this node included, by state: online, offline or other task.",
+		[]string{"state"},
+	}
+	weightMetric = metric{
+		"caucus_member_weight", "gauge",
+		"Learned weight of a member. The weights add up to 1.",
+		[]string{"member"},
+	}
+	errorMetric = metric{
+		"caucus_member_error", "gauge",
+		"Mean absolute error of a member on labelled rows. Only in regression.",
+		[]string{"member"},
+	}
+	recordsMetric = metric{
+		"caucus_gossip_records_total", "counter",
+		"Gossiped rounds received from peers, by result: accepted, duplicate, invalid or rate_limited.",
+		[]string{"result"},
+	}
+	buildMetric = metric{
+		"caucus_build_info", "gauge",
+		"Always 1. The label has the node's Caucus version.",
+		[]string{"version"},
+	}
 
 	allMetrics = []metric{
 		requestsMetric, durationsMetric, roundsMetric, roundSecondsMetric, votesMetric,
