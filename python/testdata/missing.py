@@ -100,7 +100,7 @@ class Missing(unittest.TestCase):
             teammate = self.share(model, STATE, name=f"bo-{is_missed}", join=node.join_link, held_out=False)
             for asked in node, teammate:
                 said = warned(lambda: caucus.Classifier(asked).predict(X[:14]))
-                self.assertEqual(f'{node.name} finds 0 of 31 ("ill")' in said, is_missed, said)
+                self.assertEqual(f'{node.name} recalls 0 of 31 ("ill")' in said, is_missed, said)
 
     def test_a_forest_that_finds_only_the_patients_that_it_has_learnt(self) -> None:
         node = self.share(RandomForestClassifier(30, random_state=0).fit(X, STATE), STATE, name="forest")

@@ -196,9 +196,9 @@ for names in [str(i) for i in range(1, 13)], ["1", "2", "3"]:
         (lambda image: (np.int64(index(image)), np.float32(0.93)), None),
         (lambda image: [(shade(image), 0.9), (as_text[index(image) - 1], 0.1)], None),
     ]:
-        assert "don't fit" not in check(function, f"shades{len(names)}", paths, names, labels=labels)
+        assert "Check its class order" not in check(function, f"shades{len(names)}", paths, names, labels=labels)
 said = check(lambda image: str(int(shade(image)) % 3 + 1), "shades3", paths, None)
-assert "don't fit its folders" in said and "labels=" in said, said
+assert "Check its class order" in said and "labels=" in said, said
 for labels in names, [1, 2, 3]:
     assert "labels[1]" in check(lambda image: 1, None, paths, None, labels=labels)
 assert "labels[1]" not in check(lambda image: 3, None, paths, ["3"] * 3, labels=[1, 2, 3])
