@@ -134,7 +134,7 @@ class Mail(unittest.TestCase):
         ]:
             self.assertRaisesRegex(ValueError, words, self.share, "bo", lend=lend)
         TEST.to_csv("table.caucus")
-        for file, words in ("lost.caucus", "no file .*lost.caucus.*with_="), ("table.caucus", "not a Caucus model file"):
+        for file, words in ("lost.caucus", "no file .*lost.caucus.*with_="), ("table.caucus", "not a Caucus model"):
             self.assertRaisesRegex(RuntimeError, words, self.share, "ana", with_=[file])
 
 

@@ -30,7 +30,7 @@ def teammate(*flags):
 
 
 children = []
-warnings.filterwarnings("ignore", ".*has not been evaluated")  # a question may come before the node has measured its team
+warnings.filterwarnings("ignore", ".*has not been evaluated")  # a request may come before the evaluation
 warnings.filterwarnings("ignore", ".*score is optimistic")  # it asks about the rows of its models
 
 # scikit-learn's flowers have no column names here, and the labels 0, 1 and 2.
