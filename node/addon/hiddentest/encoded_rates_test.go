@@ -59,7 +59,7 @@ func TestEncodedRates(t *testing.T) {
 				"honest: handed-out rows":      handsOut.CountHidden(asArray(all.pick(order[3*n/10 : n]))),
 				"honest: other rows":           handsOut.CountHidden(asArray(fresh)),
 				"honest: split, as array":      tests.CountInTest(asArray(fresh), path),
-				"honest: split, as in a table": tests.CountInTest(TrainingRows{cells: recordOf(fresh, nil), sheet: fresh}, path),
+				"honest: split, as in a table": tests.CountInTest(TrainingRows{cells: recordOf(fresh, nil), text: fresh}, path),
 			} {
 				found[name] += min(rows, 1)
 				if (rows > 0) != (name[0] == 'l') {
