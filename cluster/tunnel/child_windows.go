@@ -8,17 +8,28 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// runChild runs cmd, and makes sure that it dies with this process, even if this process is killed: a leftover tunnel would
+// startChild starts cmd, and makes sure that it dies with this process, even if this process is killed: a leftover tunnel would
 // expose the next node on the same port. cmd runs in a Windows job object, which kills it when the job's last handle closes.
-func runChild(cmd *exec.Cmd) error {
+// The caller must call wait instead of cmd.Wait.
+func startChild(cmd *exec.Cmd) (wait func() error, err error) {
 	job, err := windows.CreateJobObject(nil, nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer windows.CloseHandle(job)
+	if err := startInJob(cmd, job); err != nil {
+		windows.CloseHandle(job)
+		return nil, err
+	}
+	return func() error {
+		defer windows.CloseHandle(job)
+		return cmd.Wait()
+	}, nil
+}
+
+func startInJob(cmd *exec.Cmd, job windows.Handle) error {
 	var limits windows.JOBOBJECT_EXTENDED_LIMIT_INFORMATION
 	limits.BasicLimitInformation.LimitFlags = windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE
-	_, err = windows.SetInformationJobObject(job, windows.JobObjectExtendedLimitInformation,
+	_, err := windows.SetInformationJobObject(job, windows.JobObjectExtendedLimitInformation,
 		uintptr(unsafe.Pointer(&limits)), uint32(unsafe.Sizeof(limits)))
 	if err != nil {
 		return err
@@ -31,7 +42,8 @@ func runChild(cmd *exec.Cmd) error {
 	})
 	if err != nil {
 		cmd.Process.Kill()
-		return fmt.Errorf("it cannot be tied to this node: %w (%v)", err, cmd.Wait())
+		cmd.Wait()
+		return fmt.Errorf("it cannot be tied to this node: %w", err)
 	}
-	return cmd.Wait()
+	return nil
 }

@@ -21,9 +21,13 @@ func TestTheProgramEndsWithAKilledNode(t *testing.T) {
 	case "node":
 		program := self("program")
 		program.Stdout = os.Stdout
-		t.Fatal(runChild(program))
-	case "program":
+		wait, err := startChild(program)
+		if err != nil {
+			t.Fatal(err)
+		}
 		fmt.Println("open")
+		t.Fatal(wait())
+	case "program":
 		time.Sleep(2 * time.Minute)
 		return
 	}

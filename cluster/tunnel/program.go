@@ -66,7 +66,11 @@ func (p program) run(ctx context.Context, t *Tunnel) error {
 	printed, output := io.Pipe()
 	cmd := exec.CommandContext(ctx, name, strings.Fields(arguments+" "+p.extraArgs)...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = output, output, time.Second
-	go func() { output.CloseWithError(runChild(cmd)) }()
+	wait, err := startChild(cmd)
+	if err != nil {
+		return refusal{fmt.Errorf("starting %s: %w", name, err)}
+	}
+	go func() { output.CloseWithError(wait()) }()
 
 	ended := fmt.Errorf("%s has exited. %s", name, tryIt)
 	var problem error = refusal{ended}
