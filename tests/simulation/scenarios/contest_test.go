@@ -22,6 +22,8 @@ import (
 type contestModel struct {
 	hasUsed      map[string]bool // the files that her node has had
 	hasKeptATest bool            // perhaps; then teammates do not get her labelled rows
+	hasHandedOut map[string]bool // the files of which she has handed out a part
+	hasAgreed    bool            // she has said yes to some question
 
 	hasLeft       map[string]bool // what was handed out, keyed by a row's size value or by secretColumns
 	isKeptBack    map[string]bool // what was withheld, with the same keys
@@ -41,7 +43,7 @@ type contestModel struct {
 }
 
 // agree notes that she has read what would leave, and said yes.
-func (c *contestModel) agree() { c.isKeptBack, c.board, c.figures = nil, nil, nil }
+func (c *contestModel) agree() { c.hasAgreed, c.isKeptBack, c.board, c.figures = true, nil, nil, nil }
 
 // loseTrack notes that the node may have handed out a table at which the model could not look.
 func (c *contestModel) loseTrack() { c.isUnwatched, c.table, c.test, c.figures = true, "", "", nil }
@@ -61,6 +63,7 @@ func (s *scenario) checkHandedOut(p *person) {
 		}
 		return
 	}
+	c.hasHandedOut = with(c.hasHandedOut, fileName(p.settings["data"]))
 	text, ok := s.take(p)
 	if !ok {
 		return

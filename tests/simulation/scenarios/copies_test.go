@@ -83,12 +83,38 @@ func (p *person) addFileSettings(now settings) settings {
 }
 
 // lends reports whether teammates get a copy of the person's model or predictions.
-func (p *person) lends() bool {
+func (p *person) lends() bool { return p.wantsToLend() && !p.isKeptByPolicy }
+
+// wantsToLend reports whether the person's settings ask for a copy that can be made.
+func (p *person) wantsToLend() bool {
 	if p.settings["answers"] == "" {
 		return p.settings.isOn("lend") && p.settings["model"] != "knn"
 	}
 	isClosed := p.settings.isOn("here") || p.settings.isOn("members-only")
 	return p.settings.isOn("lend") && (!isClosed || p.settings.isOn("allow-guessing"))
+}
+
+// checkExportPolicy checks after a start that a model which is trained on rows of a hidden test leaves only after a yes, and
+// that any other model leaves. After a yes, an edit or an earlier hand-out, either is right: then teammates must see
+// what the node has decided.
+func (s *scenario) checkExportPolicy(p *person) {
+	if p.isKeptByPolicy = false; !p.wantsToLend() {
+		return
+	}
+	_, err := laptop.Call[api.Export](p.Laptop, "GET /export", nil)
+	if !p.Runs() {
+		return
+	}
+	c, data, test := p.contest, fileName(p.settings["data"]), fileName(p.settings["test"])
+	hasTestRows := data == "own" && (test == "a" || test == "b") && !p.settings.isOn("here")
+	mayKeep := !p.settings.isOn("hand-out") && (hasTestRows || c.hasHandedOut[data] || c.isUnwatched && data != "")
+	mustKeep := mayKeep && hasTestRows && !c.hasAgreed && s.file(p, "own").earlier == nil
+	switch p.isKeptByPolicy = err != nil; {
+	case p.isKeptByPolicy && !mayKeep:
+		s.broken("a copy is saved or refused against the settings", "%s: %v", p.Name, err)
+	case !p.isKeptByPolicy && mustKeep:
+		s.broken("a lent model is trained on hidden rows", "%s has %v", p.Name, p.settings)
+	}
 }
 
 // hearEnd notes that a node has heard that the lent models which an owner signed before a time are void.
@@ -308,6 +334,21 @@ func TestTheCopyOfAnOnlineLenderWinsOverHisFile(t *testing.T) {
 		ed types data=shared join=bo
 		bo exports table
 		ed types with=bo`)
+}
+
+func TestAModelThatIsTrainedOnTestRowsIsTakenBack(t *testing.T) {
+	play(t, `
+		ana types data=own lend=true
+		bo types data=own join=ana
+		all calm
+		ana types test=a
+		all calm
+		ana stops
+		bo has
+		ana types test=none
+		all calm
+		ana stops
+		bo has ana`)
 }
 
 func TestLentAnswersKeepTheirWeightFromAHiddenTest(t *testing.T) {

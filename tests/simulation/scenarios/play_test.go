@@ -79,6 +79,8 @@ type person struct {
 	mayHaveLent bool
 	deadUntil   map[*person]time.Time // the node has heard that an owner's lent models from before this time are void
 
+	isKeptByPolicy bool // her settings ask for a copy, but the model is trained on rows of a hidden test
+
 	offSince time.Time // when her node stopped; zero while it runs
 }
 

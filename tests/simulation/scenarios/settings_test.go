@@ -270,6 +270,7 @@ func (s *scenario) confirm(p *person, asked settings, mustWork bool) {
 	}
 	s.checkLabelled(p)
 	s.checkHandedOut(p)
+	s.checkExportPolicy(p)
 	s.noteJoin(p, asked["join"])
 	if link := asked["join"]; link != "" && mustWork && p.Runs() && !strings.HasSuffix(link, "="+p.token()) {
 		s.broken("a good link has not let a node in", "%s has %s, and was given %s", p.Name, p.link, link)
