@@ -126,7 +126,7 @@ func testOnlyMembersGetTheTable(t *simulation.T) {
 	for _, from := range []running{ana, bo} {
 		old.URL = from.URL()
 		_, err = hiddentest.Take(t.Context(), t.Local.Machine, old)
-		has(t, fmt.Sprint(err), "this link is not valid any more")
+		has(t, fmt.Sprint(err), "this join link is not valid any more")
 		has(t, take(from, bytes.Clone), string(config.HiddenTest.Offered.CSV))
 	}
 	lacks(t, bo.asOwner("GET /board"), `"cy"`)

@@ -71,7 +71,7 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 	request.Header = http.Header{proofHeader: {proofOf(*link.Token)}, "Ngrok-Skip-Browser-Warning": {"1"}}
 	reply, err := newClient(m, link).Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("no node answers at %s: %s", link.URL, reach.NetworkProblem(err))
+		return nil, fmt.Errorf("no node responds at %s: %s", link.URL, reach.NetworkProblem(err))
 	}
 	defer reply.Body.Close()
 	if reply.StatusCode == http.StatusOK {
@@ -79,11 +79,11 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 	}
 	body, _ := io.ReadAll(io.LimitReader(reply.Body, 4<<10))
 	if problem := reach.TunnelProblem(reply.Header, body); problem != "" {
-		return nil, fmt.Errorf("no node answers at %s: %s", link.URL, problem)
+		return nil, fmt.Errorf("no node responds at %s: %s", link.URL, problem)
 	}
 	switch reply.StatusCode {
 	case http.StatusForbidden:
-		return nil, errors.New(`this link is not valid any more. Ask a teammate for a new link: "caucus invite" prints it`)
+		return nil, errors.New(`this join link is not valid any more. Ask a teammate for a new one: "caucus invite" prints it`)
 	case http.StatusNotFound, http.StatusUnauthorized:
 		return nil, errNoRoute
 	}

@@ -9,8 +9,7 @@ package weight
 const (
 	// A member's vote on a row counts more if the member has many training rows nearby. "Nearby" covers at least nearRows
 	// rows and the nearGroups nearest clusters (or a fifth of all clusters, if that is fewer). The share bySize of the weight
-	// depends on the size of the member's table instead. The "joint" benchmark scores 86.0 with these values, and 76.1 with
-	// majority voting.
+	// depends on the size of the member's table instead. The "joint" benchmark chose these values.
 	nearGroups = 10
 	nearRows   = 40
 	bySize     = 1.0 / 6
@@ -34,7 +33,7 @@ const (
 	// These keep the weights from overfitting a few labelled rows. In FitTrust, each member starts with trustPriorRows
 	// imaginary rows on which it was average. In FitPower, powerPenalty pulls the exponent towards DefaultPower. Both count
 	// the probability of a true target as at least minProbability, so that one bad miss cannot dominate. With 20 to 200
-	// labelled rows, the "joint" benchmark stays at 86.0, and "numbers" rises from 0.52 to 0.72.
+	// labelled rows, the "joint" benchmark is unchanged, and "numbers" rises from 0.52 to 0.72.
 	trustPriorRows = 3
 	powerPenalty   = 10
 	minProbability = 0.001
