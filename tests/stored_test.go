@@ -63,6 +63,14 @@ var releases = []release{
 		row: `{"heat": 83, "leaf": "green"}`, labelled: 20, tested: 20, right: 17, // ten are equal to rows of its table, by chance
 		hidden: "jasmine", told: "green",
 	},
+	{
+		version: "0.6.0", models: 15, model: "queen-linear", settings: configs.Settings{"groups": "6", "drop": "keeper,frames"},
+		row: `{"mass": 45, "site": "forest"}`, labelled: 24, tested: 24, right: 24, hidden: "rooftop", told: "meadow",
+	},
+	{
+		version: "0.7.0", models: 15, model: "queen-linear", settings: configs.Settings{"groups": "6", "drop": "keeper,frames"},
+		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
+	},
 }
 
 func (r release) path(file string) string { return "tests/testdata/" + r.version + "/" + file }

@@ -262,23 +262,23 @@ func testAKillAtAnyWriteLeavesANodeThatStarts(t *simulation.T) {
 	}
 }
 
-func TestAContestOf060GoesOn(t *testing.T) { simulation.Run(t, testAContestOf060GoesOn) }
-
-func testAContestOf060GoesOn(t *simulation.T) {
-	const stored = "../../../tests/testdata/0.6.0/"
-	teacher := newPerson(t, "teacher")
+// resumeStoredTest starts the teacher that a release has stored, and checks that her table and scores are as they were.
+// It returns the lines of her table, and the saved scores.
+func resumeStoredTest(t *simulation.T, release string) (teacher *person, lines []string, scores string) {
+	stored := "../../../tests/testdata/" + release + "/"
+	teacher = newPerson(t, "teacher")
 	read := func(name string) string {
 		text, err := os.ReadFile(stored + name)
 		teacher.check(err)
 		return string(text)
 	}
-	teacher.check(os.CopyFS(teacher.Home, os.DirFS(stored+"state")))
+	teacher.check(os.CopyFS(teacher.folder(), os.DirFS(stored+"state/nodes/teacher")))
 	nobody := t.Local.Serve(fmt.Sprint(t.Local.Address(), ":80"), http.NotFoundHandler())
 	replace := func(name, pattern, with string) {
 		text := regexp.MustCompile(pattern).ReplaceAllLiteralString(read("state/nodes/teacher/"+name), with)
 		teacher.check(os.WriteFile(filepath.Join(teacher.folder(), name), []byte(text), 0o600))
 	}
-	lines := strings.Split(strings.TrimSpace(read("plants.csv")), "\n")
+	lines = strings.Split(strings.TrimSpace(read("plants.csv")), "\n")
 	replace("members.json", `http://[\d.:]+`, nobody)
 	replace("serve.yaml", "plants.csv", teacher.write("plants.csv", lines))
 
@@ -287,12 +287,29 @@ func testAContestOf060GoesOn(t *simulation.T) {
 		t.Error("it hands out other rows")
 	}
 	teacher.has(teacher.send("GET /report.csv", ""), "^200 "+regexp.QuoteMeta(read("marks.csv"))+"$")
+	return teacher, lines, read("marks.csv")
+}
+
+func TestAContestOf070GoesOn(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, lines, scores := resumeStoredTest(t, "0.7.0")
+		teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")
+		slices.Reverse(lines[1:])
+		teacher.write("plants.csv", lines)
+		teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(scores))
+	})
+}
+
+func TestAContestOf060GoesOn(t *testing.T) { simulation.Run(t, testAContestOf060GoesOn) }
+
+func testAContestOf060GoesOn(t *simulation.T) {
+	teacher, lines, scores := resumeStoredTest(t, "0.6.0")
 	teacher.has(teacher.send("GET /marks/1.csv", "")+teacher.send("GET /marks/2.csv", ""), `ana,bayes,0\.722222`)
 	teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")
 
 	slices.Reverse(lines[1:])
 	teacher.write("plants.csv", lines)
-	teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(read("marks.csv")))
+	teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(scores))
 	teacher.write("plants.csv", lines[:100]) // 0.6.0 has kept no votes to mark again
 	teacher.has(teacher.serve().send("GET /report.csv", ""), `ben,bayes,0\.791667,1,outdated score`)
 }
