@@ -79,9 +79,9 @@ func TestAnswers(t *testing.T) {
 
 func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 	card := ml.Card{Target: "price", Number: &ml.NumberCard{}}
-	for _, said := range []string{`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`} {
-		if a, err := parseAnswer(decode([]byte(said)), card); err != nil || a.toPrediction(card).Number != 2500 {
-			t.Errorf("%s is read as %+v, %v", said, a, err)
+	for _, reported := range []string{`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`} {
+		if a, err := parseAnswer(decode([]byte(reported)), card); err != nil || a.toPrediction(card).Number != 2500 {
+			t.Errorf("%s is read as %+v, %v", reported, a, err)
 		}
 	}
 }

@@ -122,15 +122,6 @@ const flowerAPI = `{"paths":{
 	"components":{"schemas":{"Flower":{"type":"object","properties":{"width":{"type":"number","default":1},"sepal":{"type":"number"},
 		"petal":{"anyOf":[{"type":"number"},{"type":"null"}]},"colour":{"type":"integer"}}}}}}`
 
-// bento is BentoML: a list of rows, and a bare list of labels.
-func bento(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == "/docs.json" {
-		fmt.Fprint(w, `{"paths":{"/classify":{"post":{"requestBody":{"content":{"application/json":{"schema":{"type":"array","items":{}}}}}}}}}`)
-		return
-	}
-	post("/classify", "0.2", `[%d]`)(w, r)
-}
-
 // kserve lists its models, as KServe does.
 func kserve(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/v1/models" {
@@ -140,28 +131,21 @@ func kserve(w http.ResponseWriter, r *http.Request) {
 	post("/v1/models/flowers:predict", "instances.0.2", `{"predictions":[%d]}`)(w, r)
 }
 
-// gradioServer describes four inputs and a function.
-func gradioServer(prefix string, predict http.HandlerFunc) http.HandlerFunc {
+// gradio3 describes four inputs and a function.
+func gradio3(predict http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/config" {
 			predict(w, r)
 			return
 		}
-		fmt.Fprintf(w, `{"mode":"blocks","api_prefix":%q,"components":[
+		fmt.Fprint(w, `{"mode":"blocks","components":[
 			{"id":3,"type":"slider","props":{"label":"Petal Length","minimum":1,"maximum":7}},{"id":4,"type":"number","props":{"label":"Petal Width"}},
 			{"id":1,"type":"number","props":{"label":"Sepal Length"}},{"id":2,"type":"number","props":{"label":"Sepal Width"}}],
-			"dependencies":[{"api_name":false},{"api_name":"train","inputs":[1],"outputs":[5]},{"api_name":"predict","inputs":[1,2,3,4],"outputs":[5]}]}`, prefix)
+			"dependencies":[{"api_name":false},{"api_name":"train","inputs":[1],"outputs":[5]},{"api_name":"predict","inputs":[1,2,3,4],"outputs":[5]}]}`)
 	}
 }
 
-func gradioQueue(w http.ResponseWriter, r *http.Request) {
-	if event, ok := strings.CutPrefix(r.URL.Path, "/gradio_api/call/predict/"); ok {
-		fmt.Fprintf(w, "event: heartbeat\ndata: null\n\nevent: complete\ndata: [%q, 0.9]\n\n", event)
-		return
-	}
-	post("/gradio_api/call/predict", "data.2", `{"event_id":"%d"}`)(w, r)
-}
-
+// These are hand-written apps, and servers that cannot be installed. tests/interop runs the real ones.
 func TestFormats(t *testing.T) {
 	for _, test := range []struct {
 		name   string
@@ -185,22 +169,16 @@ func TestFormats(t *testing.T) {
 		{"features", post("/predict", "features.2", `{"result":{"prediction":%d}}`), "", "flask", "feature2"},
 		{"an object", post("/predict", "petal_length", `%d`), "", "flask", "petal_length"},
 		{"data", post("/predict", "data.0.2", `{"prediction":[%d]}`), "", "flask", "feature2"},
-		{"MLflow with names", post("/invocations", "dataframe_split.data.0.2", `{"predictions":[%d]}`), "", "mlflow", "feature2"},
 		{"MLflow", post("/invocations", "inputs.0.2", `{"predictions":[%d]}`), "", "mlflow", "feature2"},
-		{"KServe", post("/v1/models/iris:predict", "instances.0.2", `{"predictions":[%d]}`), "/v1/models/iris", "tf-serving", "feature2"},
-		{"KServe without a path", kserve, "", "tf-serving", "feature2"},
 		{"KServe behind Azure", kserve, "/v1/models/flowers?api-version=1", "tf-serving", "feature2"},
 		{"Triton behind Azure", triton, "/v2/models/flowers/infer?api-version=1", "open-inference", "pl"},
 		{"Azure ML's score.py", post("/score", "data.0.2", `"{\"result\": [%d]}"`), "", "flask", "feature2"},
 		{"Azure's AutoML", post("/score", "Inputs.data.0.petal_length", `{"Results":[%d]}`), "/score", "flask", "petal_length"},
 		{"Azure's Designer", post("/score", "Inputs.input1.0.petal_length", `{"Results":{"WebServiceOutput0":[{"petal_length":1,"Scored Labels":%d}]}}`), "", "flask", "petal_length"},
 		{"MLflow on Azure ML", post("/score", "input_data.data.0.2", `[%d]`), "", "mlflow", "feature2"},
-		{"Gradio 3", gradioServer("", post("/api/predict", "data.2", `{"data":[{"label":"%d","confidences":[{"label":"0","confidence":0.1}]}]}`)), "", "gradio", "Petal Length"},
-		{"Gradio 5, as in Querying Gradio Apps with Curl", gradioServer("/gradio_api", gradioQueue), "", "gradio", "Petal Length"},
+		{"Gradio 3", gradio3(post("/api/predict", "data.2", `{"data":[{"label":"%d","confidences":[{"label":"0","confidence":0.1}]}]}`)), "", "gradio", "Petal Length"},
 		{"Triton", triton, "", "open-inference", "pl"},
 		{"a lesson about Flask", tutorial, "", "flask", "petal_length"},
-		{"BentoML", bento, "", "flask", "feature2"},
-		{"BentoML with its path", bento, "/classify", "flask", "feature2"},
 		{"FastAPI", fastAPI("/classify/", flowerAPI), "", "flask", "petal"},
 		{"FastAPI with names that say nothing", func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/openapi.json" {
