@@ -45,10 +45,10 @@ func TestLargeFile(t *testing.T) {
 	answer := func(file string, rows int) (seconds float64, mib int) {
 		out := filepath.Join(t.TempDir(), "out.csv")
 		cmd, start := exec.Command(program, "consensus", file, "--node", urls[0], "--save", out), time.Now()
-		said, err := cmd.CombinedOutput()
+		reported, err := cmd.CombinedOutput()
 		seconds = time.Since(start).Seconds()
-		if err != nil || bytes.Contains(said, []byte("did not vote")) || countLines(t, out) != 1+rows {
-			t.Fatalf("not all members have answered %d rows: %v\n%s", rows, err, said)
+		if err != nil || bytes.Contains(reported, []byte("did not vote")) || countLines(t, out) != 1+rows {
+			t.Fatalf("not all members have answered %d rows: %v\n%s", rows, err, reported)
 		}
 		for _, node := range nodes {
 			mib += memory(node, "VmHWM:")

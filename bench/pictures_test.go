@@ -26,14 +26,14 @@ func TestPictures(t *testing.T) {
 	for range 3 {
 		theirs, theirCPU, _ := timed(t, python, "pictures.py", "learn", photos)
 		ours, ourCPU, mib := timed(t, program, "train", photos)
-		fmt.Printf("%-58s %.1f s (CPU %.1f s, %d MiB); Pillow and scikit-learn %.1f s (CPU %.1f s)\n", "learning from photos", ours, ourCPU, mib, theirs, theirCPU)
+		fmt.Printf("%-58s %.1f s (CPU %.1f s, %d MiB); Pillow and scikit-learn %.1f s (CPU %.1f s)\n", "training on photos", ours, ourCPU, mib, theirs, theirCPU)
 		ratios = append(ratios, theirs/ours)
 	}
 	judge(t, "photos, against Pillow and scikit-learn", ratios, 1/1.5)
 
 	_, _, few := timed(t, program, "train", copies(t, filepath.Join(folder, "12.jpg"), 20))
 	_, _, many := timed(t, program, "train", copies(t, filepath.Join(folder, "12.jpg"), 100))
-	fmt.Printf("%-58s %d MiB, and %d MiB for 100\n", "memory to learn from 20 photos of 12 million pixels", few, many)
+	fmt.Printf("%-58s %d MiB, and %d MiB for 100\n", "memory to train on 20 photos of 12 million pixels", few, many)
 	if many > few*3/2 {
 		t.Errorf("the memory grows with the files, from %d to %d MiB", few, many)
 	}
@@ -42,8 +42,8 @@ func TestPictures(t *testing.T) {
 	var phones sync.WaitGroup
 	for range 30 {
 		phones.Go(func() {
-			if said, err := exec.Command("curl", "-sS", "--fail", "-F", "file=@"+filepath.Join(folder, "48.jpg"), url+"/consensus").CombinedOutput(); err != nil {
-				t.Errorf("%v: %s", err, said)
+			if reported, err := exec.Command("curl", "-sS", "--fail", "-F", "file=@"+filepath.Join(folder, "48.jpg"), url+"/consensus").CombinedOutput(); err != nil {
+				t.Errorf("%v: %s", err, reported)
 			}
 		})
 	}
@@ -58,8 +58,8 @@ func TestPictures(t *testing.T) {
 // timed runs a program, and returns its seconds on the clock and in all cores, and its memory at the peak.
 func timed(t *testing.T, program string, args ...string) (seconds, cpu float64, mib int) {
 	cmd, start := exec.Command(program, args...), time.Now()
-	if said, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %v\n%s", cmd.Args, err, said)
+	if reported, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %v\n%s", cmd.Args, err, reported)
 	}
 	return time.Since(start).Seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), int(peak(cmd) / (1 << 20))
 }

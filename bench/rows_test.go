@@ -39,7 +39,7 @@ func TestRowsMemory(t *testing.T) {
 			want = 0.4
 		}
 		cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-		fmt.Printf("%-58s %.2f GB (want %v), %.0f s of CPU time\n", kind+", to learn from 1,000,000 x 10", peak(cmd)/1e9, want, cpu.Seconds())
+		fmt.Printf("%-58s %.2f GB (want %v), %.0f s of CPU time\n", kind+", to train on 1,000,000 x 10", peak(cmd)/1e9, want, cpu.Seconds())
 	}
 }
 

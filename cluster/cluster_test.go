@@ -191,10 +191,10 @@ func testSameKey(t *simulation.T) {
 	if err := os.CopyFS(copied, os.DirFS(root)); err != nil {
 		t.Fatal(err)
 	}
-	said := make(chan string, 1000)
-	log := func(c *cluster.Config) { c.Log = slog.New(slog.NewTextHandler(lines(said), nil)) }
+	reported := make(chan string, 1000)
+	log := func(c *cluster.Config) { c.Log = slog.New(slog.NewTextHandler(lines(reported), nil)) }
 	start(t, copied, "ben", log)
-	for line := range said {
+	for line := range reported {
 		if strings.Contains(line, "it uses a copy of this node's state directory") {
 			break
 		}

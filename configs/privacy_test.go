@@ -34,8 +34,8 @@ func TestSwitchesOutliveDamagedSettings(t *testing.T) {
 		}
 		today, notes := start(t, root, "")
 		tomorrow, _ := start(t, root, "")
-		if said := strings.Join(notes, "\n"); today != c.want || tomorrow != c.want || !strings.Contains(said, c.note) || c.note == "" && said != "" {
-			t.Errorf("%s: %s, then %s, want %s. Notes: %s", c.why, today, tomorrow, c.want, said)
+		if reported := strings.Join(notes, "\n"); today != c.want || tomorrow != c.want || !strings.Contains(reported, c.note) || c.note == "" && reported != "" {
+			t.Errorf("%s: %s, then %s, want %s. Notes: %s", c.why, today, tomorrow, c.want, reported)
 		}
 	}
 }

@@ -39,7 +39,7 @@ type sample struct {
 type study struct {
 	title  string
 	splits []string                             // names of the ways to divide rows among members
-	joint  func(teams.Node, teams.Rows) float64 // scores the joint answers
+	joint  func(teams.Node, teams.Rows) float64 // scores the ensemble predictions
 	plain  func(teams.Node, teams.Rows) []figure
 
 	setup teams.Setup
@@ -55,9 +55,9 @@ type figure struct {
 
 func main() {
 	log.SetFlags(0)
-	numbers := flag.Bool("numbers", false, "predict numbers, and no labels")
+	numbers := flag.Bool("numbers", false, "measure regression instead of classification")
 	lend := flag.Bool("lend", false, "also measure with models that are lent; then a tree takes the place of knn, which cannot be lent")
-	whose := flag.String("for", "", "whose rows are asked about: anyone or me; by default nothing is said")
+	whose := flag.String("for", "", "the --for of all nodes: anyone or me (default: not set)")
 	flag.Usage = func() {
 		log.Print(usage)
 		flag.PrintDefaults()
@@ -98,13 +98,13 @@ func (s *study) measure(x sample, lend bool) {
 			continue
 		}
 		nodes, stop := setup.Start(dealt)
-		figures := append(s.plain(nodes[0], x.asked), figure{"joint", s.joint(nodes[0], x.asked)})
+		figures := append(s.plain(nodes[0], x.asked), figure{"ensemble", s.joint(nodes[0], x.asked)})
 		nodes[0].Teach(x.taught)
-		figures = append(figures, figure{"joint, with labelled rows", s.joint(nodes[0], x.asked)})
+		figures = append(figures, figure{"ensemble, labelled rows", s.joint(nodes[0], x.asked)})
 		stop()
 		if lend {
 			nodes, stop := lending.Start(dealt)
-			figures = append(figures, figure{"joint, models lent", s.joint(nodes[0], x.asked)})
+			figures = append(figures, figure{"ensemble, models lent", s.joint(nodes[0], x.asked)})
 			stop()
 		}
 		s.add(x.file, split, append(figures, forest))

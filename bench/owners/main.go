@@ -62,10 +62,10 @@ type verdicts struct {
 
 func main() {
 	log.SetFlags(0)
-	maxRows := flag.Int("rows", 300, "each owner learns from at most so many")
-	alike := flag.Bool("alike", false, "first deal the rows out by chance")
+	maxRows := flag.Int("rows", 300, "maximum number of training rows per owner")
+	alike := flag.Bool("alike", false, "assign the rows to the owners at random")
 	lend := flag.Bool("lend", false, "all lend their models")
-	mail := flag.Bool("mail", false, "the nodes never meet, but send files: with -lend their models, or else their answers")
+	mail := flag.Bool("mail", false, "the nodes never meet, but send files: with -lend their models, or else their predictions")
 	swap := flag.Bool("swap", false, "measure only how often swapped classes are found, on the tables with two classes")
 	flag.Parse()
 	files, _ := filepath.Glob(filepath.Join(flag.Arg(0), "*.*.csv*"))
@@ -95,7 +95,7 @@ func main() {
 		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", v.given[verdict], verdict, v.confirmed[verdict])
 	}
 	fmt.Println(v.given[api.Unknown], "cannot tell yet")
-	fmt.Println(v.tooGood, "of", v.teammates, "teammates are called too good")
+	fmt.Println(v.tooGood, "of", v.teammates, "teammates are suspected of leakage")
 }
 
 // ownersOf groups the rows by owner. It drops the owner column, which people's own files would not have.
@@ -244,14 +244,14 @@ func printErrors(tables []*table) {
 			means = append(means, stat.GeometricMean(all[len(all)-len(t.owners):], nil))
 		}
 		fmt.Printf("%-24s%8.3f %8.2f   %d of %d  %s\n",
-			cmp.Or(way, "nothing said"), stat.GeometricMean(means, nil), slices.Max(all), len(worse), len(all), strings.Join(worse, ", "))
+			cmp.Or(way, "default"), stat.GeometricMean(means, nil), slices.Max(all), len(worse), len(all), strings.Join(worse, ", "))
 	}
 }
 
 // printCalibration prints the share and accuracy of confident answers or, for regression, the coverage of the intervals.
 func (t *table) printCalibration() {
 	if t.labels > 0 {
-		fmt.Printf("%-10s %3d %% of the rows are clear, and of these %d, %d %% are right\n",
+		fmt.Printf("%-10s %3d %% of the predictions are confident; these %d have accuracy %d %%\n",
 			t.name, 100*t.clear/t.labels, t.clear, 100*t.clearAndRight/max(t.clear, 1))
 		return
 	}

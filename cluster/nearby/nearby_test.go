@@ -27,10 +27,10 @@ func TestRecords(t *testing.T) {
 	if tag == nil || !strings.Contains(records.String(), "192.168.1.20") || !strings.Contains(records.String(), "5001") {
 		t.Fatalf("the records are\n%s", &records)
 	}
-	said := strings.ReplaceAll(records.String(), tag[1], "") // the random tag could contain a short host name
+	reported := strings.ReplaceAll(records.String(), tag[1], "") // the random tag could contain a short host name
 	host, _ := os.Hostname()
 	for _, secret := range []string{host, token.String(), string(token[:])} {
-		if strings.Contains(said, secret) {
+		if strings.Contains(reported, secret) {
 			t.Errorf("%q is in the records\n%s", secret, &records)
 		}
 	}

@@ -42,8 +42,8 @@ func TestPrograms(t *testing.T) {
 
 		os.WriteFile(file, []byte("#!/bin/sh\necho $$ $* > \"$0.ran\"\n"+c.script), 0o700)
 		opened = open(t, settings)
-		if said := says(t, opened, c.want); strings.Contains(said, "secret") {
-			t.Errorf("it shows the token: %s", said)
+		if reported := says(t, opened, c.want); strings.Contains(reported, "secret") {
+			t.Errorf("it shows the token: %s", reported)
 		}
 		opened.Close()
 		ran, _ := os.ReadFile(file + ".ran")

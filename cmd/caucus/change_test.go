@@ -292,8 +292,8 @@ func TestADoubleClickOpensThePage(t *testing.T) {
 	l.shows(regexp.QuoteMeta(link))
 	second := exec.Command("clicked")
 	second.Env = l.env
-	if said, err := second.CombinedOutput(); err != nil || !strings.Contains(string(said), link) {
-		t.Errorf("the second click: %v\n%s", err, said)
+	if reported, err := second.CombinedOutput(); err != nil || !strings.Contains(string(reported), link) {
+		t.Errorf("the second click: %v\n%s", err, reported)
 	}
 
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
@@ -302,11 +302,11 @@ func TestADoubleClickOpensThePage(t *testing.T) {
 	failing := exec.Command("clicked")
 	failing.Env = newLaptop(t, "CAUCUS_LISTEN="+taken.Addr().String()).env
 	enter, _ := failing.StdinPipe()
-	said, _ := failing.StderrPipe()
+	reported, _ := failing.StderrPipe()
 	l.check(failing.Start())
 	var text []byte
 	for chunk := make([]byte, 1000); !bytes.Contains(text, []byte("Press Enter")); {
-		n, err := said.Read(chunk)
+		n, err := reported.Read(chunk)
 		l.check(err)
 		text = append(text, chunk[:n]...)
 	}

@@ -15,8 +15,8 @@ func TestADroppedTableStartsOneNode(t *testing.T) {
 		t.Helper()
 		click := exec.Command("clicked", dropped...)
 		click.Env = l.env
-		if said, _ := click.CombinedOutput(); !strings.Contains(string(said), words) {
-			t.Errorf("want %q, got:\n%s", words, said)
+		if reported, _ := click.CombinedOutput(); !strings.Contains(string(reported), words) {
+			t.Errorf("want %q, got:\n%s", words, reported)
 		}
 	}
 	table, moved := filepath.Join(l.home, "ship.csv"), filepath.Join(l.home, "moved.csv")

@@ -116,9 +116,9 @@ func (w workspace) fails(t *testing.T, way wayToSave, setup, limit, message stri
 	name := "out" + way.extension
 	w.run(t, "rm -f out.*; OUT="+name+"; "+setup)
 	before := must(os.ReadFile(w.path(name)))
-	said, err := w.command("OUT=" + name + "; " + limit + "caucus " + way.command).CombinedOutput()
-	if err == nil || !regexp.MustCompile(message).Match(said) {
-		t.Errorf("after %s: want an error with %q, got %v: %s", setup, message, err, said)
+	reported, err := w.command("OUT=" + name + "; " + limit + "caucus " + way.command).CombinedOutput()
+	if err == nil || !regexp.MustCompile(message).Match(reported) {
+		t.Errorf("after %s: want an error with %q, got %v: %s", setup, message, err, reported)
 	}
 	if !bytes.Equal(before, must(os.ReadFile(w.path(name)))) {
 		t.Errorf("after %s: the file has changed", setup)

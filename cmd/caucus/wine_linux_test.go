@@ -15,8 +15,8 @@ import (
 func TestTheWindowsProgramUnderWine(t *testing.T) {
 	t.Parallel()
 	w := newWindows(t)
-	if said := w.run("wine", "caucus.exe"); !strings.Contains(said, "Usage:") {
-		t.Errorf("a script gets no help: %s", said)
+	if reported := w.run("wine", "caucus.exe"); !strings.Contains(reported, "Usage:") {
+		t.Errorf("a script gets no help: %s", reported)
 	}
 	w.run("wine", "chrome.exe", "cmd", "/c", "caucus.exe && echo ended>terminal") // typed in a shell, it starts no node
 	w.shows("ended")
@@ -62,8 +62,8 @@ func newWindows(t *testing.T) windowsLaptop {
 	// These are the flags of "make lint" in CI, so both share their compiled packages.
 	build := exec.Command("go", "build", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s -w", "-o", bin+"/", ".", "./testdata/browser")
 	build.Env = append(os.Environ(), "GOOS=windows", "GOARCH=amd64", "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false -trimpath -tags=nomsgpack")
-	if said, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, said)
+	if reported, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("go build: %v\n%s", err, reported)
 	}
 	for _, name := range []string{"chrome.exe", "explorer.exe", "rundll32.exe"} {
 		w.check(os.Link(filepath.Join(bin, "browser.exe"), filepath.Join(bin, name)))
@@ -92,11 +92,11 @@ func (w windowsLaptop) run(command ...string) string {
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = w.env, w.home, output, output
 	err = cmd.Run()
-	said, _ := os.ReadFile(output.Name())
+	reported, _ := os.ReadFile(output.Name())
 	if err != nil {
-		w.Fatalf("%s: %v\n%s", command, err, said)
+		w.Fatalf("%s: %v\n%s", command, err, reported)
 	}
-	return string(said)
+	return string(reported)
 }
 
 // click lets parent start caucus.exe with the dropped files, and waits until that opens its page.

@@ -158,16 +158,16 @@ func walk(v reflect.Value, owner, field string, isReal bool, visit func(owner, f
 
 func checkRules(t testing.TB, told ...any) {
 	t.Helper()
-	said := map[string]bool{}
+	reported := map[string]bool{}
 	for _, thing := range told {
 		walk(reflect.ValueOf(thing), "", "", true, func(owner, field string, value any, isReal bool) {
 			switch keeps, place := rules[owner][field], owner+"."+field; {
-			case said[place]:
+			case reported[place]:
 			case keeps == nil:
-				said[place] = true
+				reported[place] = true
 				t.Errorf("%s is told, and has no rule. Round or hide it in ml.Card.Redacted, and add it to rules", place)
 			case isReal && !keeps(value):
-				said[place] = true
+				reported[place] = true
 				t.Errorf("%s is told as %v, against its rule", place, value)
 			}
 		})

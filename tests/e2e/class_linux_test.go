@@ -52,5 +52,5 @@ func TestClass(t *testing.T) {
 		}
 	}
 	took := time.Since(start)
-	fmt.Printf("%-58s %.2f (want 2 at most): %.1f s for %.1f s\n", "30 students are on the board / caucus train of their models", took.Seconds()/alone.Seconds(), took.Seconds(), alone.Seconds())
+	fmt.Printf("%-58s %.2f (want 2 at most): %.1f s for %.1f s\n", "30 students on the leaderboard / training their models", took.Seconds()/alone.Seconds(), took.Seconds(), alone.Seconds())
 }

@@ -33,7 +33,7 @@ func file(name string, columns ...ml.Column) *compare.File {
 	}
 }
 
-func said(files ...*compare.File) string {
+func reported(files ...*compare.File) string {
 	var texts []string
 	for _, d := range compare.Differences(files) {
 		texts = append(texts, d.Text)
@@ -89,7 +89,7 @@ func TestFindingsInOneColumn(t *testing.T) {
 		{"a word that looks like a number", "", words("type", "1Fam Duplex", 0), in("Fam", numbers("type", 1, 1, 1))},
 	} {
 		ana, bo := file("ana", c.ana), file("bo", c.bo)
-		got, back := said(ana, bo), said(bo, ana)
+		got, back := reported(ana, bo), reported(bo, ana)
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") || strings.Contains(got, "\n") {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
@@ -140,7 +140,7 @@ func TestFindingsInATeam(t *testing.T) {
 		{"the exam knows more", "bo has other codes", []*compare.File{with(file("bo"), "ja nein", "", "has other codes")}},
 		{"no vote", "bo does not vote here: grams", []*compare.File{with(file("bo", lb), "no yes", "grams", "")}},
 	} {
-		got := said(append([]*compare.File{file("ana", kg, numbers("height", 150, 170, 190))}, c.others...)...)
+		got := reported(append([]*compare.File{file("ana", kg, numbers("height", 150, 170, 190))}, c.others...)...)
 		if !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") || strings.Contains(got, "\n") {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
@@ -208,7 +208,7 @@ func TestLabelsThatLookAlike(t *testing.T) {
 	} {
 		ana, bo := file("ana"), file("bo")
 		ana.Labels, bo.Labels = strings.Split(c.ana, ","), strings.Split(c.bo, ",")
-		if got := said(ana, bo); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := reported(ana, bo); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}

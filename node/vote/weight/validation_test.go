@@ -101,7 +101,7 @@ func TestTheOwnPartAndTheVerdict(t *testing.T) {
 
 func TestSeveralRowsOfAPersonMakeNoVerdict(t *testing.T) {
 	const persons, rowsOfEach, teams = 60, 10, 200
-	verdicts := func(teamOff float64) (said int) {
+	verdicts := func(teamOff float64) (reported int) {
 		for seed := range uint64(teams) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			var set weight.ValidationSet
@@ -114,15 +114,15 @@ func TestSeveralRowsOfAPersonMakeNoVerdict(t *testing.T) {
 				}
 			}
 			if set.Compare(team) != 0 {
-				said++
+				reported++
 			}
 		}
-		return said
+		return reported
 	}
-	if said := verdicts(1); said > teams/10 {
-		t.Errorf("the team is as good as the own model, but %d of %d have a verdict", said, teams)
+	if reported := verdicts(1); reported > teams/10 {
+		t.Errorf("the team is as good as the own model, but %d of %d have a verdict", reported, teams)
 	}
-	if said := verdicts(0.5); said < teams*9/10 {
-		t.Errorf("the team is off half as far, but only %d of %d have a verdict", said, teams)
+	if reported := verdicts(0.5); reported < teams*9/10 {
+		t.Errorf("the team is off half as far, but only %d of %d have a verdict", reported, teams)
 	}
 }
