@@ -38,14 +38,15 @@ func (n *Node) join(ctx context.Context, d discovery) {
 	n.setJoinErr(errStillJoining)
 	n.working.Go(func() {
 		for attempt := 0; ; attempt++ {
-			err := n.joinOne(ctx, d, attempt%searchEvery == 0)
+			unreached, err := n.joinOne(ctx, d, attempt%searchEvery == 0)
 			n.setJoinErr(err)
 			if attempt == 0 {
 				n.joined <- err
 			}
 			if err == nil {
-				if names := slices.DeleteFunc(slices.Clone(n.links), isAddress); len(names) > 0 {
-					n.followSeeds(ctx, names)
+				isDone := func(link identity.Link) bool { return serviceName(link) == "" && !slices.Contains(unreached, link) }
+				if seeds := slices.DeleteFunc(slices.Clone(n.links), isDone); len(seeds) > 0 {
+					n.followSeeds(ctx, seeds)
 				}
 				return
 			}
@@ -60,8 +61,8 @@ func (n *Node) join(ctx context.Context, d discovery) {
 
 // joinOne tries the links in order until one works. If search is set and a link fails, it looks for a member of that link's
 // team on this machine or in the local network. A dead link counts as success if the node has found the team anyway. So does
-// a link to this node itself, if no other link works: the node is then the first of its team.
-func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems error) {
+// a link to this node itself, if no other link works: the node is then the first of its team, and unreached has the others.
+func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (unreached []identity.Link, problems error) {
 	isFirst := false
 	for _, link := range n.links {
 		err := tryLink(ctx, n.machine, link, n.joinAnyAddress)
@@ -76,13 +77,14 @@ func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems 
 		if err == nil || n.isInTeamOf(link) {
 			n.cluster.Release()
 			n.meet(ctx)
-			return nil
+			return nil, nil
 		}
 		if errors.Is(err, session.ErrSelf) {
 			isFirst = true
 			n.setOwnName(serviceName(link))
 			continue
 		}
+		unreached = append(unreached, link)
 		if n.hasTokenFile && errors.Is(err, session.ErrToken) {
 			problems = errors.Join(problems, joinError{"the node at " + link.URL + " has another token. " + renewTokenFile, err})
 			continue
@@ -92,9 +94,9 @@ func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems 
 	n.cluster.Release()
 	if isFirst {
 		n.meet(ctx)
-		return nil
+		return unreached, nil
 	}
-	return problems
+	return nil, problems
 }
 
 func isAccepted(err error) bool { return err == nil || errors.Is(err, session.ErrSelf) }

@@ -39,8 +39,6 @@ func serviceName(link identity.Link) string {
 	return u.Hostname()
 }
 
-func isAddress(link identity.Link) bool { return serviceName(link) == "" }
-
 // resolve returns a link for each address of link's service name. It returns nil if there is no such name, or no answer.
 func (n *Node) resolve(ctx context.Context, link identity.Link) (links []identity.Link) {
 	name := serviceName(link)

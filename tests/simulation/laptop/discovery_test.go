@@ -148,10 +148,22 @@ func TestTheSameListOfAddressesWorksOnEachNode(t *testing.T) {
 		for _, l := range s.add(3) {
 			s.flags[1] += l.Address().String() + ":5001,"
 		}
+		late := s.replicas[0]
+		for _, l := range s.replicas[1:] {
+			t.Cut(late.Host, l.Host)
+		}
 		for _, l := range slices.Backward(s.replicas) {
 			s.start(l)
 		}
 		time.Sleep(10 * time.Second)
+		expectVotes(t, 2, s.replicas[1:]...)
+
+		time.Sleep(5 * time.Minute)
+		for _, l := range s.replicas[1:] {
+			t.Mend(late.Host, l.Host)
+			t.Mend(l.Host, late.Host)
+		}
+		time.Sleep(time.Minute)
 		expectVotes(t, 3, s.replicas...)
 	})
 }
