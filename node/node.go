@@ -159,7 +159,7 @@ func (n *Node) newServer(c Config) *server.Server {
 	facts := c.PrivacyFacts()
 	return &server.Server{
 		Version: c.Version, Origins: c.Origins, Port: n.port.address().Port,
-		Password: n.folder.Password, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
+		Password: n.folder.Password, OldPasswords: n.folder.OldPasswords, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup,
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.HasNotJoined, Sheet: func() api.Sheet { return n.sheet(facts) },
 	}

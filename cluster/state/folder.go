@@ -24,12 +24,12 @@ import (
 
 // Folder is the state directory of one node. Only one running node can use it.
 type Folder struct {
-	name     atomic.Pointer[string] // atomic, so that Name need not wait for mu, which is held during disk writes
-	password atomic.Pointer[string] // atomic for the same reason
-	path     string
-	disk     Disk
-	lock     *flock.Flock
-	key      *identity.Key
+	name      atomic.Pointer[string]   // atomic, so that Name need not wait for mu, which is held during disk writes
+	passwords atomic.Pointer[[]string] // the current one first; atomic for the same reason
+	path      string
+	disk      Disk
+	lock      *flock.Flock
+	key       *identity.Key
 
 	mu     sync.Mutex
 	secret secret
@@ -115,7 +115,7 @@ func (f *Folder) load() error {
 	if errors.Is(err, fs.ErrNotExist) {
 		f.key = identity.Generate()
 		f.secret.Key, f.secret.Made = f.key.Seed(), newestFormat
-		f.password.Store(new(f.key.Password(0)))
+		f.derivePasswords()
 		return f.SetToken(identity.NewToken(), 0)
 	}
 	if err == nil && f.secret.Format < folderFormat {
@@ -152,8 +152,19 @@ func (f *Folder) read() error {
 		return fmt.Errorf("the state directory %s was written by a newer Caucus: update this one", f.path)
 	}
 	f.key = identity.KeyFromSeed(f.secret.Key)
-	f.password.Store(new(f.key.Password(f.secret.Rotations)))
+	f.derivePasswords()
 	return nil
+}
+
+// rememberedPasswords is how many replaced passwords a node still recognises.
+const rememberedPasswords = 100
+
+func (f *Folder) derivePasswords() {
+	var passwords []string
+	for age := range min(f.secret.Rotations, rememberedPasswords) + 1 {
+		passwords = append(passwords, f.key.Password(f.secret.Rotations-age))
+	}
+	f.passwords.Store(&passwords)
 }
 
 // Name returns the node's name. It has a suffix such as -2 if the requested name was in use.
@@ -170,7 +181,10 @@ func (f *Folder) Path(file string) string { return filepath.Join(f.path, file) }
 func (f *Folder) Key() *identity.Key { return f.key }
 
 // Password returns the password of the node's web UI and API.
-func (f *Folder) Password() string { return *f.password.Load() }
+func (f *Folder) Password() string { return (*f.passwords.Load())[0] }
+
+// OldPasswords returns the passwords that RotatePassword has replaced. The caller must not change them.
+func (f *Folder) OldPasswords() []string { return (*f.passwords.Load())[1:] }
 
 // RotatePassword replaces the password, unless saving fails. Releases before 0.8.0 then refuse the folder, since they would
 // accept the first password again.
@@ -184,7 +198,7 @@ func (f *Folder) RotatePassword() error {
 		_ = f.save() // replaces the content that would be retried
 		return err
 	}
-	f.password.Store(new(f.key.Password(f.secret.Rotations)))
+	f.derivePasswords()
 	return nil
 }
 

@@ -32,6 +32,8 @@ const (
 func (s *Server) authorize(access Access) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		switch {
+		case access != AlwaysOpen && s.hasOldPassword(c.Request): // as a guest, the client would silently get fewer votes
+			askForPassword(c, "this password has been replaced. To print the new one, run on the node's machine: caucus invite --password")
 		case access == AlwaysOpen || access == Public: // guardMembersOnly has run already
 		case access == Monitor && s.hasMetricsToken(c.Request):
 		case access != Monitor && access != Owner && access != LocalOwner:
@@ -71,6 +73,10 @@ func askForPassword(c *gin.Context, text string) {
 
 // HasPassword reports whether a request has the node's password as its bearer token.
 func (s *Server) HasPassword(r *http.Request) bool { return hasBearer(r, s.Password()) }
+
+func (s *Server) hasOldPassword(r *http.Request) bool {
+	return s.OldPasswords != nil && slices.ContainsFunc(s.OldPasswords(), func(old string) bool { return hasBearer(r, old) })
+}
 
 func (s *Server) hasMetricsToken(r *http.Request) bool {
 	return hasBearer(r, s.currentCredentials().MetricsToken)

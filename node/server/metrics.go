@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -120,7 +121,7 @@ func (m *metrics) count(c *gin.Context) {
 	c.Next()
 	route := cmp.Or(c.FullPath(), "other")
 	m.requests.WithLabelValues(route, strconv.Itoa(c.Writer.Status())).Inc()
-	if route != "/events" && route != "/gossip" { // streams would distort the durations
+	if !strings.HasSuffix(route, "/events") && route != "/gossip" { // streams would distort the durations
 		m.durations.WithLabelValues(route).Observe(time.Since(start).Seconds())
 	}
 }

@@ -44,6 +44,7 @@ type Server struct {
 	NotJoined func() bool  // reports whether the node has failed to join its team; may be nil
 
 	RotatePassword func() error
+	OldPasswords   func() []string        // may be nil
 	LogRound       func(*consensus.Round) // may be nil
 
 	routes       []*Route

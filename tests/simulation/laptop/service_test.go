@@ -290,6 +290,9 @@ func TestRotatingThePasswordKeepsTheIdentity(t *testing.T) {
 			if got != [3]int{401, 401, 200} || len(running) != 1 || running[0].Password != now.Password {
 				t.Errorf("the old password, the old token and the new token get %v; commands find %+v", got, running)
 			}
+			if got := [2]int{statusWith(ana, old.Password, "GET /card"), statusWith(ana, "", "GET /card")}; got != [2]int{401, 200} {
+				t.Errorf("on a public route, the old password and none get %v", got)
+			}
 			ana.Kill()
 			mustServe(t, ana)
 		}
