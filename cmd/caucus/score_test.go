@@ -135,7 +135,7 @@ func TestResumeLikeASample(t *testing.T) {
 		return sayYes(q)
 	})
 	var rows strings.Builder
-	for i := range 5010 {
+	for i := range 5510 {
 		fmt.Fprintf(&rows, "%d,1\n", i)
 	}
 	putFile(t, "new.csv", "\ufeffid,x\n"+rows.String())
@@ -149,7 +149,7 @@ func TestResumeLikeASample(t *testing.T) {
 		}
 		caucus(1, command+" other.csv --resume")
 		asked.Store(0)
-		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 11 || !state.Exists(save) || state.Exists(save+".part") {
+		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 511 || !state.Exists(save) || state.Exists(save+".part") {
 			t.Errorf("%s was not finished by asking only the rest", save)
 		}
 	}
@@ -179,7 +179,7 @@ func TestResumeKeepsTheRowsToCheck(t *testing.T) {
 		return scored
 	})
 	rows := "id,x\n"
-	for i := range 5010 {
+	for i := range 5510 {
 		rows += fmt.Sprintf("%d,1\n", i)
 	}
 	putFile(t, "new.csv", rows)

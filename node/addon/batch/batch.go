@@ -224,12 +224,9 @@ func (j *job) predictChunks(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var last chan reply
-	chunkRows, done := 5000, j.summary.resumed+j.summary.rows
-	if j.pictures != nil {
-		chunkRows = picturesPerRequest
-	}
+	chunks, done := chunker{in: j.in, isImages: j.pictures != nil}, j.summary.resumed+j.summary.rows
 	for {
-		text, rows, err := j.in.Part(chunkRows, 1<<19)
+		text, rows, err := chunks.next()
 		if err != nil {
 			return fmt.Errorf("%s: %w", j.Data, err)
 		}

@@ -93,7 +93,7 @@ func (j *job) skipFinished(path string) (end int64, err error) {
 			break
 		}
 		if asked, err := j.in.Next(); err != nil || !isCopy(last, asked, copied) {
-			return 0, fmt.Errorf("%s has changed since %s was started: delete the predictions, and start again", j.Data, path)
+			return 0, fmt.Errorf("the rows of %s differ from those in %s: delete the predictions, and start again", j.Data, path)
 		}
 		end = lastEnd
 		j.countEarlier(last)
