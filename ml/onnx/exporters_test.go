@@ -33,6 +33,11 @@ func choosing(op string, axis int) []byte {
 func TestFilesThatSkl2onnxWritesWrongly(t *testing.T) {
 	narrow := strings.ReplaceAll(string(testdata(t, "xgboost_wine.json")), `"split_indices":[12,`, `"split_indices":[13,`)
 	outside := message(1, 4, 2, 1, 8, "w", 13, message(1, "location", 2, "model.onnx.data"), 14, 1)
+	twoOfFour := model(5, message(1, 4, 2, 7, 7, "\x00\x01\x02\x03", 8, "classes"), 5, message(1, 2, 2, 7, 7, "\x00\x01", 8, "two"),
+		1, message(1, "X", 1, "two", 2, "scores", 4, "ArrayFeatureExtractor"),
+		1, message(1, "scores", 2, "place", 4, "ArgMax", 5, message(1, "axis", 3, 1)),
+		1, message(1, "classes", 1, "place", 2, "label", 4, "ArrayFeatureExtractor"),
+		12, message(1, "label"), 12, message(1, "scores"), 1, message(1, "X", 2, "Y", 4, "Identity"))
 	for _, test := range []struct {
 		name, problem string
 		file          []byte
@@ -40,6 +45,7 @@ func TestFilesThatSkl2onnxWritesWrongly(t *testing.T) {
 		{"BaggingClassifier(SVC())", "4 predictions instead of 1", choosing("ArgMax", 0)},
 		{"SimpleImputer(add_indicator=True)", "lacks features", model(1, linear("X", 1, 1, 1, 1, 1, 1))},
 		{"the same before trees", "lacks features", []byte(narrow)},
+		{`multiclass LGBMClassifier(boosting_type="rf")`, "only 2 of its 4 classes", twoOfFour},
 		{"ONNX's External Data", "Merge them", model(5, outside, 1, linear("X", 1, 1, 1, 1))},
 	} {
 		if _, err := onnx.Load(test.file, onnx.Options{}); err == nil || !strings.Contains(err.Error(), test.problem) {

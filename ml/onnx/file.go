@@ -17,7 +17,6 @@ type file struct {
 	strings   *stringTable
 	columns   []string // column names, if the file lists them
 	missing   ml.Row   // each column's replacement for missing values, if caucus.share wrote the file
-	double    bool     // the model computes in float64 instead of float32
 	number    bool     // the model is a regressor, and has no labels
 }
 
@@ -35,6 +34,7 @@ type node struct {
 	attributes map[string]*tensor
 	strings    *stringTable
 	operate    operator
+	double     bool // it computes in float64 instead of float32
 }
 
 // The ONNX element types (TensorProto.DataType) that need special handling.
@@ -53,6 +53,7 @@ const maxParts = 100_000
 func parse(b []byte) *file {
 	graph := value(b, 7)
 	f := &file{constants: map[string]*tensor{}, strings: newStringTable()}
+	doubles := map[string]bool{} // by name: whether a tensor is float64
 	parts := 0
 	count := func() {
 		if parts++; parts > maxParts {
@@ -62,7 +63,9 @@ func parse(b []byte) *file {
 
 	for _, b := range values(graph, 5) {
 		count()
-		f.constants[string(value(b, 8))] = f.tensor(b)
+		name := string(value(b, 8))
+		f.constants[name] = f.tensor(b)
+		doubles[name] = varint(b, 2) == typeDouble
 	}
 	for _, b := range values(graph, 11) {
 		count()
@@ -72,7 +75,7 @@ func parse(b []byte) *file {
 		}
 		if f.constants[in.name] == nil { // old files list the constants among the inputs, too
 			f.inputs = append(f.inputs, in)
-			f.double = f.double || in.kind == typeDouble
+			doubles[in.name] = in.kind == typeDouble
 		}
 	}
 	for _, b := range values(graph, 12) {
@@ -89,6 +92,7 @@ func parse(b []byte) *file {
 			n.attributes[name] = t
 		}
 		n.setUp(string(value(b, 7)))
+		n.setPrecision(doubles)
 		f.nodes = append(f.nodes, n)
 	}
 	if len(f.inputs) == 0 || len(f.outputs) == 0 || len(f.nodes) == 0 {
@@ -99,6 +103,18 @@ func parse(b []byte) *file {
 		f.number = false // the output is class probabilities, not a regression value
 	}
 	return f
+}
+
+// setPrecision makes n compute in float64 if it casts to that type, or has such an input. It records its outputs in doubles.
+func (n *node) setPrecision(doubles map[string]bool) {
+	if n.op == "Cast" {
+		n.double = n.number("to", 0) == typeDouble
+	} else {
+		n.double = slices.ContainsFunc(n.in, func(name string) bool { return doubles[name] })
+	}
+	for _, name := range n.out {
+		doubles[name] = n.double
+	}
 }
 
 // readMetadata reads the metadata_props that caucus.share or the user added to the file.
@@ -216,7 +232,10 @@ const firstStringID = 1 << 52
 // unknownString is the ID of every string that is not in the model's stringTable.
 const unknownString = -firstStringID
 
-func isStringID(x float64) bool { return math.Abs(x) >= firstStringID && !math.IsInf(x, 0) }
+// isStringID reports whether x is in the range of the IDs. Larger values, such as timestamps in nanoseconds, are numbers.
+func isStringID(x float64) bool {
+	return math.Abs(x) >= firstStringID && math.Abs(x) < firstStringID+1<<32
+}
 
 func (w *stringTable) add(s string) float64 {
 	n, ok := w.find(s)

@@ -44,8 +44,8 @@ func (m *Model) encode(row ml.Row) []float64 {
 		if !isNumber || m.inputs[i].Type != ml.TypeFloat {
 			x = m.encodeCell(i, v)
 		}
-		if m.kinds[i] == typeFloat || m.kinds[i] == typeDouble {
-			x = float64(float32(x)) // round to float32, as scikit-learn's trees do
+		if m.kinds[i] == typeFloat {
+			x = float64(float32(x))
 		}
 		cells[i] = x
 	}

@@ -108,7 +108,13 @@ func (m *Model) answer(outputs []*tensor, row, rows int) (p ml.Prediction) {
 		panic(errUnsupported)
 	}
 	n := len(m.labels)
-	if len(outputs) == 1 || len(outputs[1].nums) != n*rows {
+	if len(outputs) == 1 {
+		return p
+	}
+	if count := len(outputs[1].nums) / rows; count > 1 && count < n {
+		refuse(`This model has scores for only %d of its %d classes. onnxmltools exports LightGBM's boosting_type="rf" like this`, count, n)
+	}
+	if len(outputs[1].nums) != n*rows {
 		return p
 	}
 	scores := outputs[1].nums[row*n : (row+1)*n]

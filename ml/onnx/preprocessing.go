@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"gonum.org/v1/gonum/floats"
 )
 
 // list returns the values of the first of the named attributes that n has. Some exporters store float64s as NAME_as_tensor.
@@ -30,12 +32,20 @@ func (n *node) text(name, otherwise string) string {
 	return otherwise
 }
 
+// asStored rounds x to float32 if n has the named float attribute, so that a float64 such as 0.1 can equal a value in it.
+func (n *node) asStored(x float64, attribute string) float64 {
+	if n.attributes[attribute] != nil {
+		return float64(float32(x))
+	}
+	return x
+}
+
 func imputer(c *call) *tensor {
 	missing := c.list("replaced_value_float", "replaced_value_int64")
 	values := c.list("imputed_value_floats", "imputed_value_int64s")
 	t := c.zeros(c.in[0].shape...)
 	for i, x := range c.in[0].nums {
-		if t.nums[i] = x; math.IsNaN(x) || missing != nil && x == missing[0] {
+		if t.nums[i] = x; math.IsNaN(x) || missing != nil && c.asStored(x, "replaced_value_float") == missing[0] {
 			t.nums[i] = values[i%len(values)]
 		}
 	}
@@ -51,21 +61,21 @@ func scaler(c *call) *tensor {
 	return t
 }
 
-// normalizer divides each row by its L1, L2 or max norm.
+// normalizer divides each row by its L1 norm, L2 norm or maximum. Unlike scikit-learn's, ONNX's maximum can be negative.
 func normalizer(c *call) *tensor {
 	norm, width := c.text("norm", "MAX"), c.width(-1)
 	t := c.zeros(c.in[0].shape...)
 	for i := 0; i < len(t.nums); i += width {
 		length, row := 0.0, c.in[0].nums[i:i+width]
-		for _, x := range row {
-			switch norm {
-			case "L1":
-				length += math.Abs(x)
-			case "L2":
+		switch norm {
+		case "L1":
+			length = floats.Norm(row, 1)
+		case "L2":
+			for _, x := range row {
 				length = math.Hypot(length, x)
-			default:
-				length = max(length, x)
 			}
+		default:
+			length = floats.Max(row)
 		}
 		length = cmp.Or(length, 1)
 		for j, x := range row {
@@ -86,7 +96,7 @@ func labelEncoder(c *call) *tensor {
 	t := c.zeros(c.in[0].shape...)
 	for i, x := range c.in[0].nums {
 		t.nums[i] = other
-		if index := c.find(keys, x); index >= 0 {
+		if index := c.find(keys, c.asStored(x, "keys_floats")); index >= 0 {
 			t.nums[i] = values[index]
 		}
 	}

@@ -39,8 +39,7 @@ type call struct {
 
 // A batch holds the state of one run of the graph over several rows.
 type batch struct {
-	double bool // the model computes with 64 bits instead of 32
-	work   int  // remaining budget, starting at maxWork
+	work int // remaining budget, starting at maxWork
 
 	// choices lets dryRun discover the categories of text columns; it is nil otherwise. dryRun gives each such column its own
 	// dummy value. When an encoder looks that value up in a list of categories, choices[value] records the list.
@@ -70,9 +69,9 @@ func (b *batch) zeros(shape ...int) *tensor {
 	return &tensor{shape, make([]float64, size(shape))}
 }
 
-// round rounds x to the model's precision. Without it, a value on a tree's threshold could take the wrong branch.
-func (b *batch) round(x float64) float64 {
-	if b.double {
+// round rounds x to the node's precision. Without it, a value on a tree's threshold could take the wrong branch.
+func (n *node) round(x float64) float64 {
+	if n.double {
 		return x
 	}
 	return float64(float32(x))
@@ -104,7 +103,7 @@ func (n *node) setUp(domain string) {
 
 // compute runs the graph on a batch and returns its outputs. cells holds the input values in row-major order.
 func (f *file) compute(cells []float64, rows int, choices map[float64][][]float64) (outputs []*tensor) {
-	b := &batch{double: f.double, work: maxWork, choices: choices}
+	b := &batch{work: maxWork, choices: choices}
 	values := map[string]*tensor{}
 	maps.Copy(values, f.constants)
 	step := "its inputs"

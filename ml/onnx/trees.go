@@ -98,6 +98,9 @@ func (f *forest) compare(b branch, mode string, x float64) treeNode {
 }
 
 // add adds the trees' leaf scores to each row's scores. It works tree by tree, so that a tree stays in the CPU cache.
+//
+// It rounds float64 cells to float32 too. scikit-learn's trees do the same, and the exporters store thresholds as float32
+// even for float64 inputs, so an unrounded value on a threshold would take the wrong branch.
 func (f *forest) add(cells []float64, columns int, scores []float64, labels int) {
 	checkWidth(columns >= f.width)
 	values := make([]float32, 2*len(cells))

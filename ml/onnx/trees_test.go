@@ -30,15 +30,18 @@ func answers(t *testing.T, file []byte, cells ...string) string {
 
 // stump predicts 1 if the comparison of its first feature with 2 holds, and else 0.
 func stump(mode string, missingIsTrue int) []byte {
-	tree := message(1, "X", 2, "Y", 4, "TreeEnsembleRegressor",
+	return regression(float, 1, 1, split(mode, missingIsTrue))
+}
+
+// split is the graph node of a stump.
+func split(mode string, missingIsTrue int) []byte {
+	return message(1, "X", 2, "Y", 4, "TreeEnsembleRegressor",
 		5, message(1, "nodes_treeids", 8, "\x00\x00\x00"), 5, message(1, "nodes_nodeids", 8, "\x00\x01\x02"),
 		5, message(1, "nodes_featureids", 8, 0), 5, message(1, "nodes_missing_value_tracks_true", 8, missingIsTrue),
 		5, message(1, "nodes_truenodeids", 8, 1), 5, message(1, "nodes_falsenodeids", 8, 2),
 		5, message(1, "nodes_values", 7, floats(2, 0, 0)), 5, message(1, "nodes_modes", 9, mode, 9, "LEAF", 9, "LEAF"),
 		5, message(1, "target_treeids", 8, 0), 5, message(1, "target_nodeids", 8, 1),
 		5, message(1, "target_ids", 8, 0), 5, message(1, "target_weights", 7, floats(1)))
-	column := message(1, message(1, 1, 2, message(1, message(), 1, message(1, 1))))
-	return message(1, 8, 7, message(1, tree, 11, message(1, "X", 2, column), 12, message(1, "Y", 2, column)))
 }
 
 func TestSplitModes(t *testing.T) {

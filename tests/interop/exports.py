@@ -24,11 +24,12 @@ from skl2onnx import to_onnx
 from sklearn import ensemble
 from sklearn.calibration import CalibratedClassifierCV
 from sklearn.compose import make_column_transformer
+from sklearn.discriminant_analysis import LinearDiscriminantAnalysis
 from sklearn.impute import SimpleImputer
-from sklearn.linear_model import LogisticRegression
+from sklearn.linear_model import LinearRegression, LogisticRegression, SGDClassifier
 from sklearn.naive_bayes import GaussianNB
 from sklearn.pipeline import make_pipeline
-from sklearn.preprocessing import OneHotEncoder, OrdinalEncoder, StandardScaler
+from sklearn.preprocessing import Normalizer, OneHotEncoder, OrdinalEncoder, StandardScaler
 from sklearn.svm import SVC
 from sklearn.tree import DecisionTreeClassifier
 
@@ -36,6 +37,7 @@ OUT = Path(sys.argv[1])
 ROWS, TRAIN = 500, 400
 XGBOOST = dict(n_estimators=10, max_depth=4, n_jobs=1, enable_categorical=True)
 LIGHTGBM = dict(n_estimators=10, num_leaves=8, min_data_per_group=10, n_jobs=1, verbose=-1)
+LIGHTGBM_FOREST = dict(LIGHTGBM, boosting_type="rf", subsample=0.7, subsample_freq=1)
 CATBOOST = dict(iterations=10, depth=3, thread_count=1, verbose=0, allow_writing_files=False)
 
 random = np.random.default_rng(1)
@@ -58,7 +60,7 @@ def with_missing(X: pd.DataFrame) -> pd.DataFrame:
     return X.mask(np.arange(ROWS)[:, None] % (2 * width) == np.arange(width))
 
 
-def export_onnx(model: Any, X: pd.DataFrame, path: Path, **options: Any) -> None:
+def export_onnx(model: Any, X: pd.DataFrame, path: Path, dtype: str = "float32", **options: Any) -> None:
     if isinstance(model, catboost.CatBoost):
         model.save_model(str(path), format="onnx")
         file = onnx.load(path)
@@ -67,7 +69,7 @@ def export_onnx(model: Any, X: pd.DataFrame, path: Path, **options: Any) -> None
     elif "columntransformer" in getattr(model, "named_steps", {}):
         file = to_onnx(model, X.dropna()[:1], options=options)
     else:
-        file = to_onnx(model, X[:1].to_numpy("float32"), options=options)
+        file = to_onnx(model, X[:1].to_numpy(dtype), options=options)
     file.metadata_props.add(key="caucus_columns", value=json.dumps(list(X)))
     onnx.save(file, path)
 
@@ -76,10 +78,11 @@ def run_onnx(path: Path, X: pd.DataFrame) -> list[Any]:
     options = onnxruntime.SessionOptions()
     options.intra_op_num_threads = 1
     session = onnxruntime.InferenceSession(path, options)
-    inputs = [tensor.name for tensor in session.get_inputs()]
+    inputs = session.get_inputs()
     if len(inputs) == 1:
-        return list(session.run(None, {inputs[0]: X.to_numpy("float32")}))
-    return list(session.run(None, {name: X[[name]].to_numpy() for name in inputs}))
+        dtype = "float64" if inputs[0].type == "tensor(double)" else "float32"
+        return list(session.run(None, {inputs[0].name: X.to_numpy(dtype)}))
+    return list(session.run(None, {tensor.name: X[[tensor.name]].to_numpy() for tensor in inputs}))
 
 
 def write_answers(path: Path, model: Any, predictions: Any, probabilities: Any = None) -> None:
@@ -158,6 +161,9 @@ def export_catboost() -> None:
     case("exact/catboost-regressor", catboost.CatBoostRegressor(**CATBOOST), X, score)
     case("exact/catboost-nan-max", catboost.CatBoostRegressor(nan_mode="Max", **CATBOOST), X, score)
     case("lossy/catboost-poisson", catboost.CatBoostRegressor(loss_function="Poisson", **CATBOOST), X, amount)
+    tweedie = catboost.CatBoostRegressor(loss_function="Tweedie:variance_power=1.5", **CATBOOST)
+    case("lossy/catboost-tweedie", tweedie, X, amount)
+    case("lossy/catboost-ova", catboost.CatBoostClassifier(loss_function="MultiClassOneVsAll", **CATBOOST), X, names)
 
 
 def export_lightgbm() -> None:
@@ -168,6 +174,12 @@ def export_lightgbm() -> None:
         case(f"exact/lightgbm-{objective}", lightgbm.LGBMRegressor(objective=objective, **LIGHTGBM), X, amount)
     case("lossy/lightgbm-zero-as-missing", lightgbm.LGBMRegressor(zero_as_missing=True, **LIGHTGBM), codes, score)
     case("lossy/lightgbm-category-names", lightgbm.LGBMRegressor(**LIGHTGBM), (codes + 1).astype("category"), score)
+    case("lossy/lightgbm-rf-binary", lightgbm.LGBMClassifier(**LIGHTGBM_FOREST), numbers, binary)
+    case("lossy/lightgbm-rf", lightgbm.LGBMRegressor(**LIGHTGBM_FOREST), numbers, score)
+    case("lossy/lightgbm-linear-tree", lightgbm.LGBMRegressor(linear_tree=True, **LIGHTGBM), numbers, score)
+    case("lossy/lightgbm-sqrt", lightgbm.LGBMRegressor(reg_sqrt=True, **LIGHTGBM), numbers, amount)
+    case("lossy/lightgbm-ova", lightgbm.LGBMClassifier(objective="multiclassova", **LIGHTGBM), numbers, names)
+    case("lossy/lightgbm-sigmoid", lightgbm.LGBMClassifier(sigmoid=2.0, **LIGHTGBM), numbers, binary)
 
 
 def export_scikit_learn() -> None:
@@ -200,6 +212,16 @@ def export_scikit_learn() -> None:
     case("lossy/boosting-categories", boosting(max_iter=10, categorical_features=[0, 1]), codes, score)
     for loss in ["poisson", "gamma"]:
         case(f"lossy/boosting-{loss}", boosting(max_iter=10, loss=loss), numbers, amount)
+    case("lossy/normalizer-max", make_pipeline(Normalizer("max"), LinearRegression()), numbers, score)
+    case("lossy/discriminant-binary", LinearDiscriminantAnalysis(), numbers, binary)
+    case("lossy/sgd-huber", SGDClassifier(loss="modified_huber", random_state=0), numbers, names)
+
+
+def export_float64() -> None:
+    timestamps = (1.76e9 + 300 * numbers.astype("float64")).round()  # float32 has steps of 128 here
+    case("exact/float64-linear", LinearRegression(), timestamps, score, dtype="float64")
+    scaled = make_pipeline(StandardScaler(), LinearRegression())
+    case("exact/float64-scaler", scaled, timestamps, score, dtype="float64")
 
 
 def export_unsupported() -> None:
@@ -208,6 +230,7 @@ def export_unsupported() -> None:
     lightgbm.LGBMRegressor(**LIGHTGBM).fit(numbers, score).booster_.save_model(folder / "model.txt")
     catboost.CatBoostRegressor(**CATBOOST).fit(numbers, score).save_model(str(folder / "model.cbm"))
     xgboost.XGBRegressor(**XGBOOST).fit(numbers, score).save_model(folder / "model.ubj")
+    export_onnx(lightgbm.LGBMClassifier(**LIGHTGBM_FOREST).fit(numbers, three), numbers, folder / "forest.onnx")
     model = LogisticRegression().fit(numbers, binary)
     skops.io.dump(model, folder / "model.skops")
     joblib.dump(model, folder / "model.joblib", compress=3)
@@ -221,4 +244,5 @@ if __name__ == "__main__":
     export_catboost()
     export_lightgbm()
     export_scikit_learn()
+    export_float64()
     export_unsupported()

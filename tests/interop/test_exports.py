@@ -62,7 +62,7 @@ def test_documented_losses_are_the_exporters(binary: Path, exports: Path) -> Non
 
 @pytest.mark.parametrize("file, name", [
     ("model.txt", "LightGBM"), ("model.cbm", "CatBoost"), ("model.ubj", "XGBoost"),
-    ("model.skops", "a skops"), ("model.joblib", "pickle"),
+    ("model.skops", "a skops"), ("model.joblib", "pickle"), ("forest.onnx", "2 of its 3 classes"),
 ])
 def test_unsupported_formats_are_named(binary: Path, exports: Path, file: str, name: str) -> None:
     for args in [("consensus", file, "rows.csv"), ("serve", file, "--nearby=false", "--listen", "127.0.0.1:0")]:
