@@ -33,11 +33,18 @@ var columnLabels = map[string]string{
 
 // AddCells builds the leaderboard's table from the figures in e, and stores it in e.Cells.
 // The evaluation may come from an earlier release and lack some figures.
-func AddCells(e *api.Evaluation) {
+func AddCells(e *api.Evaluation) { addCells(e, 0) }
+
+// addCells is AddCells, but withholds the accuracy of each line that has fewer than minErrors wrong predictions.
+func addCells(e *api.Evaluation, minErrors int) {
 	cells := &api.Cells{Remarks: remarks(*e)}
 	var scores []api.Score // the score behind each line
 	add := func(kind, name string, s api.Score, optional bool) {
 		text := formatScore(s, e.Joint)
+		if s.Counted > 0 && s.Counted-s.Correct < minErrors {
+			text[accuracy], text[accuracyDecimal], text[confidenceInterval] = "withheld", "withheld", ""
+			s.Accuracy, s.Low, s.High = 0, 0, 0 // no bar
+		}
 		if kind == api.LineMember {
 			text[weight] = fmt.Sprintf("%.0f%%", 100*s.Counts)
 		}

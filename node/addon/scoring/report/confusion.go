@@ -32,7 +32,7 @@ func newConfusionTable(e api.Evaluation) (table confusionTable) {
 		return table
 	}
 	cells := m.ranges()
-	if unknownClass := e.Joint.Counted - sum(m.counts); cells == nil || m.isSmall(unknownClass) {
+	if cells == nil || hasSmallClass(e) {
 		return confusionTable{IsHidden: true}
 	}
 	table.HasRanges = m.hasSmall()
@@ -45,6 +45,13 @@ func newConfusionTable(e api.Evaluation) (table confusionTable) {
 		table.Rows = append(table.Rows, row)
 	}
 	return table
+}
+
+// hasSmallClass reports whether a true class has from 1 to e.MinRows-1 rows. The classes that no model knows count as one.
+func hasSmallClass(e api.Evaluation) bool {
+	m := newMatrix(e.Confusion, e.MinRows)
+	isSmall := func(counts []int) bool { return m.isSmall(sum(counts)) }
+	return e.Joint.Number == nil && (slices.ContainsFunc(e.Confusion, isSmall) || m.isSmall(e.Joint.Counted-sum(m.counts)))
 }
 
 // A matrix is a confusion matrix in row-major order: counts[true class * classes + predicted class].

@@ -9,8 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"caucus/node/addon/scoring/metrics"
 	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
+	"caucus/node/vote"
 )
 
 // pageOf returns the report on a confusion matrix, with counts below 5 hidden. unknown rows have a class that no model knows.
@@ -87,6 +89,48 @@ func TestNoSmallCountFollowsFromTheReport(t *testing.T) {
 					t.Errorf("cell %d of %v follows from the report", cell, alike[0])
 				}
 			}
+		}
+	}
+}
+
+// The size of a rare class is private if every size gives the very same page.
+func TestTheReportDoesNotDependOnTheSizeOfARareClass(t *testing.T) {
+	for name, c := range map[string]struct {
+		classes []string
+		rare    string
+		misses  int // errors outside the rare class
+	}{
+		"two classes":          {[]string{"a", "b"}, "b", 0},
+		"three classes":        {[]string{"a", "b", "c"}, "c", 0},
+		"an unknown class":     {[]string{"a", "b", "c"}, "d", 0},
+		"a model that is poor": {[]string{"a", "b"}, "b", 30},
+	} {
+		pages := map[string]bool{}
+		for size := 1; size < 20; size++ {
+			soft := func(votes []vote.Ballot) vote.Result { return vote.Soft(votes, len(c.classes)) }
+			board := metrics.New([]string{"ana"}, c.classes, metrics.Ensembles{Joint: soft})
+			for row := range 200 { // the model misses the rare class
+				label := row % (len(c.classes) - 1)
+				answer := c.classes[label]
+				if row < size {
+					answer = c.rare
+				} else if row < c.misses {
+					label = 1
+				}
+				p := make([]float64, len(c.classes))
+				p[label] = 1
+				board.Add(answer, []vote.Ballot{{Label: label, Probabilities: p, Weight: 1}})
+			}
+			e := board.Evaluation()
+			e.MinRows = 20
+			page, err := report.Page(e, report.Columns{AUC: true, LogLoss: true}, "", time.Time{})
+			if err != nil || strings.Contains(string(page), "<td>85%</td>") != (c.misses > 0) {
+				t.Fatalf("%s: %v\n%s", name, err, page)
+			}
+			pages[string(page)] = true
+		}
+		if len(pages) != 1 {
+			t.Errorf("%s: 19 sizes give %d pages", name, len(pages))
 		}
 	}
 }

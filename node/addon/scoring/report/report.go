@@ -94,19 +94,23 @@ var pages = template.Must(template.New("report").Funcs(template.FuncMap{
 }).Parse(reportText))
 
 // Page returns the leaderboard as an HTML page to print or send. For privacy, it leaves out the notes, which can quote
-// values of rows, and hides row counts below e.MinRows (set by --groups): see newConfusionTable.
+// values of rows, and hides row counts below e.MinRows (set by --groups): see redactSmallCounts and newConfusionTable.
 func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
 	e = redactSmallCounts(e)
 	confusion := newConfusionTable(e)
+	if hasSmallClass(e) {
+		wanted = Columns{} // they would be empty
+	}
 	var page bytes.Buffer
 	err := pages.Execute(&page, struct {
 		api.Evaluation
 		Scoreboard
-		Matrix  confusionTable
-		Rare    []string
-		Version string
-		Now     time.Time
-	}{e, New(e, wanted), confusion, rareClasses(e, confusion), version, now})
+		Matrix        confusionTable
+		Rare          []string
+		HasSmallClass bool
+		Version       string
+		Now           time.Time
+	}{e, New(e, wanted), confusion, rareClasses(e, confusion), hasSmallClass(e), version, now})
 	return []byte(plain.Text(page.String())), err
 }
 
@@ -137,31 +141,49 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 		}
 	}
 	m := newMatrix(e.Confusion, e.MinRows)
-	if e.Joint.Number == nil && m.isSmall(e.Always.Counted-e.Always.Correct) { // the baseline's errors are the rows of the rare classes
-		e.Always = api.Score{}
+	editScores(&e, func(s *api.Score) {
+		if s.AUC != nil && m.hasSmall() && math.Abs(*s.AUC-m.hardAUC()) < 0.001 {
+			s.AUC, s.AUCRange = nil, nil
+		}
+		if s.Counted != e.Joint.Counted { // the interval gives the class sizes among this member's rows, which may be small
+			s.AUCRange = nil
+		}
+		if s.Number != nil && m.isSmall(s.Counted) { // the interval and the RMSE give the number of rows
+			s.Number = &api.NumberScore{Error: s.Number.Error, RMSE: s.Number.RMSE, R2: s.Number.R2}
+		}
+	})
+	minErrors := 0
+	if hasSmallClass(e) {
+		hideClassSizes(&e)
+		minErrors = e.MinRows // a model that never predicts the small class may have exactly its rows as errors
 	}
-	if m.hasSmall() {
-		hideAUC(&e, m.hardAUC())
-	}
-	AddCells(&e) // rebuild the table, whose text still shows the counts removed above
+	addCells(&e, minErrors) // rebuild the table, whose text still shows the counts removed above
 	return e
 }
 
-// hideAUC removes each AUC that equals the given one.
-func hideAUC(e *api.Evaluation, revealing float64) {
-	hide := func(s api.Score) api.Score {
-		if s.AUC != nil && math.Abs(*s.AUC-revealing) < 0.001 {
-			s.AUC, s.AUCRange = nil, nil
+// hideClassSizes removes the figures from which the size of a class can be computed. The baseline's errors are the rows of
+// the other classes. The AUC's interval is a formula of the class sizes, and its steps depend on them. The log loss of a
+// constant prediction, or of a class that no model knows, grows with them.
+func hideClassSizes(e *api.Evaluation) {
+	e.Always = api.Score{}
+	editScores(e, func(s *api.Score) { s.AUC, s.AUCRange, s.LogLoss = nil, nil, nil })
+	for _, f := range e.Findings {
+		if finding.ChooseFor.Is(f) { // it quotes an accuracy
+			e.Verdict = strings.TrimSpace(strings.Replace(e.Verdict, f.Text, "", 1))
 		}
-		return s
 	}
-	e.Joint = hide(e.Joint)
-	for i, s := range e.Members {
-		e.Members[i] = hide(s)
+}
+
+// editScores applies edit to the score of each member and ensemble. e.Members must not be shared.
+func editScores(e *api.Evaluation, edit func(*api.Score)) {
+	edit(&e.Joint)
+	for i := range e.Members {
+		edit(&e.Members[i])
 	}
 	for _, optional := range []**api.Score{&e.Anyone, &e.Mean} {
 		if *optional != nil {
-			*optional = new(hide(**optional))
+			*optional = new(**optional)
+			edit(*optional)
 		}
 	}
 }
