@@ -91,6 +91,7 @@ func (t *Dataset) Keys() []uint64 {
 type file struct {
 	*table.Table
 	options  Options
+	id       *table.Column   // the column options.ID, which is never a feature; may be nil
 	unwanted []string        // the names of the columns of options.Drop
 	dropped  []*table.Column // dropped columns that identify persons; still used to keep a person's rows in one fold
 }

@@ -36,6 +36,9 @@ func (f *file) selectFeatures(t *Dataset) {
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
 		why, example := whyUseless(c, free)
+		if c == f.id {
+			why = "the id"
+		}
 		if examples[why] == "" {
 			examples[why] = example
 		}

@@ -9,22 +9,19 @@ import (
 	"caucus/ml/table"
 )
 
-// readIDs returns the raw cells of the column Options.ID, or nil without that option. Call it before the columns are parsed.
-func (f *file) readIDs(target *table.Column) ([]string, error) {
+// readIDs sets f.id to the column Options.ID and returns its raw cells, or nil without that option. Call it before the
+// columns are parsed.
+func (f *file) readIDs(target *table.Column) (cells []string, err error) {
 	if f.options.ID == "" {
 		return nil, nil
 	}
-	if ml.FindName(f.unwanted, f.options.ID) >= 0 {
-		return nil, DroppedIDError(f.options.ID)
+	if err := CheckIDColumn(f.options.ID, target.Name, f.unwanted); err != nil {
+		return nil, err
 	}
-	c, err := f.find(f.options.ID)
-	if err != nil {
+	if f.id, err = f.find(f.options.ID); err != nil {
 		return nil, fmt.Errorf("--id: %w", err)
 	}
-	if c == target {
-		return nil, TargetIDError(c.Name)
-	}
-	return slices.Collect(c.RawCells()), nil
+	return slices.Collect(f.id.RawCells()), nil
 }
 
 // checkIDs replaces the raw cells in t.IDs by normalised ids.
@@ -39,14 +36,15 @@ func (f *file) checkIDs(t *Dataset) error {
 	return err
 }
 
-// TargetIDError says that the id column is the target.
-func TargetIDError(column string) error {
-	return fmt.Errorf("%s is the target, so it cannot be the id. Pass another column to --id", column)
-}
-
-// DroppedIDError says that the id column is a dropped one.
-func DroppedIDError(column string) error {
-	return fmt.Errorf("%s is dropped, so it cannot be the id: teammates could confirm its values. Keep the column, or omit --id", column)
+// CheckIDColumn returns an error if the id column is the target, or one of the dropped columns.
+func CheckIDColumn(column, target string, dropped []string) error {
+	switch {
+	case ml.FindName(dropped, column) >= 0:
+		return fmt.Errorf("%s is dropped, so it cannot be the id: teammates could confirm its values. Keep the column, or omit --id", column)
+	case ml.ColumnKey(column) == ml.ColumnKey(target):
+		return fmt.Errorf("%s is the target, so it cannot be the id. Pass another column to --id", column)
+	}
+	return nil
 }
 
 // SetIDs sets t.IDs from the cells of the id column, one per row. It fails if that column cannot identify most rows. If

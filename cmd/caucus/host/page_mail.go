@@ -48,7 +48,7 @@ func (p *plan) switchTexts() map[string]string {
 	if p.model.ID != "" {
 		texts["lend"] += " Guessing its " + p.model.ID + " is enough."
 	}
-	if (p.config.Here || p.config.MembersOnly) && !p.model.AllowGuessing {
+	if lacksConsent(p.config.Switches, p.model) {
 		texts["lend"] = "Nothing is lent: " + errNeedsConsent.Error()
 	}
 	return texts

@@ -54,6 +54,11 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs
 var errNeedsConsent = errors.New("your privacy settings prevent lending predictions: anyone who guesses a row " +
 	"could confirm it, and read its prediction. To lend them anyway, add --allow-guessing")
 
+// lacksConsent reports whether the privacy settings forbid sharing predictions that others can read by guessing a row or an id.
+func lacksConsent(s privacy.Switches, settings configs.Model) bool {
+	return (s.Here || s.MembersOnly) && !settings.AllowGuessing
+}
+
 // makeCopy sets d.LentCopy to the model or its predictions, if d.Policy allows that.
 func (h *Host) makeCopy(ctx context.Context, d *draft, settings configs.Model) (err error) {
 	switch {
@@ -62,7 +67,7 @@ func (h *Host) makeCopy(ctx context.Context, d *draft, settings configs.Model) (
 	case !settings.Lend:
 	case settings.Answers == "" && d.parent.lentRows == 0:
 		d.LentCopy, d.notLent = d.copyModel(ctx, settings.File)
-	case (d.Here || d.MembersOnly) && !settings.AllowGuessing:
+	case lacksConsent(d.Switches, settings):
 		d.notLent = errNeedsConsent
 	default:
 		if d.notLent = d.Policy.CheckAnswers(); d.notLent == nil {

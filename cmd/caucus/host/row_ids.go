@@ -8,6 +8,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
+	"caucus/ml/train"
 	"caucus/node/privacy"
 	"caucus/node/team"
 )
@@ -23,11 +24,15 @@ func (h *Host) addRowIDs(d *draft, settings configs.Model) error {
 		return nil
 	case card.IsPictures():
 		return terminal.UsageError("images have no id column: omit --id")
-	case privacy.DroppedFeatures([]ml.Column{{Name: column}}, settings.Drop, nil) != nil:
-		return dataset.DroppedIDError(column)
-	case ml.ColumnKey(column) == ml.ColumnKey(card.Target):
-		return dataset.TargetIDError(column)
-	case (d.Here || d.MembersOnly) && !settings.AllowGuessing:
+	}
+	dropped := privacy.DroppedFeatures([]ml.Column{{Name: column}}, settings.Drop, nil)
+	if err := dataset.CheckIDColumn(column, card.Target, dropped); err != nil {
+		return err
+	}
+	if _, isBuiltIn := d.Model.(*train.Model); isBuiltIn && card.Find(column) >= 0 {
+		return fmt.Errorf("the model uses %s as a feature, so it cannot be the id. Retrain the model without it (--ignore), or omit --id", column)
+	}
+	if lacksConsent(d.Switches, settings) {
 		h.note(d, idNeedsConsent)
 		return nil
 	}
