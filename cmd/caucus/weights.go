@@ -18,7 +18,8 @@ func weightsCommand(a *asker) *cobra.Command {
 		Use:   "weights [VALUES...]",
 		Short: "Show each member's weight, and whether the ensemble beats your model",
 		Long: `Compare the ensemble with your model on your own rows, and show the leaderboard of "caucus evaluate".
-For an input row, show each member's weight and similarity: its share of the similar training rows.`,
+For an input row, show each member's weight and similarity: its share of the similar training rows.
+That row is sent to the members, as with "caucus consensus", but it is not listed as a round.`,
 		Example: `  caucus weights
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -26,17 +27,15 @@ For an input row, show each member's weight and similarity: its share of the sim
 			var board api.Evaluation
 			var nodeURL string
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Weights, error) {
-				if len(args) > 0 {
+				w, err := c.Weights(ctx) // first, since an unlisted request does not wait for the weights
+				if err == nil && len(args) > 0 {
 					row, err := readRow(args)
-					if err != nil {
-						return api.Weights{}, err
+					if err == nil {
+						about, err = c.Consensus(ctx, row, api.Options{Wait: "all", Unlisted: true})
 					}
-					if about, err = c.Consensus(ctx, row, api.Options{Wait: "all"}); err != nil {
-						return api.Weights{}, err
-					}
+					return w, err
 				}
-				w, err := c.Weights(ctx)
-				if err != nil || len(args) > 0 || a.json || w.Worth.State == api.Measuring {
+				if err != nil || a.json || w.Worth.State == api.Measuring {
 					return w, err
 				}
 				nodeURL = c.URL

@@ -41,6 +41,8 @@ type Options struct {
 	Here       bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
 	OutOfFold  bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
 	Unlisted   bool          // don't list the round among the recent ones, and don't announce it
+	Batch      bool          // the rows were sent as a file or a list, so the result is not gossiped even if there is only one
+	MatchIDs   bool          // look lent predictions up by id, too; only for clients with the password, as ids are easy to guess
 	OnVote     func(api.Vote)
 
 	NotJoined bool // the node has failed to join its team; the reply's first note then warns of that
@@ -95,7 +97,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
 	r.ids = func() []string { return nil }
-	if view.Self.RowIDs != nil {
+	if o.MatchIDs && view.Self.RowIDs != nil {
 		r.ids = sync.OnceValue(func() []string { return view.IDsOf(asked) })
 	}
 	r.combiner = weight.Combiner{Formula: view.Formula(), Method: o.Method, For: o.For}

@@ -130,6 +130,8 @@ func (r *Round) lookupAdvice(v voter) string {
 		return fmt.Sprintf("The lent rows have the same values in %s, but come from another table", own)
 	case v.byID:
 		return fmt.Sprintf("Their %s is not among the lent ids, or they are training rows", own)
+	case own != "" && !r.options.MatchIDs:
+		return cause + "To match rows by id, send the node's password"
 	case own != "" && r.ids() == nil:
 		return fmt.Sprintf("%sTo match rows by id, include the column %s", cause, own)
 	}

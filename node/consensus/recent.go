@@ -103,9 +103,9 @@ func appendBounded[T any](list []T, item T) []T {
 	return append(list[max(0, len(list)+1-MaxRounds):], item)
 }
 
-// isPrivate reports whether the result must stay on this node: its row had to, or no teammate has the same task.
+// isPrivate reports whether the result must stay on this node: its row had to, it is a batch, or no teammate has the same task.
 func (r *Round) isPrivate() bool {
-	return r.options.Here || r.Consensus.Invited == 1 && len(r.Away) == 0
+	return r.options.Here || r.options.Batch || r.Consensus.Invited == 1 && len(r.Away) == 0
 }
 
 // IsUnlisted reports whether the round is kept out of the list of recent rounds. That is for rounds that no person asked for,

@@ -1,5 +1,7 @@
 """With id=, members match rows by their id, however each has read the files."""
 
+import json
+import urllib.request
 import warnings
 from collections.abc import Callable
 from typing import Any
@@ -139,6 +141,21 @@ def test_without_id_a_note_names_the_column(share: Share, habit: Habit, column: 
     mail(share, habit, id="Id")
     notes = ask(start(share, "ana", TRAIN, with_="bo.caucus")[0], TEST)[1]
     assert f"The column {column} differs" in notes and 'id="COLUMN"' in notes
+
+
+def test_an_id_is_looked_up_only_with_the_password(share: Share) -> None:
+    mail(share, fill_gaps, id="Id")
+    ana, _ = start(share, "ana", TRAIN, id="Id", with_="bo.caucus")
+
+    def outcome_of_bo(reply: dict[str, Any]) -> Any:
+        return next(vote["outcome"] for vote in reply["votes"] if vote["name"] == "bo")
+
+    def ask_as_stranger(query: str) -> Any:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(ana.url + query) as reply:
+            return json.load(reply)
+
+    assert outcome_of_bo(ana.ask("/consensus?Id=7&age=0.1")) == "ok"
+    assert outcome_of_bo(ask_as_stranger("/consensus?Id=7&age=0.1")) != "ok"
 
 
 def test_the_id_need_not_be_a_feature(share: Share) -> None:

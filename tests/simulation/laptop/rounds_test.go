@@ -134,6 +134,22 @@ func TestGossipSpreadsARoundAfterItsAskerHasCrashed(t *testing.T) {
 	})
 }
 
+func TestABatchOfOneRowIsNotGossiped(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newTeam(t, "ana", "bo")
+		for path, body := range map[string]string{
+			"/consensus":       `{"instances": [[5.1, 3.5, 1.4, 0.2]]}`,
+			"/consensus/table": `{"csv": "sepal_length,sepal_width,petal_length,petal_width\n5.1,3.5,1.4,0.2\n"}`,
+		} {
+			if _, reply, err := team[0].Send("POST "+path, strings.NewReader(body)); err != nil || !strings.Contains(reply, "setosa") {
+				t.Fatal(path, reply, err)
+			}
+		}
+		time.Sleep(time.Minute)
+		expectRounds(t, team[1])
+	})
+}
+
 func TestRoundsStayInTheirAudience(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo", "cy")
