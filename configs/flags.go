@@ -51,8 +51,8 @@ func table(m *Model, n *Node) []setting {
 		{"label", &m.Label, inUp | definesModel | definesTask | perTable | backedUp, "Target `COLUMN` (default: inferred)"},
 		{"as", &m.As, inUp | definesModel | perTable, "`TASK` for a numeric target: number (regression) or labels (classification) (default: labels for up to 50 distinct integers)"},
 		{"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp, "Read the worksheet `NAME` of an .xlsx file (default: the first with a table)"},
-		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "Remove these comma-separated `COLUMNS`, so that they stay private"},
-		{"ignore", &m.Ignore, inTrain | definesModel | perTable, "Exclude these `COLUMNS` from the model's features; unlike --drop, this does not keep them private"},
+		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "Remove these comma-separated `COLUMNS` from your table and labelled rows, but not from the input rows that teammates predict"},
+		{"ignore", &m.Ignore, inTrain | definesModel | perTable, "Exclude these `COLUMNS` from the model's features; unlike --drop, this leaves them in your table and labelled rows"},
 		{"params", &m.Params, inTrain | definesModel | perTable, "Hyperparameters as `KEY=VALUE` pairs, such as n_neighbors=7; see \"caucus train --help\""},
 
 		{"model-file", &m.File, inExport | selectsNode | definesModel | definesTask | filePath, "Serve a trained model from `FILE`: ONNX, XGBoost JSON, or the output of \"caucus train\" or \"caucus pack\""},

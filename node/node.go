@@ -39,7 +39,8 @@ type Node struct {
 	log     *slog.Logger
 
 	switches     privacy.Switches
-	privacyFlags string // flags that the invitation passes on to teammates
+	drop         []string // the columns of --drop
+	privacyFlags string   // flags that the invitation passes on to teammates
 
 	started      time.Time
 	links        []identity.Link // the links to join by
@@ -61,7 +62,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), links: c.Join, joined: make(chan error, 1)}
 	n.hasTokenFile = c.Token != nil
-	n.switches, n.privacyFlags, n.addOns = c.Switches, c.privacyFlags(), noAddOns
+	n.switches, n.drop, n.privacyFlags, n.addOns = c.Switches, c.Drop, c.privacyFlags(), noAddOns
 	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs
 	defer func() {
 		if err != nil {

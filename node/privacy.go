@@ -15,6 +15,7 @@ import (
 	"caucus/node/addon/upstream"
 	"caucus/node/api"
 	"caucus/node/privacy"
+	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/team/compare"
 	"caucus/node/vote/weight"
@@ -91,6 +92,17 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		f.HandedOut, f.HandedColumns, f.IsSplit = t.Rows, t.Columns, c.HiddenTest.Test.IsHidden
 	}
 	return f
+}
+
+// droppedInputsNote warns if input rows would take dropped columns to the teammate m. Otherwise it returns "".
+func (n *Node) droppedInputsNote(v *team.View, m *team.Member) string {
+	names := n.switches.DroppedInputs(m, v.Self.Card.Card, n.drop)
+	if names == nil {
+		return ""
+	}
+	const text = "its model uses columns that you have dropped: %s. It gets them from any row or file that you predict or evaluate. " +
+		"Remove them from your inputs, or keep inputs on this machine (--here)"
+	return fmt.Sprintf(text, question.ListNames(names))
 }
 
 // countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster"
+	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/internal/advice"
 	"caucus/ml/groups"
@@ -23,6 +24,11 @@ func (n *Node) Members(context.Context) api.Members {
 	members := n.recent.Members(view)
 	if note, _ := n.addOns.namesNote(); note != "" {
 		members[0].Notes = append(members[0].Notes, note)
+	}
+	for i := 1; i < len(members); i++ {
+		if note := n.droppedInputsNote(view, view.Member(identity.ID(members[i].ID))); note != "" {
+			members[i].Notes = append(members[i].Notes, note)
+		}
 	}
 	for _, d := range view.Findings() { // clients before 0.4.0 do not read Differences, so repeat some in the members' notes
 		for i, m := range members {

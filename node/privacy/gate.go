@@ -8,8 +8,10 @@ package privacy
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"caucus/cluster"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -18,6 +20,16 @@ import (
 type Switches struct {
 	Here        bool // --here: no input and no labelled row leaves this machine
 	MembersOnly bool // --members-only: clients without the password get nothing
+}
+
+// DroppedInputs returns the features of the teammate m that this node has dropped, but still sends if an input row has them.
+// own is this node's model card.
+func (s Switches) DroppedInputs(m *team.Member, own ml.Card, drop []string) []string {
+	if s.Here || len(drop) == 0 || !m.SharesTask() || m.IsMailed() {
+		return nil
+	}
+	kept := slices.DeleteFunc(ml.Names(own.Columns), func(name string) bool { return slices.Contains(own.Dropped, name) })
+	return DroppedFeatures(m.Columns, drop, kept)
 }
 
 var (

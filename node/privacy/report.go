@@ -66,6 +66,9 @@ func (f Facts) DropMore() string {
 	return f.With("drop", shell.Columns(append(slices.Clone(f.Drop), "COLUMN")))
 }
 
+// DroppedFor is DroppedInputs for the node of the report.
+func (f Facts) DroppedFor(m *team.Member) []string { return f.DroppedInputs(m, f.Card.Card, f.Drop) }
+
 // ChecksLeaks reports whether the model card has the result of a notebook's check for target leakage, or may get one when
 // cross-validation ends.
 func (f Facts) ChecksLeaks() bool {
@@ -145,7 +148,7 @@ var sentTerms = map[string]string{
 	api.SentCards:     "model cards",
 	api.SentCopies:    "lent models or predictions",
 	api.SentPassedOn:  "models or predictions lent by others",
-	api.SentSealed:    "sets of encrypted out-of-fold predictions",
+	api.SentSealed:    "sets of lent out-of-fold predictions",
 	api.SentQuestions: "input rows",
 	api.SentMadeUp:    "synthetic rows",
 	api.SentPictures:  "images",
