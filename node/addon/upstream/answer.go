@@ -50,7 +50,10 @@ func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 	}
 	switch value := value.(type) {
 	case string:
-		if inner := []byte(value); strings.IndexAny(value, "[{") == 0 && json.Valid(withoutNaN(inner)) && !slices.Contains(card.Labels, value) {
+		if slices.Contains(card.Labels, value) {
+			return answer{label: value}, nil
+		}
+		if inner := []byte(value); strings.IndexAny(value, "[{") == 0 && json.Valid(withoutNaN(inner)) {
 			return parseValue(decode(inner), card, isRow) // the app encoded its JSON twice
 		}
 		if one := pythonList.FindStringSubmatch(value); one != nil {
@@ -145,11 +148,16 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	if scores == nil || normalize(slices.Collect(maps.Values(scores))) == nil || slices.ContainsFunc(names, isMetadataKey) {
 		searchKeys = keysFor(names, card) // the object is not a probability map such as {"died":0.2,"survived":0.8}
 	}
+	classes := classesIn(keys, card)
 	found := slices.ContainsFunc(searchKeys, func(key string) bool {
 		part, ok := keys[key]
 		if ok {
 			delete(keys, key) // parse each value only once
 			a, err = parseValue(part, card, false)
+		}
+		if ok && classes.key == key && slices.ContainsFunc(scoreKeys, func(k string) bool { return isList(keys[k]) }) {
+			a = answer{} // the list names the probabilities, so its first class need not be the prediction
+			return false
 		}
 		return ok && err == nil
 	})
@@ -157,16 +165,73 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	for _, key := range scoreKeys {
 		if s, err := parseValue(keys[key], ml.Card{}, true); err == nil && s.label == "" {
 			a.scores, a.named = s.scores, s.named
-			return a, nil
+			return classes.name(a, card.Labels), nil
 		}
 	}
 	switch {
 	case found:
-		return a, nil
+		return classes.name(a, card.Labels), nil
 	case scores != nil:
 		return answer{named: scores}, nil
 	}
 	return answer{}, refuse(`the server returned no prediction: %.100s. Use this format: {"prediction": 1}`, toJSON(value))
+}
+
+func isList(value any) bool {
+	_, ok := value.([]any)
+	return ok
+}
+
+// A classList holds the classes that a reply lists beside its probabilities: {"classes":["b","a"],"probabilities":[0.9,0.1]}.
+type classList struct {
+	key   string
+	names []string
+}
+
+var isClassListKey = regexp.MustCompile(`(class|classes|labels?|species|categories|(class|label|target)(names|ids))$|^names$`).MatchString
+
+// classesIn returns an object's list of two or more distinct classes, if any. It prefers one that fits the card.
+func classesIn(object map[string]any, card ml.Card) (best classList) {
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		list, _ := object[key].([]any)
+		if len(list) == 1 {
+			list, _ = list[0].([]any) // a batch of one row
+		}
+		if len(list) < 2 || !isClassListKey(key) {
+			continue
+		}
+		c := classList{key: key}
+		for _, item := range list {
+			switch item.(type) {
+			case string, bool, json.Number:
+				a, _ := parseAnswer(item, card) // on error, the label is empty
+				c.names = append(c.names, a.label)
+			}
+		}
+		isDistinct := len(slices.Compact(slices.Sorted(slices.Values(c.names)))) == len(list)
+		if isDistinct && (best.names == nil || c.fits(card.Labels) && !best.fits(card.Labels)) {
+			best = c
+		}
+	}
+	return best
+}
+
+func (c classList) fits(labels []string) bool {
+	return len(labels) == 0 || !slices.ContainsFunc(c.names, func(name string) bool { return labelIndex(labels, name) < 0 })
+}
+
+// name returns a with its scores named after the classes. If these are unknown and a has a label, the scores stay unnamed,
+// and verification checks their order against the label.
+func (c classList) name(a answer, labels []string) answer {
+	if c.names == nil || len(c.names) != len(a.scores) || a.label != "" && !c.fits(labels) {
+		return a
+	}
+	a.named = map[string]float64{}
+	for i, name := range c.names {
+		a.named[name] = a.scores[i]
+	}
+	a.scores = nil
+	return a
 }
 
 // isMetadataKey reports whether a JSON key usually holds something other than the prediction, such as a status or version.

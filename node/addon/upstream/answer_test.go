@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"net/http"
@@ -55,6 +56,14 @@ func TestAnswers(t *testing.T) {
 		{`[["b",0.75],["a",0.25]]`, "a b", 1, 0.25},
 		{`[{"class_id":0,"class_name":"a","confidence":0.25},{"class_id":1,"class_name":"b","confidence":0.75}]`, "a b", 1, 0.25},
 		{`[{"label":"a","score":0.6},{"label":"a","score":0.7}]`, "a b", -1, 0},
+		{`{"classes":["c","b","a"],"probabilities":[0.75,0.25,0.0]}`, "a b c", 2, 0},
+		{`{"labels":["b","a"],"scores":[0.75,0.25],"sequence":"text"}`, "a b", 1, 0.25},
+		{`{"class_names":[["b","a"]],"predictions":[[0.75,0.25]]}`, "a b", 1, 0.25},
+		{`{"classes":[1,0],"probabilities":[0.75,0.25],"prediction":1}`, "a b", 1, 0.25},
+		{`{"species":["c","a"],"probabilities":[0.75,0.25]}`, "a b c", 2, 0.25},
+		{`{"classes":["yes","no"],"probabilities":[0.75,0.25]}`, "a b", -1, 0},
+		{`{"classes":["no","yes"],"probabilities":[0.25,0.75],"prediction":1}`, "0 1", 1, 0.25},
+		{`{"feature_names":["b","a"],"input":[1,0],"probabilities":[0.75,0.25]}`, "a b", 0, 0.75},
 		{`["a","b"]`, "a b", -1, 0},
 		{`[]`, "a b", -1, 0},
 		{`{"x":1,"y":2}`, "a b", -1, 0},
@@ -73,6 +82,40 @@ func TestAnswers(t *testing.T) {
 			t.Errorf("%.80s: %+v, %v", test.answer, p, err)
 		} else if test.first > 0 && (p[0].Probabilities == nil || math.Abs(p[0].Probabilities[0]-test.first) > 1e-9) {
 			t.Errorf("%.80s: probabilities %v", test.answer, p[0].Probabilities)
+		}
+	}
+}
+
+func TestAnExactClassWinsOverOtherSpellings(t *testing.T) {
+	for _, labels := range [][]string{{" <=50K", " >50K"}, {"a", "A", " a", "a "}, {"0.25", "0.75"}, {"a", "[a]"}, {" 1", " 0"}} {
+		var reply atomic.Value
+		reply.Store(labels[0])
+		server := serve(t, func(w http.ResponseWriter, _ *http.Request) { w.Write(toJSON(reply.Load())) })
+		m := mustOpen(t, server.URL+"/predict", Options{Labels: labels})
+		for _, label := range labels {
+			reply.Store(label)
+			if got := says(t, m, ""); got != label {
+				t.Errorf("%q among %q is read as %q", label, labels, got)
+			}
+		}
+	}
+}
+
+func TestRepliesThatDependOnTheCard(t *testing.T) {
+	pictures := ml.Card{Labels: []string{"cat", "dog"}, Columns: []ml.Column{ml.PictureColumn()}}
+	for _, c := range []struct {
+		card        ml.Card
+		reply, want string
+	}{
+		{pictures, `{"classes":["cat","dog"],"probabilities":[0.1,0.9]}`, "dog"},
+		{pictures, `{"classes":["dog","cat"]}`, "dog"},
+		{ml.Card{Labels: []string{" <=50K", " >50K"}}, " >50K\n", " >50K"},
+		{ml.Card{Labels: iris}, `{"y_pred":2,"score":1}`, "the server returned numbers for score, y_pred, but the classes are"},
+	} {
+		a, err := parseAnswer(decode([]byte(c.reply)), c.card)
+		p := a.toPrediction(c.card)
+		if got := cmp.Or(p.Abstain, c.card.Labels[p.Label]); err != nil || !strings.HasPrefix(got, c.want) {
+			t.Errorf("%s is read as %q, %v", c.reply, got, err)
 		}
 	}
 }

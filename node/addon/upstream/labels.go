@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -32,7 +33,7 @@ func (a answer) toClass(labels []string) ml.Prediction {
 	if len(labels) == 0 {
 		return ml.Prediction{Abstain: "its classes are unknown: join a team that has them, or use --label-names"}
 	}
-	if x, err := strconv.ParseFloat(a.label, 64); err == nil && x > 0 && x < 1 && len(labels) == 2 {
+	if x, err := strconv.ParseFloat(a.label, 64); err == nil && x > 0 && x < 1 && len(labels) == 2 && !slices.Contains(labels, a.label) {
 		a = answer{scores: []float64{1 - x, x}} // Keras gives only the probability of the second label
 	}
 	if whole, ok := strings.CutSuffix(a.label, ".0"); ok && !slices.Contains(labels, a.label) {
@@ -52,7 +53,8 @@ func (a answer) toClass(labels []string) ml.Prediction {
 	case a.label != "":
 		return ml.Prediction{Abstain: fmt.Sprintf("the server returned %.100s, but the classes are %.200s", a.label, names)}
 	case a.named != nil:
-		return ml.Prediction{Abstain: fmt.Sprintf("the server returned probabilities for other classes than %.200s", names)}
+		const text = `the server returned numbers for %.100s, but the classes are %.200s. Use this format: {"prediction": 1}`
+		return ml.Prediction{Abstain: fmt.Sprintf(text, strings.Join(slices.Sorted(maps.Keys(a.named)), ", "), names)}
 	}
 	return ml.Prediction{Abstain: fmt.Sprintf("the server returned %d probabilities, but there are %d classes", len(a.scores), len(labels))}
 }
@@ -92,10 +94,17 @@ func normalize(scores []float64) []float64 {
 	return out
 }
 
-// labelIndex returns the index of the label that text gives by name (in any spelling) or by class index, or -1.
+// labelIndex returns the index of the label that text gives by name (in any spelling) or by class index, or -1. An exact
+// match wins.
 func labelIndex(labels []string, text string) int {
+	if i := slices.Index(labels, text); i >= 0 {
+		return i
+	}
 	text = strings.TrimSpace(text)
 	if i := slices.Index(labels, text); i >= 0 || text == "" {
+		return i
+	}
+	if i := onlyMatch(labels, text, strings.TrimSpace); i >= 0 {
 		return i
 	}
 	if i, err := strconv.Atoi(text); err == nil {
@@ -105,9 +114,14 @@ func labelIndex(labels []string, text string) int {
 		}
 		return i
 	}
+	return onlyMatch(labels, text, labelKey)
+}
+
+// onlyMatch returns the index of the only label that has the same key as text, or -1.
+func onlyMatch(labels []string, text string, key func(string) string) int {
 	found := -1
 	for i, label := range labels {
-		if labelKey(label) != labelKey(text) {
+		if key(label) != key(text) {
 			continue
 		}
 		if found >= 0 {
