@@ -19,6 +19,8 @@ type failure struct {
 	since, at time.Time   // times of the first and the latest failed detection
 	retryable []candidate // formats that may have failed only because of the synthetic values
 	realRows  int         // number of real rows sent so far to detect the format
+	outages   int64       // health.outages after the latest detection
+	isFinal   bool        // only a restart of the server or the node can help
 }
 
 // maxRealRows limits the real rows used for format detection. One is too few: it may be unusual or have missing values.
@@ -27,24 +29,30 @@ const maxRealRows = 3
 // inBackoff reports whether it is too early to repeat the detection, which takes over 40 requests. The delay is the time from
 // the first failure to the latest, so it doubles with each attempt. It is at least 5 s and at most a minute.
 func (f *failure) inBackoff() bool {
-	return time.Since(f.at) < min(max(f.at.Sub(f.since), 5*time.Second), time.Minute)
+	return f.isFinal || time.Since(f.at) < min(max(f.at.Sub(f.since), 5*time.Second), time.Minute)
 }
 
-// detectFormat returns the server's cached request format, or searches for it if none has been found yet.
+// detectFormat returns the server's cached request format. It searches for it if there is none, or the server may have changed.
 func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate, error) {
-	if f := s.format.Load(); f != nil {
+	if f := s.currentFormat(); f != nil {
 		return f, nil
 	}
 	// The search continues if the caller cancels, so that the next request can use its result.
 	found := s.search.DoChan("", func() (any, error) {
+		if f := s.currentFormat(); f != nil { // another search has just ended
+			return f, nil
+		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Minute)
 		defer cancel()
-		f, err := s.searchFormat(ctx, question)
+		f, err := s.findFormat(ctx, question)
 		if err == nil {
-			f.numbering, f.warning = s.tryPictures(ctx, f)
-			s.verify(ctx, f)
 			s.format.Store(f)
-			s.recordError(ctx, nil) // the caller may have given up
+			s.failed.Store(nil)
+			s.refused.Store(nil)
+			s.outages.Store(s.base.health.outages.Load())
+		}
+		if err == nil || s.format.Load() != nil {
+			s.recordError(ctx, err) // the caller may have given up
 		}
 		return f, err
 	})
@@ -56,10 +64,31 @@ func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate,
 	}
 }
 
+// findFormat detects and verifies the request format.
+func (s *Server) findFormat(ctx context.Context, question ml.Row) (*candidate, error) {
+	if old := s.format.Load(); old != nil {
+		return s.findFormatAgain(ctx, old, question)
+	}
+	f, err := s.searchFormat(ctx, question)
+	if err == nil {
+		s.verify(ctx, f)
+	}
+	return f, err
+}
+
+// lastFailure returns the latest failed detection, or nil if there is none, or the server has restarted since.
+func (s *Server) lastFailure() *failure {
+	last := s.failed.Load()
+	if last != nil && last.outages != s.base.health.outages.Load() && !s.IsDown() {
+		return nil
+	}
+	return last
+}
+
 // searchFormat finds a request format that the server accepts. It tries synthetic rows first, then the user's row, if any.
 func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate, error) {
 	columns := s.Card().Columns
-	last := *cmp.Or(s.failed.Load(), &failure{since: time.Now()})
+	last := *cmp.Or(s.lastFailure(), &failure{since: time.Now()})
 	if !last.inBackoff() {
 		f, retryable, err := s.tryFormats(ctx, samples(columns))
 		if no := asRefusal(err); no == nil || no.busy || ctx.Err() != nil {
@@ -67,6 +96,7 @@ func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate,
 			return f, err
 		}
 		last.err, last.at, last.retryable = err, time.Now(), retryable
+		last.outages = s.base.health.outages.Load()
 	}
 	defer s.failed.Store(&last)
 	if len(question) != len(columns) || last.retryable == nil || last.realRows == maxRealRows {
@@ -197,7 +227,10 @@ func (s *Server) chooseAmongConstant(ctx context.Context, all []*candidate) *can
 	if len(all) < 2 {
 		return cmp.Or(all...)
 	}
-	i := slices.IndexFunc(all, func(f *candidate) bool { return !s.ignoresInvalidRow(ctx, f) })
+	i := slices.IndexFunc(all, func(f *candidate) bool {
+		ignores, _ := s.ignoresInvalidRow(ctx, f) // an error shows that it reads the row
+		return !ignores
+	})
 	if i < 0 {
 		i = slices.IndexFunc(all, func(f *candidate) bool { return sameOrder(f.columns, s.Card().Columns) })
 	}

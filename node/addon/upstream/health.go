@@ -3,12 +3,14 @@ package upstream
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"caucus/cluster/machine"
@@ -28,6 +30,7 @@ const (
 type health struct {
 	transport *http.Transport
 	machine   *machine.Machine
+	outages   atomic.Int64 // requests that found no server; a dropped connection may be the fault of one row
 
 	mu     sync.Mutex
 	status healthStatus
@@ -48,7 +51,12 @@ func (h *health) RoundTrip(req *http.Request) (*http.Response, error) {
 		h.status.abandoned = true
 		return nil, err
 	}
-	h.observe(err == nil && !isGatewayError(resp))
+	isUp := err == nil && !isGatewayError(resp)
+	op, _ := errors.AsType[*net.OpError](err)
+	if !isUp && (err == nil || req.Method == http.MethodOptions || op != nil && op.Op == "dial") {
+		h.outages.Add(1)
+	}
+	h.observe(isUp)
 	return resp, err
 }
 
@@ -174,7 +182,7 @@ func (s *Server) check(ctx context.Context) {
 
 // ForgetOutage removes the last request's error from Notes, once a server that worked before is up again.
 func (s *Server) ForgetOutage() {
-	if s.format.Load() != nil {
+	if s.format.Load() != nil && s.failed.Load() == nil {
 		s.problem.Store("")
 	}
 }

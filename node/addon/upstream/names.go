@@ -93,21 +93,28 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 	return nil, note
 }
 
-// withNamesOf is like own.Named. A server without names was assumed to have four columns, but may have ignored some of them.
-// So it is tried again if the team has fewer.
+// withNamesOf is like own.Named. A server without names was assumed to have four columns, but may have ignored some or all
+// of them. So it is tried again with the team's columns, if those are fewer or it has ignored its input.
 func withNamesOf(ctx context.Context, own Nameless, team ml.Card) ml.Model {
 	named := own.Named(team)
 	s, isServer := named.(*Server)
-	if columns := named.Card().Columns; !isServer || !isNumbered(columns) || len(team.Columns) >= len(columns) {
+	if !isServer {
 		return named
 	}
-	narrower := *s
-	narrower.state = &state{}
-	narrower.Probe(ctx, probeTimeout)
-	if f := narrower.format.Load(); f == nil || f.ignoresRow {
+	columns, f := s.Card().Columns, s.format.Load()
+	hasFewer := isNumbered(columns) && len(team.Columns) < len(columns)
+	needsNames := f != nil && f.ignoresRow && isNumbered(s.given.Columns) && !isNumbered(team.Columns)
+	if !hasFewer && !needsNames {
 		return named
 	}
-	return &narrower
+	again := *s
+	retry, _ := s.retries.LoadOrStore(fmt.Sprint(ml.Names(team.Columns), team.Labels), &state{}) // one detection for all teammates
+	again.state = retry.(*state)
+	again.Probe(ctx, probeTimeout+verifyTimeout)
+	if f := again.format.Load(); f == nil || f.ignoresRow {
+		return named
+	}
+	return &again
 }
 
 func columnList(card ml.Card) string { return strings.Join(ml.Names(card.Columns), ",") }

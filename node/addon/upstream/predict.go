@@ -91,6 +91,9 @@ func (s *Server) ask(ctx context.Context, f *candidate, b batch, answers []ml.Pr
 	s.Add(len(b.rows))
 	replies, err := f.ask(ctx, s.base, b)
 	no := asRefusal(err)
+	if no != nil && no.kind == noRoute {
+		s.refused.Store(f)
+	}
 	if half := len(b.rows) / 2; no != nil && no.kind > noRoute && !no.busy && half > 0 && *budget > 1 {
 		*budget -= 2
 		first := s.ask(ctx, f, b.slice(0, half), answers[:half], budget)

@@ -52,6 +52,11 @@ type state struct {
 	search  singleflight.Group
 	problem atomic.Value // string: the error of the last request, or "" if it succeeded
 	failed  atomic.Pointer[failure]
+
+	outages atomic.Int64              // health.outages when the format was detected
+	refused atomic.Pointer[candidate] // a format whose route or method the server has refused since
+	isTrial bool                      // the format is being verified, and is never detected again
+	retries sync.Map                  // the *state for each teammate's features and classes; see withNamesOf
 }
 
 const probeTimeout = 20 * time.Second
@@ -85,7 +90,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 
 // Probe tries to detect the format of a server that has been unreachable so far. Card may change as a result.
 func (s *Server) Probe(ctx context.Context, timeout time.Duration) {
-	if s.format.Load() != nil || s.failed.Load() != nil {
+	if s.format.Load() != nil || s.lastFailure() != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)

@@ -33,6 +33,7 @@ type verification struct {
 	answers     []answer      // to the rows of detection, and to the probe rows
 	latency     time.Duration // of the fastest request
 	ignoresRow  bool
+	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""
 	order       verdict     // on the columns that are sent by position
 	betterOrder []ml.Column // for wrongOrder, if one was found
 
@@ -40,29 +41,63 @@ type verification struct {
 	untyped []string            // numeric columns that the server seems to take for categories, of a type that only a table could tell
 }
 
-// verify completes f.verification.
+// verify completes f.verification. The most important checks come first, since a slow server may not get through all.
 func (s *Server) verify(ctx context.Context, f *candidate) {
+	f.numbering, f.warning = s.tryPictures(ctx, f)
 	if is[caucus](f) || s.cardOf(f).TakesFile() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
 	defer cancel()
-	isFast := f.latency < slowRequest
-	if isFast {
-		s.verifyTypes(ctx, f)
-	}
-	f.ignoresRow = f.fields == nil && allEqual(f.answers) && s.ignoresInvalidRow(ctx, f)
-	if isFast && (f.ignoresRow || slices.ContainsFunc(f.answers, answer.hasLabelAndScores)) {
-		for _, row := range s.probeRows(s.cardOf(f)) {
-			if a, err := s.askOne(ctx, f, row); err == nil {
-				f.answers = append(f.answers, a)
-			}
+	if f.fields == nil && allEqual(f.answers) {
+		var err error
+		f.ignoresRow, err = s.ignoresInvalidRow(ctx, f)
+		if isInterrupted(ctx, err) {
+			f.unfinished = "whether the server reads its input"
+			return
 		}
-		f.ignoresRow = f.ignoresRow && allEqual(f.answers)
 	}
-	if isFast && !f.ignoresRow && !s.ordered {
+	if f.latency >= slowRequest {
+		return
+	}
+	if f.ignoresRow || slices.ContainsFunc(f.answers, answer.hasLabelAndScores) {
+		if !s.askProbeRows(ctx, f) {
+			f.unfinished = "the server's class order and value types"
+			return
+		}
+	}
+	s.verifyTypes(ctx, f)
+	if ctx.Err() != nil {
+		f.unfinished = "which value types the server expects"
+		return
+	}
+	if f.ignoresRow && len(f.forms) > 0 { // it may have taken every value for an unknown category
+		s.askProbeRows(ctx, f)
+	}
+	if !f.ignoresRow && !s.ordered {
 		f.order, f.betterOrder = s.verifyOrder(ctx, f)
 	}
+}
+
+// askProbeRows adds to f.answers, and clears f.ignoresRow if they differ. It returns false if it was interrupted.
+func (s *Server) askProbeRows(ctx context.Context, f *candidate) bool {
+	for _, row := range s.probeRows(s.cardOf(f)) {
+		a, err := s.askOne(ctx, f, row)
+		if isInterrupted(ctx, err) {
+			return false
+		}
+		if err == nil {
+			f.answers = append(f.answers, a)
+			f.ignoresRow = f.ignoresRow && allEqual(f.answers)
+		}
+	}
+	return true
+}
+
+// isInterrupted reports whether a request failed by a timeout or a rate limit, which tells nothing about the model.
+func isInterrupted(ctx context.Context, err error) bool {
+	no := asRefusal(err)
+	return err != nil && (ctx.Err() != nil || no != nil && no.busy)
 }
 
 func allEqual(answers []answer) bool {
@@ -71,10 +106,10 @@ func allEqual(answers []answer) bool {
 
 // ignoresInvalidRow reports whether the server repeats its answer for a row that has text in place of each value. A model
 // that always predicts the majority class fails on such a row, unlike an app that never reads it.
-func (s *Server) ignoresInvalidRow(ctx context.Context, f *candidate) bool {
+func (s *Server) ignoresInvalidRow(ctx context.Context, f *candidate) (bool, error) {
 	row := slices.Repeat([]any{probeText}, f.width)
 	a, err := s.sendOne(ctx, f, batch{make([]ml.Input, f.width), [][]any{row}})
-	return err == nil && len(f.answers) > 0 && reflect.DeepEqual(a, f.answers[0])
+	return err == nil && len(f.answers) > 0 && reflect.DeepEqual(a, f.answers[0]), err
 }
 
 // probeRows returns rows that should get different predictions: training rows if possible, or else a mix of extremes and midpoints.
@@ -157,6 +192,10 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 	if f.ignoresRow {
 		return []string{"the server seems to ignore its input: every test row, even an invalid one, gets the same prediction. " +
 			"Remove example values from the URL, or give its field names with --feature-names"}
+	}
+	if f.unfinished != "" {
+		notes = append(notes, "verification is unfinished: the server was too slow or busy to test "+f.unfinished+
+			". Compare a few votes with its own predictions")
 	}
 	card := s.cardOf(f)
 	if note := s.orderWarning(f); note != "" {

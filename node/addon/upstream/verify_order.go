@@ -24,7 +24,7 @@ func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.C
 		return untried, nil
 	}
 	m := *s
-	m.state = &state{} // errors for wrong orders are not the server's
+	m.state = &state{isTrial: true} // errors for wrong orders are not the server's
 	m.format.Store(f)
 	n, _ := trialBudget(&m)
 	all := s.trainingTrial(m.Card(), n)

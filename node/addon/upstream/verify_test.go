@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -93,6 +94,55 @@ func TestVerification(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestASlowServerDoesNotPassUnfinishedChecks(t *testing.T) {
+	csv := "wait,a,b,c,d,e,f,target\n"
+	for i := range 200 {
+		csv += fmt.Sprintf("%d%s,%s\n", i*37%101, strings.Repeat(fmt.Sprintf(",00%d", i%4), 6), leavesIf(i*37%101 > 50))
+	}
+	for name, c := range map[string]struct {
+		field, want string
+		delay       time.Duration
+	}{
+		"it ignores the row":     {"minutes", "ignore its input", 300 * time.Millisecond},
+		"it reads the row":       {"wait", "unfinished: the server was too slow or busy to test which value types", 300 * time.Millisecond},
+		"the first check is cut": {"minutes", "to test whether the server reads its input", 16 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := optionsFor(t, csv)
+			simulation.Run(t, func(t *simulation.T) {
+				o.Machine = t.Local.Machine
+				m := mustOpen(t.T, t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+					if !r.URL.Query().Has("wait") {
+						http.NotFound(w, r)
+						return
+					}
+					select {
+					case <-time.After(c.delay):
+						waitApp(c.field, soundModel)(w, r)
+					case <-r.Context().Done():
+					}
+				})), o)
+				m.Probe(t.Context(), time.Minute)
+				if notes := strings.Join(m.Notes(), "\n"); !strings.Contains(notes, c.want) {
+					t.Errorf("notes %q, want %q", notes, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestAnAppWithDefaultsAdoptsTheFeaturesOfItsTeam(t *testing.T) {
+	for _, names := range []string{"a wait", "a wait b c", "a wait b c d e"} {
+		team := ml.Card{Labels: []string{"leaves", "stays"}, Columns: columnsOf(strings.Fields(names))}
+		team.Columns[1].Max = 100
+		own := mustOpen(t, serve(t, waitApp("wait", soundModel)).URL, Options{})
+		m, note := Adopt(t.Context(), own, []Teammate{{Name: "ana", Card: team}})
+		if m == nil || says(t, m, "wait=75") != "leaves" || says(t, m, "wait=5") != "stays" {
+			t.Errorf("%s: it does not read wait; note %q", names, note)
+		}
 	}
 }
 
