@@ -190,6 +190,9 @@ func (s *screen) showInvitation(ctx context.Context) {
 			who = "To join from another terminal of this machine, paste this:"
 		}
 		s.Terminal.ShowLine(who, describe.LineToPaste(team.Invitation))
+		if hint := ownAppHint(team); hint != "" {
+			s.Terminal.Println(hint)
+		}
 		if s.privacyNote != "" && !s.joins() && s.link == "" {
 			s.Terminal.Say("Note: %s", s.privacyNote)
 		}
@@ -205,6 +208,17 @@ func (s *screen) showInvitation(ctx context.Context) {
 		s.last = ""
 	}
 	s.link = link
+}
+
+// ownAppHint tells the teammates of a node that serves an app how to serve theirs: the join line starts a built-in model.
+func ownAppHint(team api.Members) string {
+	switch {
+	case team.Members[0].Model != "flask":
+		return ""
+	case strings.HasPrefix(team.Invitation, "--model"):
+		return "For another app, replace --model with --upstream URL."
+	}
+	return "For another app, add --upstream URL."
 }
 
 // newNotes returns the notes about the team that have not been printed yet.
