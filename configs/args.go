@@ -33,8 +33,10 @@ var extensions = map[string][]string{
 // a link --join. If joins is true, the arguments contain a link, perhaps within a teammate's pasted message.
 func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 	var rest []string
+	isInvitation := len(words) > 2 && (joins || fs.Changed("join")) || joins && len(words) == 1
 	for _, word := range words {
-		name := settingFor(word, joins || fs.Changed("join"))
+		isFileName := len(filepath.Ext(word)) > 1 && state.Exists(word) // such as adult.test, which no sentence has by chance
+		name := settingFor(word, isInvitation && !isFileName)
 		if info, err := os.Stat(word); err == nil && info.IsDir() && len(words) <= 2 { // more words are a pasted invitation, not paths
 			name = cmp.Or(name, "data")
 		}
