@@ -257,20 +257,31 @@ func areNames(names []string, columns []columnSample) bool {
 	return words <= others && (numbers <= others || areCounting(names))
 }
 
-// areCounting reports whether names are ascending years, or 0, 1, 2, ... as pandas writes for unnamed columns.
+// areCounting reports whether names are ascending years, or 0, 1, 2, ... as pandas writes for unnamed columns. Words may
+// stand between them. Decimals, dates, negative numbers and a lone 0 or 1 are data.
 func areCounting(names []string) bool {
-	last := -1
+	last, counted := -1, 0
 	for _, name := range names {
+		name = strings.TrimSpace(name)
 		n, err := strconv.Atoi(name)
 		if err != nil {
+			if isDecimal(name) || isDay(name) {
+				return false
+			}
 			continue
 		}
-		if last < 0 && n > 1 && (n < 1800 || n > 2100) || last >= 0 && n != last+1 && (last < 1800 || n <= last || n > 2100) {
+		if n < 0 || last < 0 && n > 1 && (n < 1800 || n > 2100) || last >= 0 && n != last+1 && (last < 1800 || n <= last || n > 2100) {
 			return false
 		}
-		last = n
+		last, counted = n, counted+1
 	}
-	return last > 0
+	return counted > 1 || last > 1
+}
+
+// isDecimal reports whether s is a number such as 1.5, 1,5 or 1e-3.
+func isDecimal(s string) bool {
+	_, err := strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64)
+	return err == nil && isNumber(s)
 }
 
 // hasRowNames reports whether each row starts with a unique row name that has no header cell, as R writes them.

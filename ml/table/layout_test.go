@@ -71,6 +71,13 @@ func TestWhatIsNoRow(t *testing.T) {
 		{"one column", "text\nwin\n\"\"\nhello\n", "text win  hello"}, // the line in quotes is an empty text
 		{"years as names", "country,2019,2020\nPeru,1.5,2.5\nChad,3,4\nMali,1,1\n", "country|2019|2020 Peru|1.5|2.5 Chad|3|4 Mali|1|1"},
 		{"names that are counted", "0,1,2\n5,6,x\n7,8,y\n", "0|1|2 5|6|x 7|8|y"},
+		{"counted names and a word", "0,1,3+\n5,6,7\n7,8,9\n", "0|1|3+ 5|6|7 7|8|9"},
+		{"one year as name", "country,2019\nPeru,1.5\nChad,3\n", "country|2019 Peru|1.5 Chad|3"},
+		{"no names, and class 1", "15.26,0.871,1\n14.88,0.9,2\n", "column1|column2|column3 15.26|0.871|1 14.88|0.9|2"},
+		{"no names, and 0 before 1", "0,5;0;1\n0,7;1;2\n", "column1|column2|column3 0,5|0|1 0,7|1|2"},
+		{"no names, and a year", "7.5,1995\n8.1,1972\n", "column1|column2 7.5|1995 8.1|1972"},
+		{"no names, and a date", "2024-03-01,0,1\n2024-03-02,1,1\n", "column1|column2|column3 2024-03-01|0|1 2024-03-02|1|1"},
+		{"no names, and -1", "-1,0,1\n1,1,-1\n", "column1|column2|column3 -1|0|1 1|1|-1"},
 		{"no names, and the first row twice", "1,1,1,blue\n1,1,1,blue\n5,6,7,red\n6,7,8,red\n", "column1|column2|column3|column4 1|1|1|blue 1|1|1|blue 5|6|7|red 6|7|8|red"},
 		{"a number sign as name", "#,name,hp\n1,Bulbasaur,45\n2,Ivysaur,60\n", "#|name|hp 1|Bulbasaur|45 2|Ivysaur|60"},
 		{"groups above the names", "Sepal,,Petal,,\nlength,width,length,width,kind\n1,2,3,4,x\n5,6,7,8,y\n", "Sepal length|Sepal width|Petal length|Petal width|Petal kind 1|2|3|4|x 5|6|7|8|y"},
@@ -101,6 +108,16 @@ func TestWhatIsNoRow(t *testing.T) {
 		if got := strings.Join(lines, " "); err != nil || got != test.want {
 			t.Errorf("%s: got %q, %v, want %q", test.name, got, err, test.want)
 		}
+	}
+}
+
+func TestAFirstTextOfClass1IsNoHeader(t *testing.T) {
+	var file strings.Builder
+	for i := range 30 {
+		fmt.Fprintf(&file, "review no. %d,%d\n", i, 1-i%2)
+	}
+	if lines, _, err := read(strings.NewReader(file.String()), table.Layout{}); err != nil || len(lines) != 1+30 {
+		t.Errorf("got %q, %v", lines, err)
 	}
 }
 
