@@ -152,6 +152,33 @@ func TestSpreadsheet(t *testing.T) {
 	}
 }
 
+// The serial numbers are those of pandas' to_excel.
+func TestSpreadsheetDatesBefore1900(t *testing.T) {
+	for _, c := range []struct {
+		serial   float64
+		from1904 bool
+		want     string
+	}{
+		{-4615, false, "1887-05-12"},
+		{-4614.75, false, "1887-05-12 06:00:00"},
+		{-1, false, "1899-12-29"},
+		{1, false, "1900-01-01"},
+		{-1, true, "1903-12-31"},
+		{-0.5, false, "-0.50000000"},
+		{-1e7, false, "-10000000.00000000"},
+	} {
+		f := excelize.NewFile()
+		_ = f.SetWorkbookProps(&excelize.WorkbookPropsOptions{Date1904: &c.from1904})
+		day, _ := f.NewStyle(&excelize.Style{NumFmt: 22})
+		_ = f.SetSheetCol("Sheet1", "A1", &[]any{"born", c.serial})
+		_ = f.SetCellStyle("Sheet1", "A2", "A2", day)
+		file, _ := f.WriteToBuffer()
+		if got, _, err := read(file, table.Layout{}); err != nil || !slices.Equal(got, []string{"born", c.want}) {
+			t.Errorf("%v: got %q, %v, want %s", c.serial, got, err, c.want)
+		}
+	}
+}
+
 func TestSpreadsheetAsPeopleSeeIt(t *testing.T) {
 	f := excelize.NewFile()
 	for _, sheet := range []string{"Old", "Data"} {

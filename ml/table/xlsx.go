@@ -212,6 +212,16 @@ func (s *sheetRows) date(cell string) string {
 	if err != nil {
 		return cell
 	}
+	// Excel shows no date before its epoch, but pandas and LibreOffice count backwards. Above -1, it is rather a negative time.
+	if x <= -1 {
+		epoch := -25569.0 // 30 December 1899
+		if s.from1904 {
+			epoch = -24107
+		}
+		if t := Date(epoch + max(x, -1e6)); t.Year() > 0 {
+			return isoDate(t, false)
+		}
+	}
 	t, err := excelize.ExcelDateToTime(x, s.from1904)
 	if err != nil {
 		return cell
