@@ -14,6 +14,8 @@ type Column struct {
 	Unnamed bool // the file has no name for it
 	Form    Form
 
+	IsRangeIndex bool // see Reader.IsRangeIndex
+
 	Numbers []float64 // value of each row, NaN if missing; nil for a text column
 	Texts   []int32   // for each row, 1 + the index of its text in Words, or 0 if missing; nil for a numeric column
 	Words   []string  // the distinct texts
@@ -37,7 +39,12 @@ func (c *Column) Len() int { return max(len(c.Numbers), len(c.Texts)) }
 // Odd returns one of the cells that made the column text although most of its cells are numbers or dates. For any other
 // column it returns "".
 func (c *Column) Odd() string {
-	if e := &c.evidence; c.Form.Text && e.numbers+e.dates > e.known()/2 {
+	e := &c.evidence
+	numbers := e.numbers
+	if len(e.units) > fewWords { // so many suffixes are no units, but text such as the street in 88 Dawnview Way
+		_, numbers = e.unit()
+	}
+	if c.Form.Text && numbers+e.dates > e.known()/2 {
 		return cmp.Or(slices.Concat(e.fewOdd, e.few)...)
 	}
 	return ""

@@ -18,6 +18,7 @@ type evidence struct {
 	small      int // plain integers below 1000
 	large      int // plain integers of four or more digits
 	units      map[string]int
+	moreUnits  int             // numbers whose unit found no room in units
 	few        []string        // the first few distinct numbers
 	dates      int             // cells that are dates
 	candidates []dateCandidate // date layouts that fit all dates so far
@@ -117,11 +118,15 @@ func (e *evidence) seeOther(cell string) {
 	}
 	e.seeNumber(cell)
 	e.hasSymbols = e.hasSymbols || n.digits != strings.TrimPrefix(cell, "-")
-	if n.unit != "" && len(e.units) < fewNumbers {
+	if n.unit != "" {
 		if e.units == nil {
 			e.units, e.aUnit = map[string]int{}, strings.Clone(cell)
 		}
-		e.units[unitKey(n.unit)]++
+		if key := unitKey(n.unit); e.units[key] > 0 || len(e.units) < fewNumbers {
+			e.units[key]++
+		} else {
+			e.moreUnits++
+		}
 		e.sumOfUnits += cmp.Or(x, y)
 		e.seeNotation(cell)
 	}

@@ -61,7 +61,7 @@ func (e *evidence) unanswered() int {
 // the unit is "" in two cases: the suffixes are the letters of codes such as 136A and 12B, or the numbers with a unit are
 // far from the bare ones, like "6 months" among ages in years.
 func (e *evidence) unit() (unit string, bare int) {
-	bare = e.numbers
+	bare = e.numbers - e.moreUnits
 	for u, n := range e.units {
 		if bare -= n; n > e.units[unit] || n == e.units[unit] && u < unit {
 			unit = u

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -31,16 +30,22 @@ import (
 
 // parquetRows reads the rows of a Parquet file, or of the parts in a folder.
 type parquetRows struct {
-	readers []*parquet.GenericReader[any] // one for each part file that still has rows
-	columns map[int]parquetColumn         // the flat (not nested) columns, by their index in the file
-	width   int                           // number of cells per row
+	parts   []parquetPart         // the files that still have rows
+	columns map[int]parquetColumn // the flat (not nested) columns, by their index in the file
+	width   int                   // number of cells per row
 	row     [1]parquet.Row
 	line    int
 	bytes   int // total size of the cells read so far
 
 	timestamps map[int]bool // the cells of a row that are timestamps
+	hasRange   bool         // the first cell of a row comes from a rangeIndex
 
 	packed, unpacked int64 // size of the files, and the uncompressed size that they declare
+}
+
+type parquetPart struct {
+	*parquet.GenericReader[any]
+	index *rangeIndex // nil if the file has none; Start advances with each row
 }
 
 var partNumber = regexp.MustCompile(`[-0-9a-f]*\d[-0-9a-f]*`)
@@ -94,14 +99,15 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 		t.takeParquetColumns(f)
 	}
 	rows := t.source.(*parquetRows)
-	rows.readers, rows.packed = append(rows.readers, parquet.NewGenericReader[any](f)), rows.packed+size
+	rows.parts = append(rows.parts, parquetPart{parquet.NewGenericReader[any](f), namedRange(f)})
+	rows.packed += size
 	for _, group := range f.Metadata().RowGroups {
 		rows.unpacked += group.TotalByteSize
 	}
 	switch {
 	case rows.unpacked > unpackedLimit(rows.packed):
 		return fmt.Errorf("this Parquet file is too large when decompressed (%d MB): save it as CSV", rows.unpacked>>20)
-	case f.Schema().String() != rows.readers[0].Schema().String():
+	case f.Schema().String() != rows.parts[0].Schema().String():
 		return errors.New("its columns differ from those of the first part: name one file, or save all as one table")
 	}
 	return nil
@@ -110,8 +116,11 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 func (t *Reader) takeParquetColumns(f *parquet.File) {
 	rows, names := &parquetRows{columns: map[int]parquetColumn{}, timestamps: map[int]bool{}}, []string{}
 	types := arrowTypes(f)
-	for index, c := range indexFirst(f) {
-		name := c.Name()
+	if index := namedRange(f); index != nil {
+		names, rows.hasRange = append(names, fmt.Sprint(index.Name)), true
+	}
+	for _, c := range indexFirst(f) {
+		index, name := len(names), c.Name()
 		if strings.HasPrefix(name, "__index_level_") { // an unnamed pandas index
 			name = ""
 		}
@@ -127,24 +136,6 @@ func (t *Reader) takeParquetColumns(f *parquet.File) {
 	}
 	rows.width = len(names)
 	t.source, t.ahead, t.layout.Clean = rows, []row{{cells: names}}, true
-}
-
-// indexFirst moves pandas' index columns to the front, like to_csv. Left at the end, they would be taken for the target.
-func indexFirst(f *parquet.File) []*parquet.Column {
-	var pandas struct {
-		Index []any `json:"index_columns"` // column names; a RangeIndex has no column, and appears as an object
-	}
-	text, _ := f.Lookup("pandas")
-	_ = json.Unmarshal([]byte(text), &pandas) // ignore the error: only pandas writes this metadata
-	var index, others []*parquet.Column
-	for _, c := range f.Root().Columns() {
-		if slices.Contains(pandas.Index, any(c.Name())) {
-			index = append(index, c)
-		} else {
-			others = append(others, c)
-		}
-	}
-	return append(index, others...)
 }
 
 // An arrowType is what Parquet's own schema does not say about a column.
@@ -196,8 +187,8 @@ func damagedParquet(err *error) {
 
 func (p *parquetRows) next() (r row) {
 	defer damagedParquet(&r.err)
-	if n, err := p.readers[0].ReadRows(p.row[:]); n == 0 && err == io.EOF && len(p.readers) > 1 {
-		p.readers = p.readers[1:]
+	if n, err := p.parts[0].ReadRows(p.row[:]); n == 0 && err == io.EOF && len(p.parts) > 1 {
+		p.parts = p.parts[1:]
 		return p.next()
 	} else if n == 0 && (err == nil || err == io.EOF) {
 		return row{err: io.EOF}
@@ -206,6 +197,10 @@ func (p *parquetRows) next() (r row) {
 	}
 	p.line++
 	r = row{cells: make([]string, p.width), line: p.line}
+	if index := p.parts[0].index; p.hasRange && index != nil {
+		r.cells[0] = strconv.FormatInt(index.Start, 10)
+		index.Start += index.Step
+	}
 	p.bytes += len(p.row[0])
 	for _, v := range p.row[0] {
 		if c, ok := p.columns[v.Column()]; ok {

@@ -2,6 +2,7 @@ package table_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -94,6 +95,35 @@ func TestColumnsOfParquet(t *testing.T) {
 	}
 }
 
+// withRange returns a file of two rows, with a RangeIndex as pandas describes it.
+func withRange(t *testing.T, name string, start, stop, step int) string {
+	const metadata = `{"index_columns": [{"kind": "range", "name": %s, "start": %d, "stop": %d, "step": %d}]}`
+	var b bytes.Buffer
+	index := parquet.KeyValueMetadata("pandas", fmt.Sprintf(metadata, name, start, stop, step))
+	if err := parquet.Write(&b, []struct{ A, B int }{{1, 2}, {3, 4}}, index); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestANamedRangeIndexIsTheFirstColumn(t *testing.T) {
+	const without = "A,B\n1,2\n3,4\n"
+	for name, c := range map[string]struct{ file, want string }{
+		"ascending":         {withRange(t, `"id"`, 892, 894, 1), "id,A,B\n892,1,2\n893,3,4\n"},
+		"descending":        {withRange(t, `"id"`, 893, 891, -1), "id,A,B\n893,1,2\n892,3,4\n"},
+		"every fifth":       {withRange(t, `"id"`, 0, 6, 5), "id,A,B\n0,1,2\n5,3,4\n"},
+		"a number as name":  {withRange(t, `0`, 7, 9, 1), "0,A,B\n7,1,2\n8,3,4\n"},
+		"unnamed":           {withRange(t, `null`, 0, 2, 1), without},
+		"also a column":     {withRange(t, `"A"`, 1, 5, 2), without},
+		"rows were removed": {withRange(t, `"id"`, 0, 3, 1), without},
+		"no step":           {withRange(t, `"id"`, 0, 2, 0), without},
+	} {
+		if got := asCSV(t, c.file); got != c.want+"[]" {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 func TestAFolderOfParts(t *testing.T) {
 	type row struct{ A, B int }
 	one, two, none := asParquet(t, row{1, 2}), asParquet(t, row{3, 4}), asParquet[row](t)
@@ -104,6 +134,7 @@ func TestAFolderOfParts(t *testing.T) {
 		{map[string]string{"_SUCCESS": "", ".part-0.crc": "", "part-0-3fa.parquet": one, "part-1-b7.parquet": none, "part-2-c0.parquet": two}, "A,B\n1,2\n3,4\n"},
 		{map[string]string{"part.0.parquet": one, "part.1.parquet": asParquet(t, struct{ B, A int }{})}, "part.1.parquet: its columns differ"},
 		{map[string]string{"part.0.parquet": one, "part.1.parquet": two[:30]}, "part.1.parquet: this Parquet file is damaged"},
+		{map[string]string{"0.parquet": withRange(t, `"id"`, 1, 3, 1), "1.parquet": withRange(t, `"id"`, 8, 10, 1)}, "id,A,B\n1,1,2\n2,3,4\n8,1,2\n9,3,4\n"},
 		{map[string]string{"part.0.parquet": one, "_delta_log": ""}, "this is a Delta table"},
 		{map[string]string{"train-0.parquet": one, "test-0.parquet": two}, ""},
 		{map[string]string{"labels.parquet": one, "cat.jpg": ""}, ""},

@@ -94,7 +94,7 @@ func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
 // read scans all rows for clues to each column's type and format. If keep is set, it also stores the cells.
 func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 	for i, name := range r.Names() {
-		t.Columns = append(t.Columns, &Column{Name: name, Unnamed: r.Header()[i] == ""})
+		t.Columns = append(t.Columns, &Column{Name: name, Unnamed: r.Header()[i] == "", IsRangeIndex: r.IsRangeIndex(i)})
 		t.Columns[i].originals.areTimestamps = r.isTimestamp(i)
 	}
 	bytes := 0

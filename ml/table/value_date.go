@@ -44,6 +44,13 @@ func parseDate(layout, s string) (days float64, ok bool) {
 	return float64(t.Unix()) / secondsOfDay, true
 }
 
+// HasOffset reports whether a timestamp ends in a UTC offset other than zero, such as +09:00 or -0500.
+func HasOffset(timestamp string) bool {
+	timestamp = strings.TrimSpace(timestamp)
+	sign := strings.LastIndexAny(timestamp, "+-")
+	return sign > 0 && strings.Contains(timestamp[:sign], ":") && strings.Trim(timestamp[sign+1:], "0:") != ""
+}
+
 // isoDate writes a date as in 2006-01-02, with its time if it has one.
 func isoDate(t time.Time, onlyTime bool) string {
 	switch {
