@@ -30,7 +30,7 @@ func (c Cycle) Size() (steps int, days float64) {
 	return 12, 365.25
 }
 
-// Step returns the hour, the weekday or the month of a date, counted from 0. NaN stays NaN.
+// Step returns the hour, the weekday or the month of a date in UTC, counted from 0. NaN stays NaN.
 func (c Cycle) Step(days float64) float64 {
 	if !(math.Abs(days) < 1e7) {
 		return math.NaN()
@@ -81,4 +81,14 @@ func (c Cycle) categoryCounts() []int {
 func (c Cycle) RepeatsIn(column *Column) bool {
 	_, days := c.Size()
 	return column.Date != "" && column.Max-column.Min > 0.8*days
+}
+
+// UTCNote returns a note if v is a timestamp with a UTC offset and the column has Cycles, or else "". A date is stored as an
+// instant, on which saved models and hashes depend, so its cycles cannot follow the time as written.
+func (c *Column) UTCNote(v Value) string {
+	if len(c.Cycles) == 0 || !table.HasOffset(v.Original()) {
+		return ""
+	}
+	return c.Name + ": hour, weekday and month are taken in UTC, not as written. " +
+		"For local time, remove the offsets (tz_localize(None) in pandas)"
 }

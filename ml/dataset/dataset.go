@@ -122,6 +122,9 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A RangeIndex identifies rows, but is no training data. Stored row hashes and column positions are made without it.
+	isIndex := func(c *table.Column) bool { return c.IsRangeIndex && c != label }
+	all, kept = slices.DeleteFunc(all, isIndex), slices.DeleteFunc(kept, isIndex)
 	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: rowmatch.FileHashes(f.Rows, kept, label)}
 	for i := 0; len(t.InFile) < f.Rows; i++ {
 		if f.Totals == nil || !f.Totals[i] {
@@ -130,6 +133,10 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	}
 	if t.IDs, err = f.readIDs(label); err != nil {
 		return nil, err
+	}
+	if isIndex(f.Columns[0]) {
+		f.note("Not used as features (pandas RangeIndex): %s.", f.Columns[0].Name)
+		f.Columns = f.Columns[1:]
 	}
 	if err := f.readTarget(t, label); err != nil {
 		return nil, err
@@ -142,7 +149,7 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	}
 	t.scoreColumns()
 	t.Units = f.groupRows(t)
-	f.noteDates(t.Columns)
+	f.noteDates(t)
 	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
 	if err := f.ignore(t, ignored); err != nil {
@@ -156,10 +163,15 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	return t, nil
 }
 
-func (f *file) noteDates(columns []ml.Column) {
+func (f *file) noteDates(t *Dataset) {
 	var dates []string
 	var notes phrase.ColumnNotes
-	for _, c := range columns {
+	for j, c := range t.Columns {
+		if len(c.Cycles) > 0 {
+			if note := utcNote(&c, t.cells[j]); note != "" {
+				notes.Add("UTC", c.Name, note+".")
+			}
+		}
 		if c.Date == "" || table.IsClock(c.Date) {
 			continue
 		}

@@ -61,3 +61,13 @@ func (t *Dataset) Newest() (rows []int, name string, days float64) {
 	}
 	return rows, name, sorted[len(sorted)-1] - sorted[first-1]
 }
+
+// utcNote returns the first result of c.UTCNote for the cells, or "".
+func utcNote(c *ml.Column, cells *table.Column) string {
+	for row := range cells.Len() {
+		if note := c.UTCNote(cells.Cell(row)); note != "" {
+			return note
+		}
+	}
+	return ""
+}

@@ -35,7 +35,7 @@ func (f *file) selectFeatures(t *Dataset) {
 	}
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
-		why, example := whyUseless(c, free)
+		why, example := f.whyUseless(c, free)
 		if c == f.id {
 			why = "the id"
 		}
@@ -83,10 +83,10 @@ var numbersAndWords = regexp.MustCompile(`^\d+( ?\pL+\.?,? \d|[-/.]?\pL{3,}[-/.]
 
 // whyUseless returns the reason why nothing can be learnt from a column, or "". If the reason contains the placeholder
 // exampleMark, the second result is the cell to put in its place.
-func whyUseless(c *table.Column, free bool) (why, example string) {
-	n := known(c)
+func (f *file) whyUseless(c *table.Column, free bool) (why, example string) {
+	n, withoutTarget := known(c), f.Rows-c.Len()
 	switch {
-	case n <= c.Len()/100 && c.Known() > 10*(n+1):
+	case n <= c.Len()/100 && min(c.Known(), withoutTarget) > 10*(n+1):
 		return "filled only in rows without a target; if a record has several rows, merge them into one", ""
 	case n <= c.Len()/100:
 		return "nearly empty", ""

@@ -128,6 +128,9 @@ func (f *file) readLabels(t *Dataset, c *table.Column, uses map[string]int) {
 		if form.Comma && uses[word] > 0 {
 			c.Words[i] = form.Read(word).String()
 			uses[c.Words[i]] += uses[word]
+		} else if isInQuotes(c, i) {
+			c.Words[i] = "'" + word
+			uses[c.Words[i]] += uses[word]
 		}
 	}
 	if len(c.Joined) > 0 {
@@ -147,6 +150,16 @@ func (f *file) readLabels(t *Dataset, c *table.Column, uses map[string]int) {
 	}
 	f.noteLabelCodes(t)
 	f.keepRows(t, c, keep)
+}
+
+// isInQuotes reports whether the file has c.Words[i] in single quotes, as in '-1'. Parsing takes the first quote for a
+// spreadsheet's escape, and stored hashes depend on that.
+func isInQuotes(c *table.Column, i int) bool {
+	word := c.Words[i]
+	if !table.LooksLikeFormula(word) || !strings.HasSuffix(word, "'") {
+		return false
+	}
+	return strings.TrimSpace(c.Cell(slices.Index(c.Texts, int32(1+i))).Original()) == "'"+word
 }
 
 // keepRows removes the rows that have no value in the target column c, and parses the other columns.

@@ -26,6 +26,9 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
 			}
+			if note := utcNote(view.Voters, asked, j); note != "" {
+				notes = append(notes, note)
+			}
 		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // no warning if a file includes the target column
 			unused = append(unused, name)
 		}
@@ -75,6 +78,23 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 		notes[len(notes)-1] += ". If a notebook computes these features, pass that function to caucus.share as prepare="
 	}
 	return notes
+}
+
+// utcNote warns if a column has timestamps with an offset and some voter uses their hour, weekday or month, or returns "".
+func utcNote(voters []*team.Member, asked question.Rows, column int) string {
+	for _, m := range voters {
+		c := columnOf(m, asked.List[column])
+		if c == nil || len(c.Cycles) == 0 {
+			continue
+		}
+		for _, row := range asked.Values {
+			if note := c.UTCNote(row[column]); note != "" {
+				return note
+			}
+		}
+		break // the other voters get the same values
+	}
+	return ""
 }
 
 // columnOf returns the named input column of a member's model, or nil.
