@@ -29,7 +29,7 @@ type Try struct {
 	IsCurrent  bool `json:"is_current" description:"the node serves this model now"`
 	IsOnBoard  bool `json:"is_on_board" description:"the leaderboard shows this submission, since it was the last one scored"`
 	IsOutdated bool `json:"is_outdated" description:"the table or the test set has changed since"`
-	IsBest     bool `json:"is_best" description:"best test score among those that are not outdated; false if all others are outdated"`
+	IsBest     bool `json:"is_best" description:"best rounded test score among those that are not outdated, so several can tie; false if all others are outdated"`
 }
 
 // A Mark is one model's result on a hidden test, rounded as on the leaderboard.

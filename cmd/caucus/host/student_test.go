@@ -1,6 +1,7 @@
 package host_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -117,6 +118,28 @@ func TestAFullListOfTriesKeepsTheBest(t *testing.T) {
 		ana.check(os.WriteFile(filepath.Join(ana.folder(), "tries.json"), []byte(`{"damaged`), 0o600))
 		if try := ana.serve().markedTry(); try.Number != 1 {
 			t.Errorf("after damage: %+v", try)
+		}
+	})
+}
+
+func TestRoundedTiesAreAllTheBest(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		_, ana := lesson(t)
+		ana.markedTry()
+		for _, settings := range []string{`{"model": "linear"}`, `{"params": {"C": "1.01"}}`, `{"ignore": ["water"]}`, `{"params": {}}`} {
+			ana.train(settings)
+		}
+		all, ties := ana.tries(), 0
+		top := slices.MaxFunc(all, func(a, b api.Try) int { return cmp.Compare(a.Mark.Figure, b.Mark.Figure) })
+		for _, try := range all {
+			if try.IsBest != (try.Mark.Text == top.Mark.Text) {
+				t.Errorf("the top score is %s, and %+v has %s", top.Mark.Text, try, try.Mark.Text)
+			} else if try.IsBest {
+				ties++
+			}
+		}
+		if ties < 2 {
+			t.Errorf("no tie: %+v", all)
 		}
 	})
 }

@@ -29,7 +29,7 @@ type history struct {
 func (h *history) current() *api.Try { return &h.Tries[len(h.Tries)-1] }
 
 // use makes submission the current one. If its settings were tried before, it takes that submission's place. A full history
-// loses the least recently used submission, but never the best.
+// loses the least recently used submission, but one of the best only if all others are as good.
 func (h *history) use(submission api.Try) {
 	submission.Number = 1
 	for _, old := range h.Tries {
@@ -44,10 +44,8 @@ func (h *history) use(submission api.Try) {
 	}
 	h.Tries = append(h.Tries, submission)
 	for len(h.Tries) > hiddentest.MaxTries {
-		oldest := 0
-		if h.Tries[0].Number == h.best() {
-			oldest = 1
-		}
+		best, earlier := h.best(), h.Tries[:len(h.Tries)-1]
+		oldest := max(0, slices.IndexFunc(earlier, func(old api.Try) bool { return !slices.Contains(best, old.Number) }))
 		h.Tries = slices.Delete(h.Tries, oldest, oldest+1)
 	}
 }
@@ -75,20 +73,20 @@ func (h *history) comparable() (fresh []api.Try, hasOthers bool) {
 	return fresh, hasOthers
 }
 
-// best returns the number of the comparable submission with the best score, or 0. Scores are rounded, so cross-validation breaks
-// their ties.
-func (h *history) best() int {
+// best returns the numbers of the comparable submissions with the best score. There may be several: the scores are rounded,
+// and nothing that this node knows tells which exact one is better.
+func (h *history) best() (numbers []int) {
 	scored, _ := h.comparable()
-	if len(scored) == 0 {
-		return 0
+	slices.SortFunc(scored, func(a, b api.Try) int { return cmp.Compare(a.Mark.Figure, b.Mark.Figure) })
+	if !h.IsNumber {
+		slices.Reverse(scored)
 	}
-	return slices.MaxFunc(scored, func(a, b api.Try) int {
-		order := cmp.Or(cmp.Compare(a.Mark.Figure, b.Mark.Figure), cmp.Compare(a.Figure, b.Figure))
-		if h.IsNumber {
-			order = -order
+	for _, submission := range scored {
+		if submission.Mark.Figure == scored[0].Mark.Figure {
+			numbers = append(numbers, submission.Number)
 		}
-		return cmp.Or(order, cmp.Compare(b.Number, a.Number))
-	}).Number
+	}
+	return numbers
 }
 
 // list returns the submissions sorted by number, with their flags set. No submission is the best just because it alone was
@@ -96,10 +94,11 @@ func (h *history) best() int {
 func (h *history) list() []api.Try {
 	all, best := []api.Try{}, h.best()
 	if fresh, hasOthers := h.comparable(); hasOthers && len(fresh) == 1 {
-		best = 0
+		best = nil
 	}
 	for i, submission := range h.Tries {
-		submission.IsCurrent, submission.IsOutdated, submission.IsBest = i == len(h.Tries)-1, h.isOutdated(submission), submission.Number == best
+		submission.IsCurrent, submission.IsOutdated = i == len(h.Tries)-1, h.isOutdated(submission)
+		submission.IsBest = slices.Contains(best, submission.Number)
 		submission.IsOnBoard = submission.Number == h.OnBoard && submission.Mark != nil
 		all = append(all, submission)
 	}

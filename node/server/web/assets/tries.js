@@ -54,10 +54,11 @@ async function load() {
   const figure = task.isNumber ? "MAE" : "accuracy";
   const heads = ["No.", "Model", el("span", { title: "Cross-validated on the training table" }, `CV ${figure}`), `Test ${figure}`, el("span", { class: "visually-hidden" }, "Action")];
   const hasOutdated = tries.some((one) => one.is_outdated && one.mark?.text);
+  const bestLabel = (tries.filter((one) => one.is_best).length > 1 ? "tied best" : "best") + (hasOutdated ? " since change" : "");
   fill("tries-hint", hint(tries, hasOutdated));
   fill("tries", el("table", { "aria-label": "Your submissions" },
     el("thead", null, el("tr", null, heads.map((head) => el("th", { scope: "col" }, head)))),
-    el("tbody", null, tries.reverse().map((one) => drawTry(one, fullBar, hasOutdated)))));
+    el("tbody", null, tries.reverse().map((one) => drawTry(one, fullBar, bestLabel)))));
 }
 
 /**
@@ -66,24 +67,26 @@ async function load() {
  * @param {boolean} hasOutdated some scores are from an earlier table or test
  */
 function hint(tries, hasOutdated) {
-  const now = tries.find((one) => one.is_current), best = tries.find((one) => one.is_best);
-  if (tries.length === 1 && !hasOutdated) return "This is your first submission. Can another model type, or fewer features, beat it?";
+  const now = tries.find((one) => one.is_current), best = tries.filter((one) => one.is_best);
+  if (tries.length === 1 && !hasOutdated) return "Can another model type, or fewer features, beat this submission?";
   const onBoard = tries.find((one) => one.is_on_board);
   if (onBoard && onBoard !== now) return `The leaderboard still shows submission ${onBoard.number}. This model is scored when your teacher\u2019s node is online.`;
   if (now?.is_outdated) return "The hidden test has changed, so your scores are outdated. Train again to get a new one.";
   if (now?.mark && hasOutdated) return "The table or hidden test has changed. Outdated scores are not comparable: restore a submission to score it again.";
-  if (!now?.mark || !best?.mark) return "This model has no test score yet.";
-  if (now === best) return "This is your best submission so far.";
-  if (now.mark.text === best.mark.text) return `This model scores about the same as submission ${best.number}.`;
-  return `Submission ${best.number} scored better. Try something else, or restore it before you leave.`;
+  if (!now?.mark?.text || best.length === 0) return "This model has no test score yet.";
+  const numbers = new Intl.ListFormat("en-GB").format(best.map(({ number }) => String(number)));
+  if (best.length > 1 && now.is_best) return `Submissions ${numbers} tie after rounding. Their exact scores may differ, and only your teacher sees those.`;
+  if (best.length > 1) return `Submissions ${numbers} scored better. Try something else, or restore one before you leave.`;
+  if (now.is_best) return "This is your best submission so far.";
+  return `Submission ${numbers} scored better. Try something else, or restore it before you leave.`;
 }
 
 /**
  * @param {Try} one
  * @param {number} fullBar the figure that fills a bar
- * @param {boolean} hasOutdated some scores are from an earlier table or test
+ * @param {string} bestLabel marks the submissions with the best score
  */
-function drawTry(one, fullBar, hasOutdated) {
+function drawTry(one, fullBar, bestLabel) {
   const { number, settings: { model, params, ignore, drop }, only, figure, mark } = one;
   const columns = only ?? [...ignore, ...drop];
   const details = [
@@ -93,7 +96,7 @@ function drawTry(one, fullBar, hasOutdated) {
   ];
   return el("tr", { id: `try-${number}`, "aria-current": one.is_current && "true", class: one.is_outdated && "muted" },
     el("th", { scope: "row" }, String(number)),
-    el("td", null, el("strong", null, model), one.is_best && el("span", { class: "pill good" }, hasOutdated ? "best since change" : "best"),
+    el("td", null, el("strong", null, model), one.is_best && el("span", { class: "pill good" }, bestLabel),
       one.is_outdated && el("span", { class: "pill", title: "From before the table or hidden test changed" }, "outdated"),
       el("small", { class: "muted", title: columns.join(", ") }, details.filter(Boolean).join(" \u00b7 "))),
     el("td", null, task.isNumber ? rounded(figure, figure) : percent(figure)),
