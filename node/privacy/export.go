@@ -1,10 +1,12 @@
 package privacy
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/question"
 )
@@ -15,6 +17,10 @@ type ExportPolicy struct {
 	Dropped   []string // features of this node's model that are dropped columns; see DroppedFeatures
 	OneHot    []string // those of Dropped whose name has a category, such as town_Oslo
 	Withdrawn []string // dropped columns that students may have from a table that was handed out earlier
+
+	// MaxRows lists those of the user's other nodes that may know this node's hidden test. The copy of such a node is passed
+	// on only if it has at most so many training rows.
+	MaxRows map[identity.ID]int
 
 	// CheckRows fails if the model is trained on rows of a hidden test, and the user has not agreed to share it. It may take
 	// seconds, and may be nil.
@@ -43,7 +49,10 @@ func (p ExportPolicy) CheckAnswers() error {
 }
 
 // CheckBorrowed returns an error if the copy of a teammate with this card must not be passed on.
-func (p ExportPolicy) CheckBorrowed(card ml.Card) error {
+func (p ExportPolicy) CheckBorrowed(owner identity.ID, card ml.Card) error {
+	if limit, isOwn := p.MaxRows[owner]; isOwn && card.Rows > limit {
+		return errors.New("it is another node of yours, and its lent model may be trained on rows of your hidden test")
+	}
 	for _, name := range p.Withdrawn {
 		if card.Find(name) >= 0 {
 			return fmt.Errorf("its lent model uses the column %s, which you have dropped", name)

@@ -36,7 +36,10 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs
 		d.Policy.CheckRows = h.checkRowsLater(context.WithoutCancel(ctx), *d, settings)
 	} else if err := h.checkRows(ctx, d, settings, past); err != nil {
 		return err
+	} else if d.Policy.CheckRows == nil {
+		d.Policy.CheckRows = h.checkRowsAgain(context.WithoutCancel(ctx), *d, settings)
 	}
+	h.distrustOwnNodes(d, settings)
 	if err := h.makeCopy(ctx, d, settings); err != nil || d.LentCopy == nil {
 		return err
 	}

@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync"
 
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/train"
@@ -38,6 +41,64 @@ func (h *Host) checkRowsLater(ctx context.Context, started draft, settings confi
 			return err
 		}
 		return d.Policy.CheckAnswers()
+	}
+}
+
+// checkRowsAgain repeats a checkRows that has passed, whenever another of the user's nodes has changed its hidden test.
+func (h *Host) checkRowsAgain(ctx context.Context, started draft, settings configs.Model) func() error {
+	testsVersion := func() (version string) {
+		for _, l := range h.otherNodes(&started) {
+			version += fileVersion(hiddentest.StatePath(l.Path))
+		}
+		return version
+	}
+	var mu sync.Mutex
+	var err error
+	check, checked := h.checkRowsLater(ctx, started, settings), testsVersion()
+	return func() error {
+		mu.Lock()
+		defer mu.Unlock()
+		if now := testsVersion(); now != checked {
+			checked, err = now, check()
+		}
+		return err
+	}
+}
+
+// distrustOwnNodes sets d.Policy.MaxRows. Another node of the user may have lent its model before this node's hidden test
+// began. A copy has no row fingerprints, so the evidence is that node's table, or else the number of its training rows.
+func (h *Host) distrustOwnNodes(d *draft, settings configs.Model) {
+	if d.HiddenTest.Test == nil {
+		return
+	}
+	contest, test := d.HiddenTest.State, settings.Test
+	if d.Here {
+		test = "" // nobody else is scored on it
+	}
+	d.Policy.MaxRows = map[identity.ID]int{}
+	for _, l := range h.otherNodes(d) {
+		secrets, err := state.Peek(l.Path)
+		other, _ := hiddentest.Peek(l.Path) // ignore the error: then the user has agreed to nothing
+		if err != nil || slices.Contains(other.Copies, contest.CopyQuestion("", 0).Code) {
+			continue
+		}
+		id := secrets.Key.ID()
+		if d.HiddenTest.Offered != nil && d.Table != nil {
+			d.Policy.MaxRows[id] = d.Table.Len()
+		}
+		if l.Effective["lend"] != "true" || other.HandsOut || !isRegular(l.Effective["data"]) {
+			continue
+		}
+		rows, err := hiddentest.ReadTrainingRows(l.Effective["data"], l.Effective["sheet"])
+		if err != nil {
+			continue
+		}
+		if n := max(contest.CountHidden(rows), contest.CountInTest(rows, test)); n > 0 {
+			d.Policy.MaxRows[id] = 0
+			const text = "the table of your node %s has %s of this hidden test, so its lent model is not passed on. " +
+				"To withdraw the copies that members have already, restart it without lending (--lend=false)"
+			h.note(d, fmt.Sprintf(text, l.NameAmong(nil), ml.CountRows(n)))
+		}
 	}
 }
 

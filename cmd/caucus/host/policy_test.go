@@ -165,6 +165,34 @@ func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
 	})
 }
 
+func TestAModelThatWasLentBeforeTheTestBeganStaysHome(t *testing.T) {
+	for name, rows := range map[string]int{"the whole table": 101, "a part": 61, "a deleted file": 101} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			full, teacher := newPerson(t, "full"), newPerson(t, "teacher")
+			teacher.Home = full.Home // two nodes of one user
+			table := full.write("all.csv", plants(1)[:rows])
+			full.serve(table, "--model=tree", "--lend").want(200, "", "GET /pack", "")
+			if name == "a deleted file" {
+				full.check(os.Remove(table))
+			}
+			teacher.serve(teacher.write("t.csv", plants(1)), "--model=tree", "--join", full.link().String())
+			time.Sleep(time.Minute) // for the copy to travel
+			teacher.serve("--hand-out", "--yes=all")
+			if name != "a deleted file" {
+				teacher.shows("so its lent model is not passed on")
+			}
+			full.want(409, "matching the hidden test", "GET /pack", "")
+			full.want(409, "matching the hidden test", "GET /export", "")
+			teacher.want(200, "full: it is another node of yours", "GET /pack", "")
+			ana := newPerson(t, "ana").serve("--join", teacher.link().String(), "--model=tree")
+			time.Sleep(time.Minute)
+			full.Stop()
+			time.Sleep(time.Minute)
+			ana.want(200, "full: it has not lent", "GET /pack", "")
+		})
+	}
+}
+
 func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, lines := newPerson(t, "ana"), plants(1)

@@ -95,10 +95,12 @@ func Load(folder *state.Folder, settings []byte) (s State, err error) {
 	return Peek(folder.Path(""))
 }
 
+// StatePath returns the file that has the State of the node with this state directory.
+func StatePath(folder string) string { return filepath.Join(folder, Dir, stateFile) }
+
 // Peek reads the last committed State from the folder of a node, which may be running.
 func Peek(folder string) (s State, err error) {
-	dir := filepath.Join(folder, Dir)
-	path := filepath.Join(dir, stateFile)
+	dir, path := filepath.Join(folder, Dir), StatePath(folder)
 	file, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return load060(dir)

@@ -53,7 +53,7 @@ type sentOffers struct {
 // mayPassOn reports whether this node may send a borrowed copy or a withdrawal to other members. It must be complete and up
 // to date, be signed for this team, and pass the export policy.
 func (e *exchange) mayPassOn(l loan) bool {
-	return l.isComplete() && e.own.Policy.CheckBorrowed(l.newest.Card.Card) == nil &&
+	return l.isComplete() && e.own.Policy.CheckBorrowed(l.newest.owner, l.newest.Card.Card) == nil &&
 		e.team.Cluster.Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
 }
 

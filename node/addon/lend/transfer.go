@@ -48,7 +48,9 @@ func (e *exchange) find(matches func(*manifest) bool) Parcel {
 		return *l.parcel
 	}
 	if own := e.own.current(); own != nil && matches(own.manifest) && e.own.MaySend(e.team.Context().Done()) {
-		return *own
+		if own.isWithdrawal() || e.own.Policy.CheckAnswers() == nil { // another node of the user may have begun a hidden test
+			return *own
+		}
 	}
 	return Parcel{manifest: &manifest{}}
 }

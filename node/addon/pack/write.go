@@ -142,13 +142,14 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy privacy.ExportPolic
 		return nil, errors.New("it came as an exported model file, which is not passed on. Pass that file with --with where you use the pack")
 	case m.Lent != nil:
 		profile := cmp.Or(m.Lent.Profile, m.Profile) // a copy from before 0.7.0 has no card of its own
-		return m.Lent, policy.CheckBorrowed(profile.Card.Card)
+		return m.Lent, policy.CheckBorrowed(m.ID, profile.Card.Card)
 	case m != v.Self:
 		return nil, errors.New("it has not lent its model. Ask its owner to add --lend")
-	case own == nil:
-		if err := policy.CheckModel(); err != nil {
-			return nil, err
-		}
+	}
+	if err := policy.CheckModel(); err != nil {
+		return nil, err
+	}
+	if own == nil {
 		switch m.Model.(type) {
 		case *onnx.Model:
 			return nil, errors.New("its model file is not lent. Add --lend")
