@@ -60,7 +60,7 @@ func showMembers(team api.Members) {
 		case !m.Copy.IsZero():
 			state = "offline, its lent model votes"
 		case !m.Since.IsZero():
-			state += " since " + m.Since.Local().Format("15:04")
+			state += " since " + api.TimeOrDay(m.Since)
 		}
 		if m.LentAnswers > 0 {
 			state += ", lent predictions for " + ml.CountRows(m.LentAnswers)

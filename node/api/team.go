@@ -125,3 +125,11 @@ type Credentials struct {
 	Password     string `json:"password" description:"bearer token for all routes"`
 	MetricsToken string `json:"metrics_token" description:"bearer token for GET /metrics only"`
 }
+
+// TimeOrDay formats Member.Since. After a restart, a node knows only the day, which it gives as midnight in UTC.
+func TimeOrDay(since time.Time) string {
+	if since.Equal(since.Truncate(24 * time.Hour)) {
+		return since.UTC().Format("2 Jan")
+	}
+	return since.Local().Format("15:04")
+}

@@ -165,7 +165,7 @@ func (m *Member) Absence() (outcome, reason string) {
 	case m.Since.IsZero(): // the member left on purpose, perhaps before this node started
 		return api.Offline, "only its lent model is here"
 	}
-	return api.Offline, "since " + m.Since.Format("15:04")
+	return api.Offline, "since " + api.TimeOrDay(m.Since)
 }
 
 // hasFewRows reports whether a built-in model was trained on too few rows to calibrate its probabilities.

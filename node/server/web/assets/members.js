@@ -121,6 +121,13 @@ function drawRow(m, format) {
 /** @param {Member} m */
 const status = (m) => (m.from_file ? "from a file" : m.down ? "down" : m.state);
 
+/**
+ * lastSeen shows no time if it is midnight in UTC: after a restart, a node knows only the day.
+ * @param {string} since
+ */
+const lastSeen = (since) => (since.endsWith("T00:00:00Z")
+  ? new Date(since).toLocaleDateString("en", { month: "short", day: "numeric", timeZone: "UTC" }) : timeOrDay(since));
+
 /** @param {Member} m */
 const latency = ({ ms, state }) => (!ms || state !== "online" ? none : `${ms < 1 ? "<1" : count(Math.round(ms))} ms`);
 
@@ -140,7 +147,7 @@ function drawDetails(m, format, ownBaseline) {
     ["Balanced accuracy", balanced < accuracy - 0.05 && percent(balanced)],
     ["On later dates", later && (later.error ? format(later.error) : percent(later.accuracy ?? 0))],
     ["Baseline", baseline(m, format) !== ownBaseline && baseline(m, format)],
-    ["Last seen", m.state === "offline" && !m.from_file && Date.parse(m.since) > 0 && timeOrDay(m.since)],
+    ["Last seen", m.state === "offline" && !m.from_file && Date.parse(m.since) > 0 && lastSeen(m.since)],
     ["Relay", m.via],
     ["Version", m.program],
   ];
