@@ -53,6 +53,7 @@ function showScoresHeading(isKeeper, isClass) {
   if (section.hidden || !hadBoard || byId("scores-title")?.textContent !== heading) scores.open = !isKeeper && !isClass;
   hadBoard = !section.hidden;
   fill("scores-title", heading);
+  byId("scores-differ")?.toggleAttribute("hidden", !isKeeper);
 }
 
 /** @param {Board} board */
