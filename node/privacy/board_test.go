@@ -61,7 +61,7 @@ func testAMarkOutlastsWhatTheKeeperChanges(t *simulation.T) {
 	check(t, ana.Close())
 
 	ana = start(t, keeping(t, keeper, test, "weight"))
-	has(t, markOfBo(ana), ",1,it was scored while the test still had the column weight")
+	has(t, markOfBo(ana), `,1,"it was scored while the test still had the column weight; its score was`)
 	check(t, ana.Close())
 
 	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", hiddentest.Dir, "board-*.json"))

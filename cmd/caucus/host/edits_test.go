@@ -110,10 +110,69 @@ func TestWhoMissesACorrectionOfHiddenCellsHasANote(t *testing.T) {
 		}
 		hidden = 1 + slices.IndexFunc(lines[1:], isHidden)
 		lines[hidden] = replaced(lines[hidden:hidden+1], `(grower \d+,\d+)`, "${1}.5")[0]
-		teacher.has(noteAfter(lines), "outdated score")
+		teacher.has(noteAfter(lines), "^scored before features changed in 1 row of the test$")
+		teacher.want(200, `"models":2`, "GET /board", "")
 		ana.serve()
 		if note := noteAfter(lines); note != "" {
 			t.Errorf("after ana came back: %s", note)
+		}
+	})
+}
+
+// wantUnranked checks that no leaderboard ranks ana, that all give the reason, and that only the teacher sees her score.
+func (p *person) wantUnranked(reason string) {
+	p.Helper()
+	time.Sleep(time.Minute)
+	p.has(p.send("GET /board", ""), `"name":"ana","model":"bayes","tries":1,"figure":0,"text":"","reason":"[^";]*`+reason+`"`)
+	for _, request := range []string{"GET /report.csv", "GET /marks/1.csv"} {
+		p.has(p.send(request, ""), `\n,ana,bayes,,1,.*`+reason+`; its score was [\d.]+%\n`)
+	}
+	if board := replyOf[api.Board](p, "GET /board", ""); board.Together != nil {
+		p.Errorf("she is in the ensemble: %+v", board.Together)
+	}
+}
+
+func TestAScoreThatIsNotComparableHasNoRankAnywhere(t *testing.T) {
+	simulation.RunCase(t, "a dropped column", func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		ana.Stop()
+		teacher.serve("--drop", "+height").wantUnranked("still had the column height")
+		teacher.has(teacher.serve("--new-contest", "--yes=all").send("GET /marks/1.csv", ""), `\n,ana,bayes,,1,.*still had the column height`)
+	})
+	simulation.RunCase(t, "a restored column", func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		first := teacher.markOf(1, "ana")
+		teacher.serve("--drop", "+height").eventually("GET /board", "which the test does not have")
+		ana.Stop()
+		teacher.serve("--drop=grower", "--yes=all").wantUnranked("lacked the column height")
+		ana.serve()
+		teacher.until("her first score", func() bool { return teacher.markOf(1, "ana") == first })
+	})
+	simulation.RunCase(t, "many edited rows", func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		ana.Stop()
+		teacher.write("plants.csv", editRows(teacher, true, `(grower \d+,\d+)`, "${1}0"))
+		teacher.serve("--hand-out").wantUnranked("features changed in 30 rows of the test")
+	})
+}
+
+func TestAnOnlineModelIsScoredAgainAfterASmallCorrection(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, _ := lesson(t)
+		lines := plants(1)
+		for _, edited := range [][]string{editRows(teacher, true, `(grower \d+,\d+)`, "${1}0"), editRows(teacher, false, `(grower \d+,\d+)`, "${1}.5")} {
+			for i := range lines {
+				if edited[i] != plants(1)[i] {
+					lines[i] = edited[i]
+					break
+				}
+			}
+		}
+		teacher.write("plants.csv", lines)
+		teacher.serve("--hand-out").shows("Training table: 1 cell changed. Hidden test: 1 cell changed")
+		time.Sleep(time.Minute)
+		if mark := teacher.markOf(1, "ana"); mark.Rank == 0 || mark.Note != "" || mark.Tries != 1 {
+			t.Errorf("got %+v", mark)
 		}
 	})
 }
@@ -263,9 +322,9 @@ func TestAScoreOnOldFeaturesIsFlaggedEverywhere(t *testing.T) {
 		teacher.serve("--hand-out")
 		ana.until("an outdated try", func() bool { return ana.tries()[0].IsOutdated })
 		for _, request := range []string{"GET /board", "GET /evaluate", "GET /marks", "GET /marks/1.csv", "GET /marks/1.html"} {
-			teacher.want(200, "outdated score", request, "")
+			teacher.want(200, "before features changed in 30 rows", request, "")
 		}
-		ana.want(200, "outdated score", "GET /board", "")
+		ana.want(200, "before features changed in 30 rows", "GET /board", "")
 		if ana.serve().markedTry(); teacher.markOf(1, "ana").Note != "" {
 			t.Errorf("with the new table: %+v", teacher.markOf(1, "ana"))
 		}

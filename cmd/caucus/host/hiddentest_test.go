@@ -150,7 +150,7 @@ func testARemovalTakesOnlyOneMarkOffTheBoard(t *simulation.T) {
 	if board := teacher.serve().send("GET /board", ""); !strings.Contains(board, `"ana"`) || strings.Contains(board, `"bo"`) {
 		t.Errorf("the board is %s", board)
 	}
-	teacher.has(teacher.markOf(1, "bo").Note, "it was removed")
+	teacher.has(teacher.send("GET /marks/1.csv", ""), `\n,bo,bayes,,1,it was removed from the team; its score was \d`)
 }
 
 func TestThePageLetsNothingOutUnread(t *testing.T) {
@@ -311,7 +311,7 @@ func testAContestOf060GoesOn(t *simulation.T) {
 	teacher.write("plants.csv", lines)
 	teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(scores))
 	teacher.write("plants.csv", lines[:100]) // 0.6.0 has kept no votes to mark again
-	teacher.has(teacher.serve().send("GET /report.csv", ""), `ben,bayes,0\.791667,1,outdated score`)
+	teacher.has(teacher.serve().send("GET /report.csv", ""), `\n,ben,bayes,,1,.*cannot be rescored; its score was 79\.2%`)
 }
 
 func TestSavedMarksHaveTheLastTry(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 
 // This file summarises what has changed between two versions of a table.
 
-const scoresAfterEdit = "Scores are recomputed where possible, and the leaderboard flags the others as outdated"
+const scoresAfterEdit = "Scores are recomputed where possible, and the leaderboard has a note on the others"
 
 // rowEdits counts the differences between two versions of some rows. An edited row that rowmatch cannot recognise counts as
 // one removed and one added.

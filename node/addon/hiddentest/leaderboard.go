@@ -85,13 +85,10 @@ func (k *scorekeeper) board(to Audience) *api.Board {
 		if to == Guests && membersOnly || !isOwner && isEarlier || to != archive && r.IsRemoved {
 			continue
 		}
-		if why := k.test.whyNotComparable(r); why != "" && to != archive {
-			r.Figure, r.Reason = 0, why
-		}
 		if id == v.Self.ID { // use this node's current name: after a rename, r has the old one until the next measurement
 			r.Name = board.Keeper
 		}
-		entry := r.entry(id)
+		entry := r.entry(id, board.IsNumber, isOwner)
 		entry.Away = m == nil || !m.Online
 		board.Entries = append(board.Entries, entry)
 	}
@@ -100,51 +97,17 @@ func (k *scorekeeper) board(to Audience) *api.Board {
 	return board
 }
 
-// whyNotComparable says why r cannot be ranked after an edit of the test, or returns "". Marks still lists r's score.
-func (t *Test) whyNotComparable(r result) string {
-	if column := t.lacks(r.Columns); column != "" {
-		return "it was scored while the test still had the column " + column
+// entry returns r's line on a leaderboard. Only the test's owner (isOwner) is told a score that has lost its rank.
+func (r result) entry(id identity.ID, isNumber, isOwner bool) api.Entry {
+	e := api.Entry{Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Reason: r.whyUnranked()}
+	switch {
+	case e.Reason == "":
+		e.Figure, e.Note = r.Figure, r.note()
+	case isOwner && r.Reason == "":
+		_, score := formatScore(r.Figure, isNumber, true)
+		e.Figure, e.Reason = r.Figure, strings.TrimSuffix(e.Reason+"; its score was "+score+"; "+r.note(), "; ")
 	}
-	if r.HadOtherNumbers {
-		return "it was scored before most target values of the test changed"
-	}
-	return ""
-}
-
-func (r result) entry(id identity.ID) api.Entry {
-	return api.Entry{Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.note()}
-}
-
-// note returns the caveats to show next to the score on the leaderboard, or "".
-func (r result) note() string {
-	if r.Reason != "" {
-		return ""
-	}
-	var notes []string
-	if r.IsTooGood {
-		notes = append(notes, "suspected leakage: it scores far better on the test than on its own rows")
-	}
-	if r.ByCopy {
-		notes = append(notes, "its lent model was scored, which cannot report whether it was trained on test rows")
-	}
-	if r.isStale() {
-		notes = append(notes, "outdated score from before the test was corrected: not comparable until it submits a different model")
-	}
-	if r.HadOtherAnswers {
-		notes = append(notes, "most test rows of a class were relabelled after it was submitted")
-	}
-	if r.Lacks != "" {
-		notes = append(notes, "its model uses the column "+r.Lacks+", which the test does not have")
-	}
-	if r.IsRemoved && r.IsMailed {
-		notes = append(notes, "its model file was replaced or removed")
-	} else if r.IsRemoved {
-		notes = append(notes, "it was removed from the team")
-	}
-	if r.NotNow != "" {
-		notes = append(notes, "the score is from its last submission, because now "+r.NotNow)
-	}
-	return strings.Join(notes, "; ")
+	return e
 }
 
 // referenceName matches the names that a reader could take for Board.Together or Board.Always. Scripts join on the

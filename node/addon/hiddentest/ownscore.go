@@ -53,16 +53,15 @@ func (k *scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 	if !wasAsked || !isListed || hasFailed || fmt.Sprint(last.version) != version {
 		return nil
 	}
-	if why := cmp.Or(r.NotNow, k.test.whyNotComparable(r)); why != "" {
-		r.Figure, r.Reason = 0, why
-	}
-	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id)}}
+	r.Reason = cmp.Or(r.NotNow, r.whyUnranked())
+	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id, k.test.isNumber, false)}}
 	rank(board, "", false)
 	// The test's version is a hash of its labels. The node's password is hashed in too, or a member could guess the labels
 	// and check each guess against the digest.
 	test := digest(fmt.Appendln(nil, k.team.Folder.Key().HashKey(), k.test.board, k.test.version, k.test.order))
 	entry := board.Entries[0]
-	return &api.Mark{Figure: entry.Figure, Text: entry.Text, Reason: r.Reason, Test: test, IsOutdated: r.isStale()}
+	isOutdated := r.Reason == "" && (r.IsOutdated || r.EditedRows > 0)
+	return &api.Mark{Figure: entry.Figure, Text: entry.Text, Reason: r.Reason, Test: test, IsOutdated: isOutdated}
 }
 
 // MaxTries is how many of a member's models are remembered, by its own node and by the test's owner.

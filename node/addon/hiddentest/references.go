@@ -91,12 +91,11 @@ func countUpdates(old, now result) int {
 }
 
 // contributors returns the results that count for the ensemble score: the ranked members of the current team, unless they are
-// suspected of leakage. The caller holds k.mu.
+// suspected of leakage, or their predictions no longer fit the test's classes and rows. The caller holds k.mu.
 func (k *scorekeeper) contributors() (counted results, key ensembleKey) {
 	counted = maps.Clone(k.results)
 	maps.DeleteFunc(counted, func(_ identity.ID, r result) bool {
-		isRanked := r.Reason == "" && k.test.lacks(r.Columns) == ""
-		return !isRanked || r.IsTooGood || r.IsOutdated || r.IsRemoved || r.IsEarlier || r.Team != k.teams[0]
+		return r.whyUnranked() != "" || r.IsTooGood || r.IsOutdated || r.IsEarlier || r.Team != k.teams[0]
 	})
 	for id, r := range k.results {
 		if r.Tries > 0 {

@@ -156,10 +156,11 @@ type result struct {
 	HadOtherCells   bool   `json:"other_cells,omitempty"`   // features of the test were corrected after the model answered
 	Lacks           string `json:"lacks,omitempty"`         // a column that the model needs, and did not get
 	NotNow          string `json:"not_now,omitempty"`       // why the member's current model has no score
-}
 
-// isStale reports whether r's score is from an earlier version of the test, and so is not comparable with newer scores.
-func (r result) isStale() bool { return r.Reason == "" && (r.IsOutdated || r.HadOtherCells) }
+	// Set by rescore, and saved for when the test has ended. Added in 0.8.0.
+	EditedRows int    `json:"edited_rows,omitempty"` // in how many rows HadOtherCells holds
+	Mismatch   string `json:"mismatch,omitempty"`    // why Figure is not comparable with a score on the test's present inputs
+}
 
 // A scoringRun identifies one run of a model on the test: what the model was asked, and what it answered.
 type scoringRun struct {
@@ -201,7 +202,7 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 	if old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy) {
 		old.NotNow = r.Reason
 		r = old
-	} else if hasAnswered && k.outlastsEdit(old, r) && k.isUnchanged(m, old, r) {
+	} else if hasAnswered && k.outlastsEdit(m, old, r) && k.isUnchanged(m, old, r) {
 		old.NotNow, old.Latest = "", r.Latest
 		r = old
 	} else if hasAnswered {
@@ -220,12 +221,17 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 
 // outlastsEdit reports whether an unchanged model keeps its old result after the test's owner has edited the table, as it
 // would if its member were offline. The model was trained before the edit, so its predictions for edited rows would misjudge it.
-func (k *scorekeeper) outlastsEdit(old, now result) bool {
+func (k *scorekeeper) outlastsEdit(m *team.Member, old, now result) bool {
 	switch {
 	case old.Reason != "" || old.ByCopy || k.test.lacks(old.Columns) != "" || len(now.Columns) > len(old.Columns):
 		return false // old is no full measurement on the test's columns
 	case old.IsOutdated:
 		return old.Table != now.Table
+	case old.EditedRows > 0 && len(now.Columns) == len(old.Columns):
+		isRetrained := m.Digest != "" && m.Digest == k.team.Now().Self.Digest // the new table can give the same model
+		if isRetrained || old.EditedRows <= k.test.tolerance() {
+			return false
+		}
 	}
 	return old.Answers != now.Answers && old.Table != now.Table
 }
@@ -284,11 +290,13 @@ func (c *Contest) Marks() []api.Marks {
 		if err != nil {
 			marks.Board.Note = fmt.Sprintf("its file %s cannot be read: %v", kept.Board, err)
 		}
-		for id, r := range read {
-			marks.Board.Entries = append(marks.Board.Entries, r.entry(id))
+		for _, r := range read {
 			if kept.Key == 0 { // 0.6.0 did not store whether the test was a regression, so guess
 				marks.Board.IsNumber = marks.Board.IsNumber || r.Figure > 1 || self.Number != nil
 			}
+		}
+		for id, r := range read {
+			marks.Board.Entries = append(marks.Board.Entries, r.entry(id, marks.Board.IsNumber, true))
 		}
 		rank(marks.Board, string(self.ID), true)
 		readReferences(c.team.Folder, kept.Board).addTo(marks.Board, true)

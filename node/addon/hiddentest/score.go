@@ -24,6 +24,7 @@ type predictionSet struct {
 	Labels  []string          // this node's class labels at scoring time, to detect later renaming
 	Right   map[uint64]string // the true labels when the model answered, keyed by row id
 	Asked   map[uint64]uint64 // hash of the cells that the model was asked about, keyed by row id
+	Width   int               // the number of those cells in a row; 0 before 0.8.0
 
 	Submission submission
 }
@@ -32,6 +33,7 @@ type predictionSet struct {
 // abstention counts as a wrong label or, in a regression, as predicting the median of this node's training targets.
 func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSet {
 	p := predictionSet{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
+	p.Width = len(t.asked.List)
 	for i, id := range distinct(t.ids) {
 		p.Right[id], p.Asked[id] = t.answers[i], t.hashes[i]
 		switch b := ballots[i]; {
@@ -121,44 +123,39 @@ func (t *Test) predictionFile(id identity.ID) string {
 	return filepath.Join(Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.board, ".json"), id))
 }
 
-// rescore updates r after the test has changed. If the saved predictions are missing or no longer fit, r keeps its score
+// rescore updates r for the test as it is now. If the saved predictions are missing or no longer fit, r keeps its score
 // and is flagged as outdated.
 func (k *scorekeeper) rescore(id identity.ID, r result) result {
-	r.Version = cmp.Or(r.Version, k.test.lastVersion, k.test.version)
-	r.HadOtherNumbers, r.HadOtherCells = false, k.hadOtherCells(id, r)
-	if r.IsOutdated = r.Version != k.test.version && r.Reason == ""; !r.IsOutdated {
-		return r
-	}
+	t := k.test
+	r.Version = cmp.Or(r.Version, t.lastVersion, t.version)
+	r.IsOutdated = r.Version != t.version && r.Reason == ""
 	var p predictionSet
-	if !collect.Load(k.team.Folder, k.test.predictionFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
-		return r
+	mayDiffer := r.IsOutdated || r.Order != t.order
+	if mayDiffer && (!collect.Load(k.team.Folder, t.predictionFile(id), &p) || p.Answers != r.Answers) {
+		p = predictionSet{} // 0.6.0 did not save the predictions
 	}
-	hadOtherAnswers := k.test.isRecoded(p, r.Figure)
-	// The old predictions don't fit a new unit, nor classes that have a new meaning in the handed-out table.
-	if hadOtherAnswers && (k.test.isNumber || r.Table != k.test.table) {
-		r.HadOtherNumbers = k.test.isNumber
-		return r
+	r.HadOtherNumbers, r.EditedRows = false, t.editedRows(r, p)
+	r.HadOtherCells = r.EditedRows > 0
+	if r.IsOutdated && p.Said != nil {
+		r = t.regrade(r, p)
 	}
-	if figure := k.test.grade(p); k.test.canGrade(p) && !math.IsInf(figure, 0) {
-		r.Figure, r.Version, r.IsOutdated = figure, k.test.version, false
-		r.HadOtherAnswers = hadOtherAnswers
-	}
+	r.Mismatch = t.mismatch(r, p)
 	return r
 }
 
-// hadOtherCells reports whether r is from before a correction of the test's features. Its predictions are for the old values,
-// so r cannot be compared with the score of a model that was asked afterwards.
-func (k *scorekeeper) hadOtherCells(id identity.ID, r result) bool {
-	var p predictionSet
-	if r.Order == k.test.order || !collect.Load(k.team.Folder, k.test.predictionFile(id), &p) {
-		return false
+// regrade scores the predictions p of an outdated result on the present labels, if they still fit.
+func (t *Test) regrade(r result, p predictionSet) result {
+	hadOtherAnswers := t.isRecoded(p, r.Figure)
+	// The old predictions don't fit a new unit, nor classes that have a new meaning in the handed-out table.
+	if hadOtherAnswers && (t.isNumber || r.Table != t.table) {
+		r.HadOtherNumbers = t.isNumber
+		return r
 	}
-	for i, row := range distinct(k.test.ids) {
-		if asked, ok := p.Asked[row]; ok && asked != k.test.hashes[i] {
-			return true
-		}
+	if figure := t.grade(p); t.canGrade(p) && !math.IsInf(figure, 0) {
+		r.Figure, r.Version, r.IsOutdated = figure, t.version, false
+		r.HadOtherAnswers = hadOtherAnswers
 	}
-	return false
+	return r
 }
 
 // minRecoded is the fewest changed labels that count as a recoding. Fewer are corrections, even in a rare class.

@@ -133,6 +133,7 @@ func (s *scenario) checkFigures(p *person, board *api.Board) {
 		old := before[e.Name]
 		moved := math.Abs(math.Round(e.Figure*float64(board.Rows)) - math.Round(old.Figure*float64(c.rows)))
 		isExplained := c.edited > 0 && moved <= float64(c.edited)
+		isExplained = isExplained || c.edited > 1 && e.Rank == 0          // too many rows may lack a stored prediction
 		if old.Node == e.Node && old.Figure != e.Figure && !isExplained { // a file can have the name of an earlier member
 			s.broken("an edit has changed the mark of an unchanged model", "%s shows %+v, and showed %v", p.Name, e, old.Figure)
 		}
@@ -206,7 +207,21 @@ func (s *scenario) checkMarks(p *person, isCalm bool) {
 		}
 	}
 	if isCalm {
+		s.checkSavedRanks(p)
 		c.marks = now
+	}
+}
+
+// checkSavedRanks checks that the saved scores of the running test rank nobody whom its leaderboard lists without a rank.
+func (s *scenario) checkSavedRanks(p *person) {
+	tests, _ := laptop.Call[[]api.Marks](p.Laptop, "GET /marks", nil)
+	i := slices.IndexFunc(tests, func(t api.Marks) bool { return t.IsCurrent })
+	if board, _ := get[*api.Board](s, p, "/board"); i >= 0 && board != nil {
+		for _, e := range board.Entries {
+			if e.Rank == 0 && slices.ContainsFunc(tests[i].Board.Entries, func(m api.Entry) bool { return m.Node == e.Node && m.Rank > 0 }) {
+				s.broken("the saved scores rank an unranked member", "%s shows %+v", p.Name, e)
+			}
+		}
 	}
 }
 

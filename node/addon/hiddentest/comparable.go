@@ -1,0 +1,110 @@
+package hiddentest
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/team"
+)
+
+// This file decides whether a stored score is still comparable after the test was edited, and words the answer.
+
+// whyUnranked says why r has no rank, or returns "". The leaderboard, the saved scores, the ensemble and a member's own
+// score all ask it. It reads only r, so it also works for a past test.
+func (r result) whyUnranked() string {
+	switch {
+	case r.Reason != "":
+		return r.Reason
+	case r.HadOtherNumbers:
+		return "it was scored before most target values of the test changed"
+	case r.Mismatch != "":
+		return r.Mismatch
+	case r.IsRemoved && r.IsMailed:
+		return "its model file was replaced or removed"
+	case r.IsRemoved:
+		return "it was removed from the team"
+	}
+	return ""
+}
+
+// tolerance is how many test rows may be flawed in a score that keeps its rank: 5%, and at least one.
+func (t *Test) tolerance() int { return max(1, t.Len()/20) }
+
+// mismatch returns the value for r.Mismatch. p has r's predictions, and is empty if release 0.6.0 has scored it.
+func (t *Test) mismatch(r result, p predictionSet) string {
+	if column := t.lacks(r.Columns); column != "" {
+		return "it was scored while the test still had the column " + column
+	}
+	if column := t.gainedColumn(r, p); column != "" {
+		return "it was scored while the test lacked the column " + column
+	}
+	unanswered := 0
+	for _, id := range distinct(t.ids) {
+		if _, ok := p.Said[id]; !ok && r.IsOutdated {
+			unanswered++
+		}
+	}
+	// If both tables changed, and most rows did, a feature was rescaled or recoded. That makes the task no easier or harder.
+	isRecoded := 2*r.EditedRows > t.Len() && r.Table != t.table
+	switch {
+	case unanswered > t.tolerance():
+		return "it was scored on an earlier version of the test, and cannot be rescored"
+	case r.EditedRows > t.tolerance() && !isRecoded:
+		return "it was " + editedNote(r.EditedRows)
+	}
+	return ""
+}
+
+// gainedColumn returns a column that r's model had to do without, and that the test has now, or "".
+func (t *Test) gainedColumn(r result, p predictionSet) string {
+	if r.Lacks == "" {
+		return ""
+	}
+	var card team.Card
+	_ = json.Unmarshal(p.Submission.Card, &card) // ignore the error: r.Lacks is checked even without a card
+	for _, name := range append([]string{r.Lacks}, ml.Names(card.Columns)...) {
+		if t.asked.Has(name) && !slices.Contains(r.Columns, name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// editedRows counts the test rows whose features have changed since r's model predicted them (p).
+func (t *Test) editedRows(r result, p predictionSet) (n int) {
+	if p.Width != 0 && p.Width != len(t.asked.List) { // a column was added or dropped, so all hashes differ
+		return r.EditedRows
+	}
+	for i, row := range distinct(t.ids) {
+		if asked, ok := p.Asked[row]; ok && asked != t.hashes[i] {
+			n++
+		}
+	}
+	return n
+}
+
+func editedNote(rows int) string {
+	return "scored before features changed in " + ml.CountRows(rows) + " of the test"
+}
+
+// note returns the caveats of r's score, or "". If r has no rank, it omits what whyUnranked says about the test's edits.
+func (r result) note() string {
+	var notes []string
+	add := func(applies bool, note string) {
+		if applies {
+			notes = append(notes, note)
+		}
+	}
+	isComparable := r.Mismatch == "" && !r.HadOtherNumbers
+	add(r.IsTooGood, "suspected leakage: it scores far better on the test than on its own rows")
+	add(r.ByCopy, "its lent model was scored, which cannot report whether it was trained on test rows")
+	add(isComparable && r.IsOutdated, "outdated score from before the test's classes or rows changed, so it is not in the ensemble")
+	add(isComparable && r.EditedRows > 0, editedNote(r.EditedRows))
+	add(isComparable && r.EditedRows == 0 && r.HadOtherCells, "scored before features of the test changed")
+	add(r.HadOtherAnswers, "most test rows of a class were relabelled after it was submitted")
+	add(isComparable && r.Lacks != "", "its model uses the column "+r.Lacks+", which the test does not have")
+	add(r.NotNow != "", "the score is from its last submission, because now "+r.NotNow)
+	return strings.Join(notes, "; ")
+}
