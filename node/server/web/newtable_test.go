@@ -64,5 +64,5 @@ func TestATableArrivesAndIsCorrected(t *testing.T) {
 	ana.see("#model-place", "of 2")
 	ana.see("#try-2 td:nth-child(4)", "%")
 	ana.press("#back-1", kb.Enter)
-	ana.wait(`document.querySelector("#tries .pill.good").textContent === "best"`)
+	ana.wait(`document.querySelector("#tries .pill.good").textContent === "tied best"`) // both score 100%, and neither is outdated
 }
