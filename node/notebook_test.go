@@ -14,12 +14,19 @@ import (
 	"caucus/node"
 	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/upstream"
+	"caucus/node/api"
 	"caucus/tests/simulation"
 )
 
 // startNotebook runs the node of a notebook whose model always says plum. Its held-out votes show that it finds none of
 // the 40 pears.
 func startNotebook(t *simulation.T, root, target string, least int) *running {
+	t.Helper()
+	return startSlowNotebook(t, root, target, least, 0)
+}
+
+// startSlowNotebook is startNotebook with a cross-validation that takes some time.
+func startSlowNotebook(t *simulation.T, root, target string, least int, takes time.Duration) *running {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(plumsAndPears()), dataset.Options{Label: "kind"})
 	if err != nil {
@@ -38,10 +45,11 @@ func startNotebook(t *simulation.T, root, target string, least int) *running {
 		t.Fatal(err)
 	}
 	given := make(chan heldout.ExternalVotes, 1)
-	given <- heldout.ExternalVotes{
+	votes := heldout.ExternalVotes{
 		Votes: slices.Repeat([]ml.Prediction{{Label: slices.Index(table.Labels, "plum")}}, table.Len()),
 		Facts: &ml.Facts{Always: "plum", Fixed: 0.5, Rare: &ml.Rare{Label: "pear", Rows: 40}, OnlyRare: true},
 	}
+	time.AfterFunc(takes, func() { given <- votes })
 	return run(t, root, node.Config{
 		Name: "ana", Model: model, Table: table, Groups: groups.Of(table, least, card), MinRows: least, HeldOut: given,
 	})
@@ -50,6 +58,40 @@ func startNotebook(t *simulation.T, root, target string, least int) *running {
 func plumsAndPears() string {
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	return fruits("plum", 30) + pears
+}
+
+func TestABatchWaitsForTheWeightsOrSaysThatTheyAreNotReady(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		ana := startSlowNotebook(t, root, "kind", 0, 2*time.Minute)
+		run(t, root, learner(t, "knn", plumsAndPears()), ana)
+		time.Sleep(10 * time.Second)
+		isPending := func(note string) bool { return strings.Contains(note, "weights are not ready") }
+		file := api.Table{CSV: "weight,width\n33,5\n150,6\n"}
+		var rows []api.Features
+		if err := json.Unmarshal([]byte("[[33,5],[150,6]]"), &rows); err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range []struct {
+			options api.Options
+			pending bool
+		}{
+			{api.Options{Timeout: "4s"}, true},
+			{api.Options{}, true},
+			{api.Options{Method: api.Soft}, false},
+			{api.Options{Patient: true}, false},
+		} {
+			batch, err := clientOf(ana).Batch(t.Context(), rows, c.options)
+			if err != nil || batch.WeightsPending != c.pending || slices.ContainsFunc(batch.Notes, isPending) != c.pending {
+				t.Errorf("a batch with %+v: %+v, %v", c.options, batch, err)
+			}
+			file.Options = c.options
+			table, err := clientOf(ana).PredictTable(t.Context(), file)
+			if err != nil || slices.ContainsFunc(table.Notes, isPending) != c.pending {
+				t.Errorf("a file with %+v: %q, %v", c.options, table.Notes, err)
+			}
+		}
+	})
 }
 
 func TestWhatHeldOutVotesShowStaysOnTheCard(t *testing.T) {

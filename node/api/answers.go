@@ -182,6 +182,8 @@ type Batch struct {
 	Notes     []string    `json:"notes,omitempty" description:"warnings about the input or the team"`
 	Round     string      `json:"round" description:"id of this request"`
 	ElapsedMS float64     `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
+
+	WeightsPending bool `json:"weights_pending,omitempty" description:"the learned weights were not ready, so the same request may give other predictions later; a note says so (since 0.8.0)"`
 }
 
 // Result is the ensemble prediction for one row of a batch.

@@ -45,7 +45,8 @@ type Options struct {
 	MatchIDs   bool          // look lent predictions up by id, too; only for clients with the password, as ids are easy to guess
 	OnVote     func(api.Vote)
 
-	NotJoined bool // the node has failed to join its team; the reply's first note then warns of that
+	NotJoined      bool // the node has failed to join its team; the reply's first note then warns of that
+	WeightsPending bool // the wait for the learned weights has timed out; a note then warns of that
 }
 
 // A Round is one request to all members, and what they answered.
@@ -130,7 +131,8 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	}
 	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
-	r.notes = slices.Concat(r.joinNote(), r.awayNote(), r.notLentNotes(), r.onlyByIDNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
+	r.notes = slices.Concat(r.joinNote(), r.pendingNote(), r.awayNote(), r.notLentNotes(), r.onlyByIDNote(),
+		r.missingColumnsNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Internal {
 		if r.Consensus = r.consensus(); o.Explain {

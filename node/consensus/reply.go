@@ -158,7 +158,7 @@ func (r *Round) Batch() api.Batch {
 	b := api.Batch{
 		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
 		Invited: len(r.voters), Missing: r.offline(), Notes: slices.Concat(r.notes, r.abstentionNotes(), r.rareNote(""), r.unmeasuredNote()),
-		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed), NotJoined: r.options.NotJoined,
+		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed), NotJoined: r.options.NotJoined, WeightsPending: r.options.WeightsPending,
 	}
 	unanimous, tallies := 0, r.countAll()
 	for i, result := range tallies {

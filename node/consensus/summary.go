@@ -205,6 +205,15 @@ func (r *Round) anyoneInWords(label string) string {
 	return "This is for rows like your own. For anyone's rows (--for anyone), the ensemble predicts " + label + "."
 }
 
+// pendingNote warns if the votes were combined before the weights were learned.
+func (r *Round) pendingNote() []string {
+	if !r.options.WeightsPending {
+		return nil
+	}
+	return []string{"the vote weights are not ready, so these predictions may change: cross-validation or evaluation is still running. " +
+		"Predict again later"}
+}
+
 // selfWeightNotes warns if this node's own vote got no extra weight because the team has not been evaluated on its rows
 // yet.
 func (r *Round) selfWeightNotes() []string {

@@ -52,8 +52,12 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	return r.Consensus, nil
 }
 
+// patientFoldsTimeout is how long the owner's patient request waits for cross-validation. A notebook's usually takes under 90 s.
+const patientFoldsTimeout = 3 * time.Minute
+
 // AwaitWeights waits until the members' vote weights are learned, if o needs them, and returns the team to ask. It is for
-// requests with many rows. The wait takes at most half of o.Timeout, and is subtracted from it.
+// requests with many rows. The wait takes at most half of o.Timeout, and is subtracted from it. If the weights are still not
+// ready, it sets o.WeightsPending.
 func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	wait := 20 * time.Second
 	if o.Timeout > 0 {
@@ -62,8 +66,20 @@ func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	if o.Here { // only local models vote, so don't wait long for an evaluation that a hanging teammate delays
 		wait = weightsTimeout
 	}
-	return s.awaitEvaluation(c, o, wait, func(v *team.View) bool { return v.Measured })
+	if o.MinTimeout > 0 && usesWeights(o) && s.HasPassword(c.Request) {
+		s.Await(c, patientFoldsTimeout, func(v *team.View) bool {
+			// In a class, some student is always cross-validating.
+			isFitting := v.Self.IsFitting() || !o.Here && v.Role == "" && v.AnyIsFitting()
+			return v.Measured || len(v.Voters) == 1 || !isFitting
+		})
+	}
+	v := s.awaitEvaluation(c, o, wait, func(v *team.View) bool { return v.Measured })
+	o.WeightsPending = usesWeights(o) && !v.Measured && len(v.Voters) > 1
+	return v
 }
+
+// usesWeights reports whether the voting method of o needs the learned weights.
+func usesWeights(o *consensus.Options) bool { return o.Method != api.Majority && o.Method != api.Soft }
 
 // awaitStudentsEvaluation is AwaitWeights for a single row. It waits only on a student's node, which learns the vote weights only
 // when a request needs them. It does not wait for classmates to finish cross-validating, because in a class there is always
@@ -83,9 +99,7 @@ func (s *Server) awaitEvaluation(c *gin.Context, o *consensus.Options, wait time
 		wait = min(wait, o.Timeout/2)
 		defer func() { o.Timeout -= min(wait, time.Since(start)) }()
 	}
-	v := s.Await(c, wait, func(v *team.View) bool {
-		return isDone(v) || o.Method == api.Majority || o.Method == api.Soft
-	})
+	v := s.Await(c, wait, func(v *team.View) bool { return isDone(v) || !usesWeights(o) })
 	return s.viewFor(c, v).Asked
 }
 
