@@ -198,6 +198,11 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 		case unweighted && len(own.Labels) == 1:
 			return EncodePredictions(abstain(len(rows), "it was trained only on the class "+own.Labels[0]+". Update your Caucus to count its vote")), nil
 		}
+		if notebook, ok := own.model.(interface{ RestoreMarkers([]ml.Row) }); ok {
+			if m := t.Now().Member(from); m != nil && m.Profile != nil && m.Format < 8 {
+				notebook.RestoreMarkers(rows)
+			}
+		}
 		predictions, err := own.model.Predict(ctx, rows)
 		switch {
 		case err != nil && outOfFold:

@@ -96,7 +96,8 @@ class Column:
         self.has_missing = len(known) < len(values)
         # For a model that rejects missing values. It may know them by a text such as ?.
         marks = (v for v in known if isinstance(v, str) and v.strip().lower() in MISSING)
-        self.fill_value = math.nan if self.has_missing else next(marks, self.typical)
+        self.marker = None if self.has_missing else next(marks, None)
+        self.fill_value = math.nan if self.has_missing else self.typical if self.marker is None else self.marker
         gaps = (cell for cell, value in zip(cells, values) if value is None and not _is_infinite(cell))
         self._gap = next(gaps, null)  # None, nan, pandas.NA or NaT
 

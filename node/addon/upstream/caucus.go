@@ -8,7 +8,10 @@ import (
 
 // caucus is the request format of another Caucus node, or of Python's caucus.share: GET /card describes the model, and POST
 // /predict takes {"instances":[[5.1,3.5]]}.
-type caucus struct{ card ml.Card }
+type caucus struct {
+	card    ml.Card
+	markers []string // for each column of a notebook: its category such as NA if it has no missing values, else ""
+}
 
 // IsCaucus reports whether the server has turned out to be a Caucus node or a shared notebook.
 func (s *Server) IsCaucus() bool {
@@ -16,10 +19,27 @@ func (s *Server) IsCaucus() bool {
 	return f != nil && is[caucus](f)
 }
 
+// RestoreMarkers changes rows from a node before 0.8.0, which sends a category such as NA as a missing value. The value becomes
+// that category again, in each column that had it in a notebook's training data, and had no missing values.
+func (s *Server) RestoreMarkers(rows []ml.Row) {
+	if !s.IsCaucus() {
+		return
+	}
+	notebook, _ := s.format.Load().format.(caucus)
+	for j, marker := range notebook.markers {
+		for _, row := range rows {
+			if marker != "" && j < len(row) && row[j].IsUnknown() {
+				row[j] = row[j].WithOriginal(marker)
+			}
+		}
+	}
+}
+
 func findCard(ctx context.Context, base endpoint) (caucus, error) {
 	var card struct {
 		ml.Card
 		Classes []string // the label of each class index; sent by nodes, but not by notebooks
+		Markers []string // sent only by notebooks
 	}
 	if base.Path != "" {
 		return caucus{}, refuse("the URL has a path, so it is not that of a node")
@@ -33,7 +53,7 @@ func findCard(ctx context.Context, base endpoint) (caucus, error) {
 	if !card.Predicts() && !card.TakesFile() || len(card.Columns) == 0 {
 		return caucus{}, refuse("%s has no model card", base.Host)
 	}
-	return caucus{card.Card}, nil
+	return caucus{card.Card, card.Markers}, nil
 }
 
 func (c caucus) kind() string { return c.card.Kind }
