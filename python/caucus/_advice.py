@@ -11,6 +11,7 @@ PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--w
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@-]*\w))?)(?![\w-])')
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
+SERVE_WITH = re.compile(r'caucus serve YOUR\.csv --with (".*")')
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
@@ -18,7 +19,9 @@ told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
 
 def in_python(text: str) -> str:
     """Write for_="me" in place of --for me. A text may come from a teammate, so it loses its escape codes."""
-    return FLAG.sub(_argument, TERMINAL_ONLY.sub("", CONTROL.sub("", text)))
+    text = TERMINAL_ONLY.sub("", CONTROL.sub("", text))
+    text = SERVE_WITH.sub(r"caucus.share(model, X, y, with_=\1)", text)
+    return FLAG.sub(_argument, text)
 
 
 def _argument(flag: re.Match[str]) -> str:
@@ -31,12 +34,12 @@ def _argument(flag: re.Match[str]) -> str:
 
 
 def warn_about(url: str, reply: dict[str, Any]) -> None:
-    """Show the notes of a reply that this node has not given before. While votes are missing, show all each time."""
+    """Show the notes of a reply that this node has not given before. Show all while votes or weights are missing."""
     lost = [vote for vote in reply["votes"] if vote["outcome"] in ("offline", "timeout", "error")]
     notes = [f"the vote of {vote['name']} is missing: {vote.get('reason', vote['outcome'])}" for vote in lost]
     notes += reply.get("notes", [])  # one of these names who was not invited
     for note in notes:
-        if lost or reply.get("missing") or (url, note) not in told:
+        if lost or reply.get("missing") or reply.get("weights_pending") or (url, note) not in told:
             told.add((url, note))
             warnings.warn(in_python(note), stacklevel=_level_of_user())
 

@@ -8,13 +8,13 @@ from typing import Any
 
 from ._agreement import label_orders_of
 from ._answers import answers_of, as_list, target_name
-from ._cells import Column, cells_of, names_of, plain, rows_of, word
+from ._cells import Column, as_asked, cells_of, names_of, plain, rows_of, word
 from ._frames import is_frame, select
 from ._ids import pick, sample_indexes
 from ._lend import NotLentError, make_copy
 from ._missing import Imputer
 from ._number import classes_of, errors_of, is_number, number_card, says_places
-from ._prepare import Prepare
+from ._prepare import KEEP_ORDER, Prepare
 from ._proof import doubt, is_same_vote
 from ._scores import Scores
 from ._table import Tables, count_of, null_of, step_of
@@ -32,6 +32,7 @@ class Model:
         if self.prepare:
             X = select(X, self.prepare.features)
         self.label_of, self.shares_of = _predict_method(model), getattr(model, "predict_proba", None)
+        self.fixed_votes = {}  # by row, as read returns it: the votes for lent rows that were prepared together
         self.values = {}  # the classes are known after the first predictions
         X = X.tocsr() if hasattr(X, "tocsr") else X  # other sparse tables have no slices
         count = count_of(X)
@@ -85,11 +86,16 @@ class Model:
         model = model.steps[-1][1] if hasattr(model, "steps") else model
         kind = getattr(model, "__name__", type(model).__name__).strip("<>")
         self.card = {"kind": kind, "target": target, "labels": self.labels, "columns": columns, "rows": count}
+        self.card["markers"] = [column.marker or "" for column in self.columns]  # see Server.RestoreMarkers
         if self.number:
             self.card.update(labels=[], number=self.number)
         if self.prepare or not hasattr(model, "get_params"):
             self.card["own_code"] = True
-        if self.prepare and self.prepare.goes_row_by_row():
+        if self.prepare and self.prepare.reorders:
+            self.card["patience_s"] = 60
+            print("prepare reorders the rows, so it gets one row at a time. That is slow for large files.")
+            print(f"{KEEP_ORDER}.")
+        elif self.prepare and self.prepare.goes_row_by_row():
             self.card["patience_s"] = 60
             print("The output of prepare depends on other rows, as a scaler's does, so it gets one row at a time.")
             print("That is slow for large files: move such steps into a Pipeline with your model.")
@@ -129,6 +135,24 @@ class Model:
 
     def predict(self, rows):
         """Return the vote for each row, or an error if the model cannot judge it."""
+        fixed = [self.fixed_vote(row) for row in rows]
+        others = iter(self.predict_each([row for row, vote in zip(rows, fixed) if not vote]))
+        return [vote or next(others) for vote in fixed]
+
+    def fix_votes(self, rows: list[Any], votes: list[dict[str, Any]]) -> None:
+        """Give these votes whenever one of these rows is asked."""
+        for row, vote in zip(rows, votes):
+            row = self.read(list(map(as_asked, row)))
+            self.fixed_votes[tuple(row)] = {**_if_finite(vote), "trained": self.row_hash(row) in self.trained}
+
+    def fixed_vote(self, row: list[Any]) -> dict[str, Any] | None:
+        try:
+            return self.fixed_votes.get(tuple(self.read(row))) if self.fixed_votes else None
+        except ValueError:  # predict_each reports the invalid value
+            return None
+
+    def predict_each(self, rows: list[Any]) -> list[Any]:
+        """Return what predict does, with each row prepared as if it were alone."""
         votes = self.votes_or_errors(rows, self.imputer.fill)
         # A model may accept a missing value in some rows only.
         failed = [place for place, vote in enumerate(votes) if "error" in vote and None in rows[place]]

@@ -18,6 +18,7 @@ from typing import Any
 from ._advice import forget, in_python
 from ._child import Child
 from ._copies import LentRows, await_copies, is_table, paths_of, save, tell_holders, with_flag
+from ._drift import check_prepare
 from ._held_out import HeldOut
 from ._ids import training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
@@ -109,6 +110,8 @@ def share(
     folds = HeldOut(voter, X, y, held_out)
     copy, not_lent = b"", ""
     lent_rows = LentRows(lend, X, voter.card, id) if is_table(lend) else None
+    if prepare is not None and (drift := check_prepare(voter, lend if lent_rows else None)):
+        warnings.warn(drift, stacklevel=2)
     if not lent_rows and lend:
         try:
             copy = voter.make_copy()
@@ -311,6 +314,8 @@ class Node(contextlib.AbstractContextManager):
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
             text = json.loads(text)["error"] if text.startswith("{") else f"{self.url} is not a Caucus node: {e}"
+            if e.code == http.HTTPStatus.UNAUTHORIZED and self.password:
+                text += "\nThen assign it to node.password."
             raise RuntimeError(in_python(text)) from None  # _copies.save reads the status in __context__
         except OSError as e:
             raise RuntimeError(f"no node responds at {self.url}: {e}") from None

@@ -6,6 +6,7 @@ itself. So asked rows stand behind a fixed sample of the training rows, and only
 
 import collections
 import math
+import random
 from collections.abc import Callable
 from typing import Any
 
@@ -15,6 +16,7 @@ from ._folds import take
 
 SAMPLE = 1000  # rows. A smaller table is taken whole, so that its medians are those that the model has learnt with
 CATEGORIES = 100  # in a column with at most so many values, the sample has each of them
+KEEP_ORDER = "Keep the order, or with pandas the index: sort without reset_index, and merge with how='left'"
 
 
 class Prepare:
@@ -25,7 +27,7 @@ class Prepare:
             raise ValueError("prepare must be the function that computes the features: pass its name, without (...)")
         if not frames.is_frame(train):
             raise ValueError(f"with prepare, X must be a DataFrame of the raw rows, not a {type(train).__name__}")
-        self.function = function
+        self.function, self.train = function, train
         right = [] if y is None else answers_of(y)[0]
         # train.csv has the column with the answers, and no question does.
         names = frames.column_names(train)
@@ -36,13 +38,17 @@ class Prepare:
         self.sample = take(train, _telling([train] if self.is_sparse else [train, made]))
         self.prepared_sample = None if self.is_sparse else self._behind_sample(self.sample, [])
         self._takes_floats: dict[Any, bool] = {}  # by the name of a column of integers
+        self.reorders = not self.is_sparse and self._does_reorder()
 
     def __call__(self, rows: Any) -> Any:
         """Return for each row what it gets when it stands behind the sample alone."""
         table, start = self._stack(rows), len(self.sample)
         if self.is_sparse:
             return self._call(table)[start:]
-        parts = self._parts(table, list(range(start, len(table))))
+        if self.reorders:
+            parts = [([place], self._find_row(table, place)) for place in range(start, len(table))]
+        else:
+            parts = self._parts(table, list(range(start, len(table))))
         places = [place for its_places, _ in parts for place in its_places]
         made = frames.concat([part for _, part in parts])
         return self._with_known_categories(take(made, sorted(range(len(places)), key=places.__getitem__)))
@@ -51,12 +57,43 @@ class Prepare:
         """Return what the function makes of a whole table that lacks the target."""
         return self._call(self._with_target(rows))
 
+    def with_training_rows(self, rows: Any) -> tuple[Any, Any]:
+        """Return the features of all training rows and of these rows, from one call on both."""
+        start, made = len(self.train), self._call(frames.concat([self.train, self._with_target(rows)]))
+        if not self.is_sparse:
+            made = self._with_known_categories(self._with_model_columns(made))
+        return made[:start], made[start:]
+
     def goes_row_by_row(self) -> bool:
         """Return whether most rows depend on all others, as with a scaler that is fitted inside the function."""
         if self.is_sparse:
             return False
         more = self._behind_sample(self.sample, list(range(0, len(self.sample), 3)))
         return bool(_differ(more[: len(self.sample)], self.prepared_sample).any(axis=1).mean() > 0.9)
+
+    def _does_reorder(self) -> bool:
+        """Return whether a shuffled sample gives the same values in some column, but no column follows its rows."""
+        order = random.Random(0).sample(range(len(self.sample)), len(self.sample))
+        try:
+            expected = frames.to_objects(self.prepared_sample)[order]
+            shuffled = frames.to_objects(self._with_model_columns(self._call(take(self.sample, order))))
+            pairs = [(a, b) for a, b in zip(expected.T.tolist(), shuffled.T.tolist()) if len(set(a)) > 1]
+            has_same_values = any(collections.Counter(a) == collections.Counter(b) for a, b in pairs)
+        except Exception:  # the function needs sorted rows, or its cells are not hashable
+            return False
+        return has_same_values and not any(a == b for a, b in pairs)
+
+    def _find_row(self, table: Any, place: int) -> Any:
+        """Prepare one row with a function that reorders rows: it is the row that the sample alone does not give."""
+        made = self._behind_sample(table, [place])
+        before, after = frames.to_objects(self.prepared_sample), frames.to_objects(made)
+        stable = [not collections.Counter(a) - collections.Counter(b) for a, b in zip(before.T, after.T)]
+        keys = list(map(tuple, after[:, stable]))  # without the columns in which the row moves others, as by a median
+        new = collections.Counter(keys) - collections.Counter(map(tuple, before[:, stable]))
+        found = [index for index, key in enumerate(keys) if key in new]
+        if len({tuple(after[index]) for index in found}) != 1:
+            raise ValueError(f"prepare reorders the rows, so its output cannot be matched to them. {KEEP_ORDER}")
+        return take(made, found[:1])
 
     def _with_target(self, rows: Any) -> Any:
         """Add the target as a constant column, because the function may expect it."""
@@ -117,7 +154,10 @@ class Prepare:
 
     def _behind_sample(self, table: Any, places: list[int]) -> Any:
         """Return the sample and some rows of a table that begins with it, with the model's columns."""
-        made = frames.reset_index(self._call(take(table, [*range(len(self.sample)), *places])))
+        return self._with_model_columns(self._call(take(table, [*range(len(self.sample)), *places])))
+
+    def _with_model_columns(self, made: Any) -> Any:
+        made = frames.reset_index(made)
         wanted, names = frames.column_names(self.made), frames.column_names(made)
         if names == wanted:
             return made

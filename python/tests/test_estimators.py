@@ -1,5 +1,6 @@
 """Classifier and Regressor behave like estimators of scikit-learn."""
 
+import subprocess
 import threading
 import time
 from typing import Any
@@ -12,6 +13,7 @@ from sklearn.linear_model import LinearRegression, LogisticRegression
 from sklearn.utils import estimator_checks
 
 import caucus
+from caucus._child import program
 
 # The checks that do not apply to a model that was fitted elsewhere.
 NOT_APPLICABLE = {
@@ -112,3 +114,12 @@ def test_a_closed_node_displays_without_an_error(share: Any) -> None:
     node.close()
     assert "is closed" in node._repr_html_()
     assert "no node responds" in caucus.Node(node.url)._repr_html_()
+
+
+def test_a_rotated_password_says_what_to_set(share: Any) -> None:
+    node = share(lambda rows: [row[0] + 0.5 for row in rows], [[x] for x in range(30)], [x / 7 for x in range(30)])
+    subprocess.run([program(), "invite", "--rotate-password"], check=True, capture_output=True)
+    with pytest.raises(RuntimeError, match="(?s)has been replaced.*caucus invite --password.*node.password"):
+        caucus.Regressor(node).predict([[1]])
+    node.password = subprocess.check_output([program(), "invite", "--password"], text=True).strip()
+    assert list(caucus.Regressor(node).predict([[1]])) == [1.5]
