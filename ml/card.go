@@ -112,6 +112,12 @@ type Column struct {
 	storesFractions bool // the column is known to store 12% as 0.12
 }
 
+// IsServer reports whether the model runs in a model server. Its columns are then described by a table or a teammate, if at all,
+// and not by the model.
+func (c *Card) IsServer() bool { return slices.Contains(serverKinds, c.Kind) }
+
+var serverKinds = []string{"server", "flask", "gradio", "mlflow", "open-inference", "tf-serving"}
+
 // NeedsFormat3 reports whether a column uses a feature that releases before 0.3.0 would misread: parts of dates,
 // percentages from a spreadsheet, or a notation such as 2h 50m.
 func (c Card) NeedsFormat3() bool {

@@ -67,10 +67,8 @@ func (c *Column) readText(s string) (float64, bool) {
 			}
 		}
 		return c.number(Number(x))
-	case strings.EqualFold(s, "true"):
-		return 1, true
-	case strings.EqualFold(s, "false"):
-		return 0, true
+	case table.IsBool(s):
+		return boolNumber(s), true
 	case c.Date != "":
 		x, ok = table.Form{}.Number(s)
 		return c.day(x), ok
@@ -115,6 +113,16 @@ func (c *Column) IsUnparsable(v Value) bool {
 	return !ok
 }
 
+// MayBeCategory reports whether a model server may know the text v, although its card does not list it. A card never lists a
+// missing-value marker such as NA, and may have nothing but the column's name.
+func (c *Column) MayBeCategory(v Value) bool {
+	s, isText := v.Text()
+	return isText && (c.Text && table.IsMissing(s) || c.IsUntyped() && !table.IsInfinite(s))
+}
+
+// IsUntyped reports whether the column has neither a type nor a range. That of a model server may then hold anything.
+func (c *Column) IsUntyped() bool { return !c.Text && c.Date == "" && c.Min == 0 && c.Max == 0 }
+
 // ReadTexts converts texts such as 2.155, 12% and 85 kg to numbers, using the formats of the card's columns. Not every
 // model can parse them itself. The input is not modified.
 func (c Card) ReadTexts(rows []Row) []Row {
@@ -132,8 +140,11 @@ func (c Card) ReadTexts(rows []Row) []Row {
 			if column == nil {
 				column = c.Columns[j].forPercentages(rows, j)
 			}
-			if column.Date != "" && !column.meansUnknown(s) || Parse(s) != row[j].Parsed() || strings.EqualFold(s, "true") || strings.EqualFold(s, "false") {
+			if column.Date != "" && !column.meansUnknown(s) || Parse(s) != row[j].Parsed() || table.IsBool(s) {
 				continue // leave dates, plain numeric strings and booleans: an external model may expect text
+			}
+			if column.meansUnknown(s) && column.MayBeCategory(row[j]) && c.IsServer() {
+				continue
 			}
 			if x, ok := column.readText(s); ok {
 				if !copied {

@@ -132,6 +132,9 @@ func (in Input) toString(v Value) any {
 	if in.Date != nil {
 		return in.Date.spellDate(v)
 	}
+	if _, isBool := v.Bool(); isBool {
+		return v.String()
+	}
 	return v.Original()
 }
 
@@ -153,7 +156,7 @@ func (c *Column) spellDate(v Value) string {
 	return date.Format(strings.Replace(c.Date, iso, time.DateOnly, 1))
 }
 
-// asGiven converts a value that is not missing for a model that declares no type.
+// asGiven converts a value that is not missing for a model that declares no type. Only a JSON Boolean becomes a Boolean.
 func asGiven(v Value) any {
 	if b, ok := v.Bool(); ok {
 		return b
@@ -162,8 +165,6 @@ func asGiven(v Value) any {
 	switch {
 	case !isNumber:
 		return v.String()
-	case v.HasOriginal() && table.IsCode(v.Original()):
-		return v.Original()
 	case math.Abs(x) >= maxExactInteger:
 		return toInteger(v, x)
 	}
@@ -175,15 +176,20 @@ func toFloat(v Value) (float64, bool) {
 	if x, ok := v.Number(); ok {
 		return x, true
 	}
-	text := strings.ToLower(strings.TrimSpace(v.String()))
-	switch text {
-	case "true":
-		return 1, true
-	case "false":
-		return 0, true
+	text := strings.TrimSpace(v.String())
+	if table.IsBool(text) {
+		return boolNumber(text), true
 	}
 	x, err := strconv.ParseFloat(text, 64)
 	return x, err == nil
+}
+
+// boolNumber returns 1 for the word true, and 0 for false.
+func boolNumber(word string) float64 {
+	if isTrue, _ := table.ParseBool(word); isTrue {
+		return 1
+	}
+	return 0
 }
 
 func toBool(v Value) (any, error) {

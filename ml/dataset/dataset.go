@@ -33,6 +33,8 @@ type Dataset struct {
 	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
 	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
+	Unused []UnusedColumn // the named columns that were left out without the user's asking
+
 	// Where the target and the rows are in the source file. Both fields are empty for images.
 	AnswerName string // the file's spelling of Target
 	InFile     []int  // for each row, its index in the table.Reader
@@ -154,6 +156,11 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
 	if err := f.ignore(t, ignored); err != nil {
 		return nil, err
+	}
+	for _, c := range f.Columns {
+		if c != label && !c.Unnamed && !ignored[c] && !slices.Contains(t.cells, c) {
+			t.Unused = append(t.Unused, unusedColumn(c))
+		}
 	}
 	t.LeftOut = t.leftOut(slices.DeleteFunc(all, func(c *table.Column) bool { return c == label }))
 	if len(t.Labels) == 1 && !o.InTeam {

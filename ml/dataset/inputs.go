@@ -51,10 +51,6 @@ func originalCategories(c *table.Column) []string {
 }
 
 func impliedType(c *table.Column, categories []string) ml.Type {
-	isNotBool := func(cell string) bool {
-		_, ok := ml.Text(cell).WithOriginal(cell).Bool()
-		return !ok
-	}
 	isString := func(cell string) bool {
 		cell = strings.TrimSpace(cell)
 		isNumber := strings.TrimLeft(cell, "0123456789.,eE+-%") == "" && !strings.HasSuffix(cell, "+")
@@ -63,7 +59,7 @@ func impliedType(c *table.Column, categories []string) ml.Type {
 	isFloat := func(x float64) bool { return x != math.Trunc(x) } // true for NaN: pandas has no missing integers
 	hasPoint := func(cell string) bool { return strings.Contains(cell, ".") }
 	switch {
-	case c.Form.Text && !slices.ContainsFunc(categories, isNotBool):
+	case c.Form.Text && table.AreBools(categories):
 		return ml.TypeBool
 	case c.Form.Text, slices.ContainsFunc(categories, isString):
 		return ml.TypeString
@@ -71,6 +67,31 @@ func impliedType(c *table.Column, categories []string) ml.Type {
 		return ml.TypeFloat
 	}
 	return ml.TypeInteger
+}
+
+// An UnusedColumn is of no use to built-in models, like a name, an id or a constant. An external model may still read it.
+type UnusedColumn struct {
+	Name    string
+	Text    bool
+	Example ml.Value // its first value
+}
+
+func unusedColumn(c *table.Column) UnusedColumn {
+	u := UnusedColumn{Name: c.Name, Text: c.Form.Text}
+	for i := 0; i < c.Len() && u.Example.IsUnknown(); i++ {
+		u.Example = c.Cell(i)
+	}
+	return u
+}
+
+// FindUnused returns the entry of Unused with that name, in any spelling. t may be nil.
+func (t *Dataset) FindUnused(name string) (UnusedColumn, bool) {
+	for i := 0; t != nil && i < len(t.Unused); i++ {
+		if ml.ColumnKey(t.Unused[i].Name) == ml.ColumnKey(name) {
+			return t.Unused[i], true
+		}
+	}
+	return UnusedColumn{}, false
 }
 
 // HasSymbols reports whether a numeric column is written like 85 kg, 12% or $1,200.

@@ -33,7 +33,7 @@ func (c *Column) Cell(row int) Value {
 		cell, _, _ := strings.Cut(c.originals.text[c.originals.starts[row]:], "\x00")
 		return v.WithOriginal(cell)
 	case c.Form.Text:
-		return v.WithOriginal(v.text)
+		return v
 	}
 	if cell, ok := c.originals.byNumber[c.Numbers[row]]; ok {
 		return v.WithOriginal(cell)

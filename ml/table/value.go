@@ -25,7 +25,6 @@ const (
 	unknown valueKind = iota
 	number
 	text
-	boolean // a text, such as True, that was given as a Boolean
 )
 
 // Number wraps x in a Value. NaN and infinities become the missing value.
@@ -49,7 +48,7 @@ func (v Value) Number() (float64, bool) { return v.number, v.kind == number }
 
 // Text returns v's text, or false if v is not a text.
 func (v Value) Text() (string, bool) {
-	return v.text[:len(v.text)-int(v.originalLen)], v.kind >= text
+	return v.text[:len(v.text)-int(v.originalLen)], v.kind == text
 }
 
 // IsUnknown reports whether v is neither a number nor a text.
@@ -76,7 +75,7 @@ func (v Value) MarshalJSON() ([]byte, error) {
 	switch v.kind {
 	case number:
 		return appendNumber(nil, v.number), nil
-	case text, boolean:
+	case text:
 		return json.Marshal(v.String())
 	}
 	return []byte("null"), nil

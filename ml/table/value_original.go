@@ -1,21 +1,40 @@
 package table
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
 
-// Bool returns the text True or False, as Python writes it into a CSV file, marked as a Boolean.
+// Bool returns a JSON Boolean: the text True or False, as Python writes it into a CSV file, with the original true or false.
+// No cell parses like that, so a Boolean stays distinct from a word wherever its original goes.
 func Bool(b bool) Value {
 	if b {
-		return Value{text: "True", kind: boolean}
+		return jsonTrue
 	}
-	return Value{text: "False", kind: boolean}
+	return jsonFalse
 }
 
-// Bool returns v's truth value, and whether v was given as a Boolean. The JSON string "true" is none.
-func (v Value) Bool() (value, ok bool) {
-	return v.kind == boolean && strings.EqualFold(v.String(), "true"), v.kind == boolean
+var jsonTrue, jsonFalse = Text("True").WithOriginal("true"), Text("False").WithOriginal("false")
+
+// Bool returns v's truth value, and whether v was given as a JSON Boolean. The word true in a file or a URL is none.
+func (v Value) Bool() (value, ok bool) { return v == jsonTrue, v == jsonTrue || v == jsonFalse }
+
+// ParseBool reads the words true and false, in any case.
+func ParseBool(s string) (value, ok bool) {
+	value = strings.EqualFold(s, "true")
+	return value, value || strings.EqualFold(s, "false")
+}
+
+// IsBool reports whether ParseBool reads s.
+func IsBool(s string) bool {
+	_, ok := ParseBool(s)
+	return ok
+}
+
+// AreBools reports whether a column with these categories is Boolean to pandas.read_csv.
+func AreBools(categories []string) bool {
+	return len(categories) > 0 && !slices.ContainsFunc(categories, func(s string) bool { return !IsBool(s) })
 }
 
 // Original returns the text that v was parsed from, such as 01067, 60 months or NA. Without one, it returns v.String().
@@ -27,7 +46,7 @@ func (v Value) Original() string {
 }
 
 // HasOriginal reports whether v holds more than its parsed value. If so, v.Parsed().WithOriginal(v.Original()) restores it.
-func (v Value) HasOriginal() bool { return v.originalLen > 0 || v.kind == boolean }
+func (v Value) HasOriginal() bool { return v.originalLen > 0 }
 
 // TextSize returns how many bytes of text v holds, its original included.
 func (v Value) TextSize() int { return len(v.text) }
@@ -35,16 +54,12 @@ func (v Value) TextSize() int { return len(v.text) }
 // Parsed returns v without its original.
 func (v Value) Parsed() Value {
 	s, _ := v.Text()
-	return Value{text: s, number: v.number, kind: min(v.kind, text)}
+	return Value{text: s, number: v.number, kind: v.kind}
 }
 
-// WithOriginal returns v with cell as the text that it was parsed from. The words true and false, in any case, become
-// Booleans, as in pandas.read_csv.
+// WithOriginal returns v with cell as the text that it was parsed from.
 func (v Value) WithOriginal(cell string) Value {
 	v = v.Parsed()
-	if isBoolean(v.text) {
-		v.kind = boolean
-	}
 	if !v.isSpelled(cell) {
 		v.text += cell
 		v.originalLen = uint32(len(cell))
@@ -66,10 +81,6 @@ func (f Form) Cell(cell string) Value {
 		v.text, v.originalLen = cell, uint32(len(cell))
 	}
 	return v
-}
-
-func isBoolean(s string) bool {
-	return len(s) == 4 && strings.EqualFold(s, "true") || len(s) == 5 && strings.EqualFold(s, "false")
 }
 
 // exactDigits is how many decimal digits always survive a round trip through a float64.

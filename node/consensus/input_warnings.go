@@ -3,8 +3,10 @@ package consensus
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"caucus/ml"
+	"caucus/ml/table"
 	"caucus/ml/train"
 	"caucus/node/question"
 	"caucus/node/team"
@@ -37,13 +39,13 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	if hint := asked.NumberingHint(view.Self.Card.Card, unused); hint != "" {
 		notes = append([]string{hint}, notes...)
 	} else if (asked.FromFile || asked.Len() > 1) && len(unused) > 0 {
-		notes = append(notes, "no model uses these columns: "+question.ListNames(unused))
+		notes = append(notes, "no model receives these columns: "+question.ListNames(unused))
 	} else {
 		for _, name := range unused {
 			notes = append(notes, view.Self.Card.UnknownColumnNote(name))
 		}
 	}
-	notes = append(lackingColumnNotes(view, asked), notes...)
+	notes = slices.Concat(lackingColumnNotes(view, asked), markerNotes(view.Voters, asked), notes)
 	return notes[:min(len(notes), maxNotes)]
 }
 
@@ -97,6 +99,53 @@ func utcNote(voters []*team.Member, asked question.Rows, column int) string {
 	return ""
 }
 
+// markerNotes says that cells such as NA in a file's text columns go as missing values to a model server without a training
+// table. Nothing tells whether they are categories.
+func markerNotes(voters []*team.Member, asked question.Rows) []string {
+	var members, columns []string
+	for _, m := range voters {
+		if !asked.FromFile || m.Profile == nil || !m.IsServer() || m.Digest != "" || m.Groups != nil {
+			continue
+		}
+		for j, name := range asked.List {
+			c := columnOf(m, name)
+			if c == nil || !c.Text && !c.IsUntyped() {
+				continue
+			}
+			isText := func(row ml.Row) bool { _, ok := row[j].Text(); return ok }
+			isMarker := func(row ml.Row) bool {
+				cell := strings.TrimSpace(row[j].Original())
+				return row[j].IsUnknown() && cell != "" && (!c.Text || table.IsNA(cell)) && !slices.Contains(c.Values, cell)
+			}
+			if !slices.ContainsFunc(asked.Values, isMarker) || !slices.ContainsFunc(asked.Values, isText) {
+				continue
+			}
+			if members = append(members, m.Name); !slices.Contains(columns, name) {
+				columns = append(columns, name)
+			}
+		}
+	}
+	if members == nil {
+		return nil
+	}
+	const text = "cells such as NA in %s go to %s as missing values. If they are categories, give the server's node its training table (--data)"
+	return []string{fmt.Sprintf(text, question.WithAnd(columns), question.WithAnd(slices.Compact(members)))}
+}
+
+// A voterColumn is a column on a voter's model card.
+type voterColumn struct {
+	*ml.Column
+	isServer bool
+}
+
+// check returns a warning if the voter's model does not expect v, or "".
+func (c voterColumn) check(v ml.Value) string {
+	if c.isServer && c.MayBeCategory(v) {
+		return ""
+	}
+	return c.Check(v)
+}
+
 // columnOf returns the named input column of a member's model, or nil.
 func columnOf(m *team.Member, name string) *ml.Column {
 	if m.Profile != nil {
@@ -109,15 +158,15 @@ func columnOf(m *team.Member, name string) *ml.Column {
 
 // oddValueNote describes the first value in a column that no voter's model expects, such as a new category, or returns "".
 func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note string) {
-	known := make([]*ml.Column, 0, 8)
+	known := make([]voterColumn, 0, 8)
 	for _, m := range voters {
 		if c := columnOf(m, asked.List[column]); c != nil {
-			known = append(known, c)
+			known = append(known, voterColumn{c, m.IsServer()})
 		}
 	}
 	for _, row := range asked.Values {
 		for _, c := range known {
-			own := c.Check(row[column])
+			own := c.check(row[column])
 			if own == "" {
 				note = ""
 				break
@@ -139,7 +188,7 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 	if !asked.FromFile && asked.Len() < 2 { // in a single row, an unknown category is most likely a typo
 		return note
 	}
-	var known []ml.Column
+	var known []voterColumn
 	isRelied := false
 	for _, m := range voters {
 		if onCard := columnOf(m, asked.List[column]); onCard != nil && onCard.Text {
@@ -149,7 +198,7 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 			if c.Hidden <= len(c.Values) {
 				c.Hidden = 0
 			}
-			known, isRelied = append(known, c), isRelied || slices.Contains(m.Facts.Relied(), c.Name)
+			known, isRelied = append(known, voterColumn{&c, m.IsServer()}), isRelied || slices.Contains(m.Facts.Relied(), c.Name)
 		}
 	}
 	if known == nil {
@@ -157,7 +206,7 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 	}
 	sample, unlisted := asked.Values[:min(len(asked.Values), 200)], 0
 	for _, row := range sample {
-		if !slices.ContainsFunc(known, func(c ml.Column) bool { return c.Check(row[column]) == "" }) {
+		if !slices.ContainsFunc(known, func(c voterColumn) bool { return c.check(row[column]) == "" }) {
 			unlisted++
 		}
 	}

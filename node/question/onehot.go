@@ -68,6 +68,12 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 
 func isNumber(category string) bool { return strings.Trim(category, "-.0123456789") == "" }
 
+// isTrue reports whether a cell of a one-hot column is set.
+func isTrue(cell string) bool {
+	value, _ := table.ParseBool(cell)
+	return value || cell == "1"
+}
+
 // dummyValue encodes a boolean the way column c does: as 0 and 1, or as False and True.
 func dummyValue(c *ml.Column, yes bool) ml.Value {
 	switch {
@@ -75,7 +81,7 @@ func dummyValue(c *ml.Column, yes bool) ml.Value {
 		return ml.Number(1)
 	case !c.Text:
 		return ml.Number(0)
-	case strings.EqualFold(c.Values[0], "true") == yes:
+	case isTrue(c.Values[0]) == yes:
 		return ml.Text(c.Values[0])
 	case c.Hidden > 0:
 		return ml.Text("True")
@@ -95,7 +101,7 @@ func (r Rows) fromDummies(rows []ml.Row, index int, c *ml.Column) {
 	for _, category := range categories {
 		from, ok := r.indexes[c.Name+"_"+category]
 		for i := 0; ok && i < len(rows); i++ {
-			if s := r.Values[i][from].String(); s == "1" || strings.EqualFold(s, "true") {
+			if isTrue(r.Values[i][from].String()) {
 				rows[i][index] = ml.Text(category)
 			}
 		}

@@ -166,7 +166,7 @@ class Contest(unittest.TestCase):
             with warned() as said:
                 for _ in range(2):
                     team.predict(pandas.DataFrame({"Pclass": [1] * 1500, "Fare": 30, "Cabin": "C85"}))
-            self.assertEqual(text(said).count("no model uses these columns: Cabin"), 1, text(said))
+            self.assertEqual(text(said).count("no model receives these columns: Cabin"), 1, text(said))
 
     def test_who_is_blind_is_named(self) -> None:
         link = None

@@ -45,6 +45,8 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 		for i, name := range m.FeatureNames {
 			if k := ml.FindName(ml.Names(known), name); k >= 0 {
 				o.Columns[i] = known[k]
+			} else if unused, ok := t.FindUnused(name); ok {
+				o.Columns[i].Text = unused.Text
 			}
 			o.Columns[i].Name = name
 		}
@@ -101,6 +103,9 @@ func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t
 		return nil, err
 	}
 	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
+		h.Terminal.Say("Note: %s", note)
+	}
+	if note := server.Withheld(); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
 	return server, nil

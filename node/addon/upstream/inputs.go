@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/question"
 )
 
 // This file finds the type that a server expects for each column, and converts rows to these types.
@@ -27,7 +29,7 @@ type cellForm int
 
 const (
 	asInTable cellForm = iota // true, "01067", "60 months", 11.9; see dataset.Inputs
-	asParsed                  // "True", 1067, 60, 11.9
+	asParsed                  // "true", 1067, 60, 11.9; as up to release 0.7.0, so it wins without evidence for another
 	asText                    // "11.9%", "3", "NA"
 	asTrimmed                 // like asInTable, but "pro" for " pro"
 	withPoint                 // like asInTable, but 1.0 for 1 in a float column: get_dummies puts that into its names
@@ -44,7 +46,7 @@ type converter struct {
 func (s *Server) converter(f *candidate) converter {
 	c := converter{format: f, columns: s.cardOf(f).Columns}
 	for j, column := range c.columns {
-		c.forms = append(c.forms, s.formOf(f, column))
+		c.forms = append(c.forms, s.formOf(f, j, column))
 		c.inputs = append(c.inputs, s.input(f, j, column, c.forms[j]))
 	}
 	return c
@@ -53,22 +55,27 @@ func (s *Server) converter(f *candidate) converter {
 // input returns the type that the server declares for column j. Otherwise it follows from form.
 func (s *Server) input(f *candidate, j int, column ml.Column, form cellForm) ml.Input {
 	var in ml.Input
-	if form != asParsed && !is[caucus](f) {
+	if !is[caucus](f) {
 		in = s.inferredInput(column)
 	}
-	if form == asText || in.Type == ml.TypeBool && is[query](f) { // a URL has no Booleans, so use the table's spelling
+	switch {
+	case form == asText, in.Type == ml.TypeBool && (form == asParsed || is[query](f)): // a Boolean as a word, in the table's spelling
 		in.Type = ml.TypeString
+	case form == asParsed:
+		in = ml.Input{}
 	}
 	return f.declaredInput(j, in)
 }
 
-func (s *Server) formOf(f *candidate, c ml.Column) cellForm {
+func (s *Server) formOf(f *candidate, j int, c ml.Column) cellForm {
 	if form, ok := f.forms[c.Name]; ok {
 		return form
 	}
 	switch {
 	case f.form == asParsed, f.form == asText && s.mayBeText(c):
 		return f.form
+	case s.table == nil && table.AreBools(c.Values) && f.forms != nil && !f.declares(j): // the names came after the type trial
+		return asParsed
 	case s.table == nil && c.Values != nil: // as the teammate's card spells its categories
 		return asTrimmed
 	}
@@ -93,11 +100,10 @@ func (s *Server) inferredInput(c ml.Column) ml.Input {
 	if j := s.tableIndex(c); j >= 0 {
 		return s.tableInputs()[j]
 	}
-	isNotBool := func(category string) bool {
-		_, ok := ml.ParseCell(category).Bool()
-		return !ok
-	}
-	if c.Text && (c.Values == nil || slices.ContainsFunc(c.Values, isNotBool)) {
+	switch {
+	case c.Text && table.AreBools(c.Values):
+		return ml.NewInput(ml.TypeBool, c.Values)
+	case c.Text:
 		return ml.Input{Type: ml.TypeString}
 	}
 	return ml.Input{}
@@ -112,6 +118,9 @@ func (s *Server) tableIndex(c ml.Column) int {
 }
 
 var schemaTypes = map[string]ml.Type{"boolean": ml.TypeBool, "integer": ml.TypeInteger, "number": ml.TypeFloat, "string": ml.TypeString}
+
+// declares reports whether the server declares a type for column j.
+func (f *candidate) declares(j int) bool { return f.declaredInput(j, ml.Input{}).Type != ml.TypeAny }
 
 // declaredInput overrides in with what the server declares for column j.
 func (f *candidate) declaredInput(j int, in ml.Input) ml.Input {
@@ -149,6 +158,9 @@ func (c converter) value(j int, v ml.Value) (any, error) {
 }
 
 func (f *candidate) convert(in ml.Input, c ml.Column, v ml.Value, form cellForm) (any, error) {
+	if in.Type == ml.TypeAny && form != asParsed && (is[query](f) || is[caucus](f)) && table.IsCode(v.Original()) {
+		return v.Original(), nil // these parse the text themselves if they need a number
+	}
 	value, err := in.Convert(f.cell(c, v, form))
 	if x, ok := value.(float64); ok && form == withPoint && x == math.Trunc(x) {
 		return json.Number(fmt.Sprintf("%.1f", x)), nil
@@ -159,11 +171,12 @@ func (f *candidate) convert(in ml.Input, c ml.Column, v ml.Value, form cellForm)
 // cell returns the part of v that this format converts: its original text, its parsed value, or both.
 func (f *candidate) cell(c ml.Column, v ml.Value, form cellForm) ml.Value {
 	_, isBool := v.Bool()
+	isTextual := is[query](f) || is[caucus](f) || form == asText
 	switch {
+	case form == asParsed, isBool && isTextual:
+		return v.Parsed()
 	case is[caucus](f) && c.Text && (!v.IsUnknown() || hasCategory(c, v.Original())):
 		return ml.Text(v.Original()) // only a notebook itself knows all its categories
-	case form == asParsed, isBool && (is[query](f) || is[caucus](f)):
-		return v.Parsed()
 	case form == asText && c.Text:
 		return ml.Text(v.Original())
 	case form == asTrimmed && v.HasOriginal():
@@ -219,6 +232,37 @@ func (s *Server) isSentAsParsed(row ml.Row) bool {
 		}
 	}
 	return true
+}
+
+// withoutMarkers returns a batch of one row with missing values for texts such as NA, in columns that may be numeric. ok is false
+// if it has none.
+func withoutMarkers(b batch, columns []ml.Column) (_ batch, ok bool) {
+	row := slices.Clone(b.rows[0])
+	for j, c := range columns[:min(len(columns), len(row))] {
+		if text, isText := row[j].(string); isText && !c.Text && table.IsUnknown(text) {
+			row[j], ok = nil, true
+		}
+	}
+	return batch{b.inputs, [][]any{row}}, ok
+}
+
+// Withheld returns a note that lists the table's columns which the server does not get although it may read them, or "".
+func (s *Server) Withheld() string {
+	f := s.format.Load()
+	if s.table == nil || s.ordered || f != nil && (f.fields != nil || is[caucus](f) || isNumbered(f.columns)) {
+		return ""
+	}
+	var names []string
+	for _, c := range s.table.Unused {
+		if s.Card().Find(c.Name) < 0 {
+			names = append(names, c.Name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	const text = "the server does not receive %s. If it reads such a column, list all its features with --feature-names"
+	return fmt.Sprintf(text, question.WithAnd(names))
 }
 
 // textOf formats a value for a URL or a form.

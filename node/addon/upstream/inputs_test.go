@@ -15,14 +15,15 @@ import (
 )
 
 // tests/interop has the real servers. These are hand-written apps, which declare no types.
-func TestAnAppGetsTheTypesOfItsTable(t *testing.T) {
+func TestAnAppGetsTheTypesOfItsTableIfItNeedsThem(t *testing.T) {
 	csv := "owner,term,zip,target\n"
 	for i := range 90 {
 		csv += fmt.Sprintf("%t,%d months,0%d,%d\n", i%2 == 0, 36+i%3*12, 1067+i%5, i%7%2)
 	}
 	for _, c := range []struct{ accepts, want string }{
-		{`"term":`, `{"owner":false,"term":"60 months","zip":"01067"}`},
-		{`term=`, `owner=false&term=60+months&zip=01067`},
+		{`"zip":"0`, `{"owner":"false","term":"60 months","zip":"01067"}`},
+		{`"owner":`, `{"owner":"false","term":"60 months","zip":1067}`}, // without evidence, as release 0.7.0 sends it
+		{`zip=0`, `owner=false&term=60+months&zip=01067`},
 		{`"zip":1`, `{"owner":"false","term":"60 months","zip":1067}`}, // this app needs the zip code parsed
 	} {
 		var last atomic.Value
@@ -34,7 +35,7 @@ func TestAnAppGetsTheTypesOfItsTable(t *testing.T) {
 				return
 			}
 			last.Store(request)
-			fmt.Fprint(w, strings.Count(request, "36"))
+			fmt.Fprint(w, strings.Count(request, "36 months")+strings.Count(request, "36+months"))
 		})
 		m := mustOpen(t, app.URL, optionsFor(t, csv))
 		row := ml.Row{ml.ParseCell("false"), ml.ParseCell("60 months"), ml.ParseCell("01067")}

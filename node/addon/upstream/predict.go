@@ -111,6 +111,11 @@ func (s *Server) ask(ctx context.Context, f *candidate, b batch, answers []ml.Pr
 	if no == nil && err != nil {
 		return err
 	}
+	if no != nil && !no.busy && len(b.rows) == 1 {
+		if again, ok := withoutMarkers(b, s.Card().Columns); ok {
+			return s.ask(ctx, f, again, answers, budget)
+		}
+	}
 	if err != nil {
 		abstain(answers, err)
 		return nil

@@ -84,19 +84,28 @@ func commonOrders(columns []ml.Column, movable []int) [][]int {
 }
 
 // trainingTrial returns up to n training rows with the card's columns, and their targets. It has no rows if the server is on
-// another host, or the table lacks a column.
+// another host, or the table lacks a column. A column that the table leaves out has one value in all rows.
 func (s *Server) trainingTrial(card ml.Card, n int) trial {
 	t := trial{card: card.Canonical()}
 	t.card.Columns = card.Columns
-	var columns []int
-	for _, c := range card.Columns {
-		columns = append(columns, s.tableIndex(c))
-	}
-	if s.table == nil || card.Asks != "" || slices.Contains(columns, -1) {
+	if s.table == nil || card.Asks != "" {
 		return t
 	}
+	var columns []int
+	var examples ml.Row
+	for _, c := range card.Columns {
+		j := s.tableIndex(c)
+		if j < 0 {
+			unused, ok := s.table.FindUnused(c.Name)
+			if !ok {
+				return t
+			}
+			j, examples = len(s.table.Columns)+len(examples), append(examples, unused.Example)
+		}
+		columns = append(columns, j)
+	}
 	for _, i := range s.balancedSample(n) {
-		t.rows = append(t.rows, table.Pick(s.table.Cells(i), columns))
+		t.rows = append(t.rows, table.Pick(append(s.table.Cells(i), examples...), columns))
 		if s.table.Numbers != nil {
 			t.answers = append(t.answers, ml.Prediction{Number: s.table.Numbers[i]})
 		} else {

@@ -9,12 +9,15 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/ml"
+	"caucus/ml/table"
 )
 
 const (
-	maxTypeRequests = 200 // for all columns together
-	maxTypeValues   = 4   // distinct cells that are tried in one column
-	typeSampleRows  = 500 // training rows from which these cells are chosen
+	maxTypeRequests   = 200 // for all columns together
+	maxTypeValues     = 4   // distinct cells that are tried in one column
+	maxSearchRequests = 200 // in addition, for the search on a server on this machine
+	searchRows        = 100
+	typeSampleRows    = 500 // training rows from which these cells are chosen
 )
 
 // A typeTrial finds out which form of a column an app understands. An app often accepts the wrong form, and takes the value
@@ -22,7 +25,8 @@ const (
 type typeTrial struct {
 	server *Server
 	format *candidate
-	budget int // requests that are left
+	budget int  // requests that are left
+	isOver bool // the server is busy, or the time is up
 }
 
 // A columnTrial is the state of one column in a typeTrial.
@@ -33,14 +37,22 @@ type columnTrial struct {
 	forms         []cellForm // those that have scored best so far, the most likely one first
 	isCategorical bool       // the column is numeric, but the server accepts any text in it
 	hasEffect     bool       // some cell has changed a prediction
+
+	gains map[cellForm]float64 // by how much each form lowers the error on training rows; nil until the search finds a difference
 }
 
-// verifyTypes sets f.forms and f.untyped. Without evidence, a column stays as format detection has left it.
+// verifyTypes sets f.forms and f.untyped. Without evidence, a column goes asParsed if the server accepts that.
 func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 	card, t := s.cardOf(f), typeTrial{server: s, format: f, budget: maxTypeRequests}
 	rows := s.probeRows(card)
 	sample := append(s.trainingTrial(card, typeSampleRows).rows, rows...)
-	f.forms = map[string]cellForm{}
+	detected := map[string]cellForm{}
+	for j, c := range card.Columns {
+		if table.AreBools(c.Values) { // formOf has another default once f.forms is set
+			detected[c.Name] = s.formOf(f, j, c)
+		}
+	}
+	f.forms = detected
 	var columns []*columnTrial
 	for j, column := range card.Columns {
 		c := &columnTrial{Column: column, index: j}
@@ -49,13 +61,16 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 			columns = append(columns, c)
 		}
 	}
-	if columns != nil && !t.isDeterministic(ctx, columns[0], rows[0]) {
-		rows = nil
+	for _, c := range columns {
+		t.preferParsed(ctx, c, samples(card.Columns)[0], rows[0])
 	}
-	for _, row := range rows { // rows first, so that a column without any effect cannot use up the budget
-		for _, c := range columns {
-			t.narrow(ctx, c, row)
+	if columns != nil && t.isDeterministic(ctx, columns[0], rows[0]) {
+		for _, row := range rows { // rows first, so that a column without any effect cannot use up the budget
+			for _, c := range columns {
+				t.narrow(ctx, c, row)
+			}
 		}
+		t.search(ctx, columns)
 	}
 	for _, c := range columns {
 		mayLoseText := c.Max >= 100 // a card does not tell whether codes are zero-padded
@@ -81,7 +96,7 @@ func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 	}
 	for _, row := range rows {
 		v, list := row[c.index], &plain
-		if _, isBool := v.Bool(); t.server.table == nil && c.Values != nil && !isBool {
+		if t.server.table == nil && c.Values != nil && !table.AreBools(c.Values) {
 			v = v.WithOriginal(" " + v.String()) // as after a comma and a space; a card has no such spaces
 		}
 		if v.HasOriginal() {
@@ -98,10 +113,9 @@ func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 // chooseForms returns the forms that the server may expect for a column. It also sets c.isCategorical.
 func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []cellForm {
 	s, f := t.server, t.format
-	isDeclared := f.declaredInput(c.index, ml.Input{}).Type != ml.TypeAny
 	forms := []cellForm{asInTable, asParsed}
 	switch {
-	case c.Date != "" || isDeclared && !c.Text:
+	case c.Date != "" || f.declares(c.index) && !c.Text:
 		return nil
 	case c.Text && s.table == nil:
 		return t.distinct(c, asTrimmed, asInTable, asParsed)
@@ -115,7 +129,7 @@ func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []cellForm 
 	if mayMatter && t.mayBeCategorical(c.Column) && t.budget > maxTypeRequests/2 {
 		_, c.isCategorical = t.ask(ctx, samples(s.cardOf(f).Columns)[0], c, probeText)
 	}
-	if c.isCategorical || s.hasUnit(c.Column) || s.formOf(f, c.Column) == asText {
+	if c.isCategorical || s.hasUnit(c.Column) || s.formOf(f, c.index, c.Column) == asText {
 		return all
 	}
 	return t.distinct(c, forms...)
@@ -130,14 +144,7 @@ func (t *typeTrial) mayBeCategorical(c ml.Column) bool {
 func (t *typeTrial) distinct(c *columnTrial, forms ...cellForm) (kept []cellForm) {
 	seen := map[string]bool{}
 	for _, form := range forms {
-		var sent string
-		for _, value := range t.values(c, form) {
-			if is[query](t.format) { // a URL has no types
-				value = textOf(value)
-			}
-			sent += fmt.Sprintf("%s,", toJSON(value))
-		}
-		if !seen[sent] {
+		if sent := t.spell(t.values(c, form, c.cells...)); !seen[sent] {
 			seen[sent] = true
 			kept = append(kept, form)
 		}
@@ -145,10 +152,48 @@ func (t *typeTrial) distinct(c *columnTrial, forms ...cellForm) (kept []cellForm
 	return kept
 }
 
-// values returns the cells of c in one form.
-func (t *typeTrial) values(c *columnTrial, form cellForm) (values []any) {
+// spell returns values as the server gets them.
+func (t *typeTrial) spell(values []any) (sent string) {
+	for _, value := range values {
+		if is[query](t.format) { // a URL has no types
+			value = textOf(value)
+		}
+		sent += fmt.Sprintf("%s,", toJSON(value))
+	}
+	return sent
+}
+
+// form returns the form in which c is sent at present.
+func (t *typeTrial) form(c *columnTrial) cellForm {
+	return t.server.formOf(t.format, c.index, c.Column)
+}
+
+// preferParsed makes asParsed the first form of a column without a declared type, if the server accepts it in one of the rows.
+func (t *typeTrial) preferParsed(ctx context.Context, c *columnTrial, rows ...ml.Row) {
+	i := slices.Index(c.forms, asParsed)
+	if i <= 0 || t.format.declares(c.index) {
+		return
+	}
+	for _, row := range rows {
+		isRefused := func(value any) bool {
+			if value == nil { // many apps take no missing value in any form
+				return false
+			}
+			_, ok := t.ask(ctx, row, c, value)
+			return !ok
+		}
+		if !slices.ContainsFunc(t.values(c, asParsed, c.cells...), isRefused) {
+			c.forms = slices.Insert(slices.Delete(c.forms, i, i+1), 0, asParsed)
+			t.format.forms[c.Name] = asParsed
+			return
+		}
+	}
+}
+
+// values returns cells of c in one form.
+func (t *typeTrial) values(c *columnTrial, form cellForm, cells ...ml.Value) (values []any) {
 	in := t.server.input(t.format, c.index, c.Column, form)
-	for _, cell := range c.cells {
+	for _, cell := range cells {
 		if value, err := t.format.convert(in, c.Column, cell, form); err == nil {
 			values = append(values, value)
 		}
@@ -177,7 +222,7 @@ func (t *typeTrial) narrow(ctx context.Context, c *columnTrial, row ml.Row) {
 	if best == nil || !c.hasEffect && len(best) == len(c.forms) {
 		return
 	}
-	if best[0] != t.server.formOf(t.format, c.Column) && !slices.Equal(best, t.bestForms(ctx, c, row)) {
+	if best[0] != t.form(c) && !slices.Equal(best, t.bestForms(ctx, c, row)) {
 		return // a passing error has decided
 	}
 	c.forms = best
@@ -213,7 +258,7 @@ func (t *typeTrial) bestForms(ctx context.Context, c *columnTrial, row ml.Row) (
 // nonsense in that column. If it refuses nonsense, the score is the number of distinct predictions.
 func (t *typeTrial) score(ctx context.Context, c *columnTrial, row ml.Row, form cellForm, unknown *ml.Prediction) int {
 	var recognised []ml.Prediction
-	for _, value := range t.values(c, form) {
+	for _, value := range t.values(c, form, c.cells...) {
 		p, ok := t.ask(ctx, row, c, value)
 		if !ok && value != nil {
 			p, ok = t.ask(ctx, row, c, value)
@@ -248,7 +293,7 @@ func (t *typeTrial) ask(ctx context.Context, row ml.Row, c *columnTrial, value a
 	sent[c.index] = value
 	a, err := t.server.sendOne(ctx, t.format, batch{converter.inputs, [][]any{sent}})
 	if no := asRefusal(err); ctx.Err() != nil || no != nil && no.busy {
-		t.budget = 0
+		t.budget, t.isOver = 0, true
 	}
 	if err != nil {
 		return ml.Prediction{}, false

@@ -88,6 +88,7 @@ func otherCategories(files []*File, f *File) (found []api.Difference) {
 	for j := range own.Columns {
 		switch a, b := &own.Columns[j], f.column(own.Columns[j].Name, own); {
 		case b == nil || areDates(a, b) || areDates(b, a):
+		case own.IsServer() && a.IsUntyped() || f.IsServer() && b.IsUntyped():
 		case a.Text != b.Text && !isOneCategory(a) && !isOneCategory(b):
 			found = append(found, inColumn(api.InCategories, a, b, "It is categorical in one table and numeric in the other. Use the same encoding in both."))
 		case hasOtherCodes(a, b) || hasOtherCodes(b, a) || hasOtherCategories(a, b):

@@ -9,15 +9,16 @@ import (
 
 // Importance holds a model's feature importances, to judge its votes on rows with missing or extreme values.
 type Importance struct {
-	columns []ml.Column
-	shares  []float64 // each column's importance; they add up to 1
-	width   float64   // width of the target's range in the training data
-	losses  []float64 // per column, the cost of lacking it: from 0 (none) to 1 (the model is no better than a constant)
+	columns  []ml.Column
+	isServer bool
+	shares   []float64 // each column's importance; they add up to 1
+	width    float64   // width of the target's range in the training data
+	losses   []float64 // per column, the cost of lacking it: from 0 (none) to 1 (the model is no better than a constant)
 }
 
 // ImportanceOf rates each column by how well it alone predicts the target, or all equally if the model card does not say.
 func ImportanceOf(card ml.Card) Importance {
-	n, total := Importance{columns: card.Columns}, 0.0
+	n, total := Importance{columns: card.Columns, isServer: card.IsServer()}, 0.0
 	importance := func(c ml.Column) float64 { return float64(min(max(c.Tells, 1), 100)) }
 	for _, c := range card.Columns {
 		total += importance(c)
@@ -40,7 +41,7 @@ func ImportanceOf(card ml.Card) Importance {
 // MissingShare returns the total importance of the columns in which row has a missing value or an unseen category.
 func (n Importance) MissingShare(row ml.Row) (part float64) {
 	for j, v := range row[:min(len(row), len(n.columns))] {
-		if _, isNumber := v.Number(); !isNumber && !canRead(&n.columns[j], v) {
+		if _, isNumber := v.Number(); !isNumber && !n.canRead(j, v) {
 			part += n.shares[j]
 		}
 	}
@@ -58,7 +59,7 @@ func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss f
 	for j := range n.columns {
 		isRead := func(row ml.Row) bool {
 			_, isNumber := row.At(j).Number()
-			return isNumber || canRead(&n.columns[j], row.At(j))
+			return isNumber || n.canRead(j, row.At(j))
 		}
 		if !slices.ContainsFunc(rows, isRead) {
 			lacking, loss = append(lacking, j), loss+n.losses[j]
@@ -76,11 +77,14 @@ func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss f
 	return names, min(loss, 1-Negligible)
 }
 
-func canRead(c *ml.Column, v ml.Value) bool {
+func (n Importance) canRead(column int, v ml.Value) bool {
+	c := &n.columns[column]
 	word, isText := v.Text()
 	switch {
 	case !isText:
 		return false
+	case n.isServer && c.MayBeCategory(v):
+		return true
 	case !c.Text:
 		return c.Min == c.Max || !c.IsUnparsable(v)
 	case len(c.Values) == 0 || c.Hidden > 0 || slices.Contains(c.Values, word):
