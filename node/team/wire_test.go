@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/table"
 )
 
 // Released nodes send and expect these bytes.
@@ -29,8 +30,8 @@ func TestMessagesStayAsReleased(t *testing.T) {
 }
 
 func TestOriginalsAreOptionalOnTheWire(t *testing.T) {
-	rows := []ml.Row{{ml.ParseCell("01067"), ml.ParseCell(" pro"), ml.ParseCell("false"), ml.Value{}.WithOriginal("NA")}}
-	parsed := []ml.Row{{ml.Number(1067), ml.Text("pro"), ml.Text("false"), {}}}
+	rows := []ml.Row{{ml.ParseCell("01067"), ml.ParseCell(" pro"), table.Bool(false), ml.Value{}.WithOriginal("NA")}}
+	parsed := []ml.Row{{ml.Number(1067), ml.Text("pro"), ml.Text("False"), {}}}
 	for _, outOfFold := range []bool{false, true} {
 		got, gotOutOfFold, err := decodeRows(encodeRows(rows, outOfFold, true))
 		if err != nil || gotOutOfFold != outOfFold || !reflect.DeepEqual(got, rows) {
