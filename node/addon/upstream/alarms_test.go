@@ -26,6 +26,8 @@ type fittedApp struct {
 	threshold float64
 	scores    []int // the order of its probabilities; nil if it sends only a label
 	defaults  ml.Row
+
+	isReversed bool // it returns the other class
 }
 
 func (fittedApp) batchSize() int { return 1000 }
@@ -50,6 +52,9 @@ func (app fittedApp) ask(ctx context.Context, _ endpoint, b batch) ([]any, error
 			continue
 		}
 		replies[i] = []string{"no", "yes"}[above(p.Probabilities[1], app.threshold)]
+		if app.isReversed {
+			replies[i] = []string{"yes", "no"}[above(p.Probabilities[1], app.threshold)]
+		}
 		if app.scores != nil {
 			replies[i] = map[string]any{"label": replies[i], "probabilities": []any{p.Probabilities[app.scores[0]], p.Probabilities[app.scores[1]]}}
 		}
@@ -135,6 +140,7 @@ func appsFor(random *rand.Rand, model ml.Model, defaults ml.Row) map[string]fitt
 		"correct, threshold 0.2": {model: model, order: order, threshold: 0.2, scores: []int{0, 1}},
 		"ignores the row":        {model: model, threshold: 0.5, defaults: defaults},
 		"reversed probabilities": {model: model, order: order, threshold: 0.5, scores: []int{1, 0}},
+		"reversed classes":       {model: model, order: order, threshold: 0.5, isReversed: true},
 		"shuffled columns":       {model: model, order: shuffled, threshold: 0.5},
 	}
 }

@@ -19,6 +19,7 @@ type answer struct {
 	scores  []float64          // one score per label, by class index
 	named   map[string]float64 // scores by label name, as an alternative to scores
 	trained bool               // the server says that the row was in its training data
+	problem string             // why the reply has no single reading, or ""
 }
 
 // The JSON keys under which servers return the label and the probabilities, normalized by ml.ColumnKey. Keys that usually
@@ -135,17 +136,19 @@ func isWhole(value any) bool {
 }
 
 func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
+	names, scores := slices.Sorted(maps.Keys(value)), numbersIn(value)
+	if scores != nil && len(card.Labels) > 0 && (classList{names: names}).fits(card.Labels) {
+		return answer{named: scores}, nil // even if a class has the name of a usual key, such as ok or result
+	}
 	if err := errorIn(value); err != nil {
 		return a, err
 	}
-	names := slices.Sorted(maps.Keys(value))
 	keys := map[string]any{} // the object's values by normalized key
 	for _, name := range names {
 		keys[ml.ColumnKey(name)] = value[name]
 	}
-	scores := numbersIn(value)
 	searchKeys := labelKeys
-	if scores == nil || normalize(slices.Collect(maps.Values(scores))) == nil || slices.ContainsFunc(names, isMetadataKey) {
+	if scores == nil || card.Number != nil || normalize(slices.Collect(maps.Values(scores))) == nil || slices.ContainsFunc(names, isMetadataKey) {
 		searchKeys = keysFor(names, card) // the object is not a probability map such as {"died":0.2,"survived":0.8}
 	}
 	classes := classesIn(keys, card)
@@ -154,6 +157,7 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 		if ok {
 			delete(keys, key) // parse each value only once
 			a, err = parseValue(part, card, false)
+			a = a.underKey(key, part, card)
 		}
 		if ok && classes.key == key && slices.ContainsFunc(scoreKeys, func(k string) bool { return isList(keys[k]) }) {
 			a = answer{} // the list names the probabilities, so its first class need not be the prediction
@@ -163,6 +167,10 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	})
 	a.trained, _ = value["trained"].(bool)
 	for _, key := range scoreKeys {
+		if byName, _ := keys[key].(map[string]any); numbersIn(byName) != nil {
+			a.scores, a.named = nil, numbersIn(byName)
+			return a, nil
+		}
 		if s, err := parseValue(keys[key], ml.Card{}, true); err == nil && s.label == "" {
 			a.scores, a.named = s.scores, s.named
 			return classes.name(a, card.Labels), nil
@@ -247,7 +255,7 @@ func keysFor(names []string, card ml.Card) []string {
 		case len(names) > 100 || slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
 		case card.Find(name) >= 0: // skip an input column that the server echoes
 		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
-		case strings.HasPrefix(key, "predicted") || strings.HasSuffix(key, "prediction"):
+		case isPredictionKey(key):
 			likely = append(likely, key)
 		default:
 			others = append(others, key)

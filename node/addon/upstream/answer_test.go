@@ -64,6 +64,18 @@ func TestAnswers(t *testing.T) {
 		{`{"classes":["yes","no"],"probabilities":[0.75,0.25]}`, "a b", -1, 0},
 		{`{"classes":["no","yes"],"probabilities":[0.25,0.75],"prediction":1}`, "0 1", 1, 0.25},
 		{`{"feature_names":["b","a"],"input":[1,0],"probabilities":[0.75,0.25]}`, "a b", 0, 0.75},
+		{`{"defect":0.75,"ok":0.25}`, "defect ok", 0, 0.75},
+		{`{"label":0.25,"result":0.75}`, "label result", 1, 0.25},
+		{`{"probabilities":{"failure":0.75,"success":0.25}}`, "failure success", 0, 0.75},
+		{`{"prediction":"defect","probabilities":{"defect":0.75,"ok":0.25}}`, "defect ok", 0, 0.75},
+		{`{"defect":0.75,"ok":0.25,"status":"success"}`, "defect ok", 0, 0.75},
+		{`{"is_fraud":true}`, "fraud legit", 0, 0},
+		{`{"isFraud":0,"took":"3 ms"}`, "fraud legit", -1, 0},
+		{`{"is_fraud":0}`, "fraud legit", 1, 0},
+		{`{"is_spam":true}`, "ham spam", 1, 0},
+		{`{"churn":0.25}`, "churn stay", 1, 0.25},
+		{`{"churn":1.0}`, "churn stay", 0, 1},
+		{`{"churn":"stay"}`, "churn stay", 1, 0},
 		{`["a","b"]`, "a b", -1, 0},
 		{`[]`, "a b", -1, 0},
 		{`{"x":1,"y":2}`, "a b", -1, 0},
@@ -110,6 +122,8 @@ func TestRepliesThatDependOnTheCard(t *testing.T) {
 		{pictures, `{"classes":["cat","dog"],"probabilities":[0.1,0.9]}`, "dog"},
 		{pictures, `{"classes":["dog","cat"]}`, "dog"},
 		{ml.Card{Labels: []string{" <=50K", " >50K"}}, " >50K\n", " >50K"},
+		{ml.Card{Target: "churn", Labels: []string{"churn", "stay"}}, `{"churn":1}`, "the server returned 1 for churn, which is both"},
+		{ml.Card{Target: "churn", Labels: []string{"stay", "churn"}}, `{"churn":1}`, "churn"},
 		{ml.Card{Labels: iris}, `{"y_pred":2,"score":1}`, "the server returned numbers for score, y_pred, but the classes are"},
 	} {
 		a, err := parseAnswer(decode([]byte(c.reply)), c.card)
@@ -125,6 +139,37 @@ func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 	for _, reported := range []string{`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`} {
 		if a, err := parseAnswer(decode([]byte(reported)), card); err != nil || a.toPrediction(card).Number != 2500 {
 			t.Errorf("%s is read as %+v, %v", reported, a, err)
+		}
+	}
+}
+
+func TestARegressionHasNoProbabilities(t *testing.T) {
+	card := ml.Card{Target: "price", Number: &ml.NumberCard{}}
+	if a, err := parseAnswer(decode([]byte(`{"price":33,"lower":28,"upper":39}`)), card); err != nil || a.toPrediction(card).Number != 33 {
+		t.Errorf("numbers that add up to 100 are read as %+v, %v", a, err)
+	}
+}
+
+// The two rows of format detection get certain predictions, whose replies fit two readings.
+func TestOtherRepliesSettleAnAmbiguousOne(t *testing.T) {
+	probability := func(wait float64) float64 { return min(max((wait-20)/60, 0), 1) }
+	for name, c := range map[string]struct {
+		classes [2]string
+		reply   func(p float64) string
+	}{
+		"a class with its score": {[2]string{"0.0", "1.0"}, func(p float64) string { return fmt.Sprintf("[%.1f,%.2f]", math.Round(p), max(p, 1-p)) }},
+		"classes 1 and 2":        {[2]string{"1.0", "2.0"}, func(p float64) string { return fmt.Sprintf("[%.1f,%.2f]", 1+math.Round(p), max(p, 1-p)) }},
+		"two probabilities":      {[2]string{"0", "1"}, func(p float64) string { return fmt.Sprintf("[%.2f,%.2f]", 1-p, p) }},
+		"one probability":        {[2]string{"1", "2"}, func(p float64) string { return fmt.Sprintf("%.2f", max(p, 0.01)) }},
+		"only the class":         {[2]string{"1", "2"}, func(p float64) string { return fmt.Sprintf("%.1f", 1+math.Round(p)) }},
+	} {
+		o := optionsFor(t, strings.NewReplacer("stays", c.classes[0], "leaves", c.classes[1]).Replace(visits()))
+		m := mustOpen(t, serve(t, waitApp("wait", func(wait float64) string { return c.reply(probability(wait)) })).URL, o)
+		for wait, want := range map[float64]int{0: 0, 21: 0, 40: 0, 60: 1, 100: 1} {
+			p, err := m.Predict(t.Context(), []ml.Row{numbers(5, wait, 5)})
+			if err != nil || p[0].Abstain != "" || p[0].Label != want || m.Notes() != nil {
+				t.Errorf("%s: %s is read as %+v, %v; notes %q", name, c.reply(probability(wait)), p, err, m.Notes())
+			}
 		}
 	}
 }

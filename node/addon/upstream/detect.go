@@ -3,6 +3,7 @@ package upstream
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -151,6 +152,9 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	}
 	if best != nil {
 		return best, nil, nil
+	}
+	if reason.status == 0 && reason.kind == noRoute && s.IsDown() {
+		return nil, nil, errors.New(reason.reason)
 	}
 	if !reason.busy {
 		reason = cmp.Or(s.wantsCodes(ctx, retryable, rows), reason)

@@ -211,7 +211,7 @@ func (s *Server) sendOne(ctx context.Context, f *candidate, b batch) (answer, er
 	if err != nil {
 		return answer{}, err
 	}
-	return parseAnswer(replies[0], s.cardOf(f))
+	return f.style.parse(replies[0], s.cardOf(f))
 }
 
 // withForm returns variants of the formats that send cells in another form. asText applies only where mayBeText.

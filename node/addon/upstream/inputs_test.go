@@ -199,10 +199,18 @@ func TestThePredictionIsFoundAmongSeveralOutputs(t *testing.T) {
 		{digits, "Confidence", `[1,0]`, "0"},
 		{ml.Card{Number: &ml.NumberCard{}}, "Confidence", `[0.9,215]`, "215"},
 		{ml.Card{Number: &ml.NumberCard{}}, "", `[0.9,215]`, "0.9"},
+		{ml.Card{Number: &ml.NumberCard{}}, "Lower bound", `[200,215]`, "215"},
 	} {
 		values := decode([]byte(c.values)).([]any)
 		if a, err := parseAnswer([]output{{c.firstName, values[0]}, {"", values[1]}}, c.card); err != nil || a.label != c.want {
 			t.Errorf("%s: %+v, %v; want %s", c.values, a, err, c.want)
+		}
+	}
+	for _, name := range []string{"Prediction", "Predicted price", "Price"} {
+		for _, card := range []ml.Card{{Target: "price", Labels: digits.Labels}, {Target: "price", Number: &ml.NumberCard{}}} {
+			if a, err := parseAnswer([]output{{"Risk (%)", json.Number("1")}, {name, json.Number("0")}}, card); err != nil || a.label != "0" {
+				t.Errorf("the output %s is not taken: %+v, %v", name, a, err)
+			}
 		}
 	}
 }

@@ -30,8 +30,11 @@ func (a answer) toPrediction(card ml.Card) ml.Prediction {
 
 // toClass converts the answer to a prediction of one of labels. It abstains if the answer matches none.
 func (a answer) toClass(labels []string) ml.Prediction {
-	if len(labels) == 0 {
+	switch {
+	case len(labels) == 0:
 		return ml.Prediction{Abstain: "its classes are unknown: join a team that has them, or use --label-names"}
+	case a.problem != "":
+		return ml.Prediction{Abstain: a.problem}
 	}
 	if x, err := strconv.ParseFloat(a.label, 64); err == nil && x > 0 && x < 1 && len(labels) == 2 && !slices.Contains(labels, a.label) {
 		a = answer{scores: []float64{1 - x, x}} // Keras gives only the probability of the second label

@@ -15,13 +15,19 @@ type output struct {
 	value any
 }
 
-// isConfidenceName reports whether the name of an output suggests a confidence, and not the prediction.
-var isConfidenceName = regexp.MustCompile(`(?i)confiden|proba|certain|likelihood`).MatchString
+// isConfidenceName reports whether the name of an output suggests a confidence or an interval, and not the prediction.
+var isConfidenceName = regexp.MustCompile(`(?i)confiden|proba|certain|likelihood|\b(lower|upper|bound|interval|std)\b`).MatchString
+
+// isPredictionKey reports whether a name, normalized by ml.ColumnKey, is like "predicted price" or "final prediction".
+func isPredictionKey(key string) bool {
+	return strings.HasPrefix(key, "predicted") || strings.HasSuffix(key, "prediction")
+}
 
 // The ranks of an output, from the most to the least likely to be the prediction.
 const (
-	rankPrediction = iota // a class name, the probabilities of all classes, or the number of a regression
-	rankClassIndex
+	rankPrediction = iota // a class name, or the probabilities of all classes
+	rankNamed             // a number that is named like the target, or as a prediction
+	rankNumber            // a class index, or the number of a regression
 	rankProbability
 	rankConfidence
 	rankUnusable
@@ -50,15 +56,19 @@ func (o output) rank(card ml.Card) int {
 	}
 	x, err := strconv.ParseFloat(a.label, 64)
 	isFloat := strings.Contains(string(toJSON(o.value)), ".") // Python writes a class as 1, and a probability as 1.0
-	switch {
+	switch key := ml.ColumnKey(o.name); {
 	case err != nil, a.scores != nil, a.named != nil:
 		return rankPrediction
+	case key != "" && key == ml.ColumnKey(card.Target):
+		return rankNamed
 	case isConfidenceName(o.name):
 		return rankConfidence
-	case card.Number != nil:
-		return rankPrediction
-	case isFloat && x <= 1:
+	case card.Number == nil && isFloat && x < 1 && x > 0:
+		return rankProbability
+	case isPredictionKey(key), slices.Contains(labelKeys, key) && key != "output": // Gradio's own name for an unnamed output
+		return rankNamed
+	case card.Number == nil && isFloat && x <= 1:
 		return rankProbability
 	}
-	return rankClassIndex
+	return rankNumber
 }

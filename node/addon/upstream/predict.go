@@ -123,7 +123,7 @@ func (s *Server) ask(ctx context.Context, f *candidate, b batch, answers []ml.Pr
 	card := s.Card()
 	labelOnly := !card.TakesFile() && f.scoresContradict(card.Labels)
 	for i := range replies {
-		a, err := parseAnswer(replies[i], card)
+		a, err := f.style.parse(replies[i], card)
 		if err != nil {
 			answers[i].Abstain = err.Error()
 			continue

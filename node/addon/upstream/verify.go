@@ -32,10 +32,12 @@ const (
 type verification struct {
 	answers     []answer      // to the rows of detection, and to the probe rows
 	latency     time.Duration // of the fastest request
+	style       replyStyle
 	ignoresRow  bool
 	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""
 	order       verdict     // on the columns that are sent by position
 	betterOrder []ml.Column // for wrongOrder, if one was found
+	reversed    int         // how many of classTrialRows get the other class, if that is most of them
 
 	forms   map[string]cellForm // overrides candidate.form, by column name; see verifyTypes
 	untyped []string            // numeric columns that the server seems to take for categories, of a type that only a table could tell
@@ -57,14 +59,18 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 			return
 		}
 	}
-	if f.latency >= slowRequest {
-		return
-	}
-	if f.ignoresRow || slices.ContainsFunc(f.answers, answer.hasLabelAndScores) {
+	isSlow := f.latency >= slowRequest
+	if mayHaveStyle(f.answers, s.cardOf(f).Labels) || !isSlow && (f.ignoresRow || slices.ContainsFunc(f.answers, answer.hasLabelAndScores)) {
 		if !s.askProbeRows(ctx, f) {
 			f.unfinished = "the server's class order and value types"
-			return
 		}
+	}
+	if f.style = styleOf(f.answers); f.unfinished != "" {
+		return
+	}
+	if isSlow {
+		s.assumeTypes(ctx, f)
+		return
 	}
 	s.verifyTypes(ctx, f)
 	if ctx.Err() != nil {
@@ -76,6 +82,9 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	}
 	if !f.ignoresRow && !s.ordered {
 		f.order, f.betterOrder = s.verifyOrder(ctx, f)
+	}
+	if !f.ignoresRow && f.order != wrongOrder {
+		f.reversed = s.countReversed(ctx, f)
 	}
 }
 
@@ -101,7 +110,7 @@ func isInterrupted(ctx context.Context, err error) bool {
 }
 
 func allEqual(answers []answer) bool {
-	return !slices.ContainsFunc(answers, func(a answer) bool { return !reflect.DeepEqual(a, answers[0]) })
+	return every(answers, func(a answer) bool { return reflect.DeepEqual(a, answers[0]) })
 }
 
 // ignoresInvalidRow reports whether the server repeats its answer for a row that has text in place of each value. A model
@@ -211,6 +220,9 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 	if !card.TakesFile() && f.scoresContradict(card.Labels) {
 		notes = append(notes, "the server's probabilities contradict the class that it predicts, so only the class counts. "+
 			"Give the order of its probabilities with"+listFlag("label-names", f.scoreOrder(card.Labels)))
+	} else if f.reversed > 0 {
+		const text = "the server's classes seem reversed: it gets %d of %d rows of your table wrong. If it returns class indexes, give their order with"
+		notes = append(notes, fmt.Sprintf(text, f.reversed, classTrialRows)+listFlag("label-names", []string{card.Labels[1], card.Labels[0]}))
 	}
 	return notes
 }

@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strconv"
@@ -77,6 +78,7 @@ func TestVerification(t *testing.T) {
 		"other field names":          {waitApp("minutes", soundModel), "", "stays []", "ignore its input"},
 		"another column order":       {waitApp("feature0", soundModel), "", "stays []", `--feature-names "wait,items,spend"`},
 		"no order helps":             {waitApp("feature1", inverted), "", "stays []", "worse than a single feature"},
+		"reversed classes":           {waitApp("wait", inverted), "", "stays []", `40 of 40 rows of your table wrong`},
 		"another class order":        {waitApp("wait", scoredModel(50, true)), "", "leaves []", `--label-names "stays,leaves"`},
 		"and a threshold":            {waitApp("wait", scoredModel(20, true)), "", "leaves []", "--label-names"},
 	} {
@@ -132,6 +134,46 @@ func TestASlowServerDoesNotPassUnfinishedChecks(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestASlowAppGetsParsedValuesIfItAcceptsThem(t *testing.T) {
+	csv := "vip,zip,target\n"
+	for i := range 90 {
+		csv += fmt.Sprintf("%t,0%d,%d\n", i%2 == 0, 1067+i%5, i%7%2)
+	}
+	for accepts, want := range map[string]string{`{"vip":`: `{"vip":"false","zip":1067}`, `"zip":"0`: `{"vip":false,"zip":"01067"}`} {
+		t.Run(accepts, func(t *testing.T) {
+			o := optionsFor(t, csv)
+			simulation.Run(t, func(t *simulation.T) {
+				var last atomic.Value
+				o.Machine = t.Local.Machine
+				m := mustOpen(t.T, t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+					body, _ := io.ReadAll(r.Body)
+					if !strings.Contains(string(body), accepts) {
+						w.WriteHeader(http.StatusBadRequest)
+						return
+					}
+					last.Store(string(body))
+					time.Sleep(slowRequest)
+					fmt.Fprint(w, strings.Count(string(body), "true"))
+				})), o)
+				notes := strings.Join(m.Notes(), "\n")
+				_, err := m.Predict(t.Context(), []ml.Row{{ml.ParseCell("false"), ml.ParseCell("01067")}})
+				if err != nil || last.Load() != want || !strings.Contains(notes, "which value types") {
+					t.Errorf("the app gets %v, want %s; error %v, notes %q", last.Load(), want, err, notes)
+				}
+			})
+		})
+	}
+}
+
+func TestAClosedPortDoesNotRespond(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		notes := mustOpen(t.T, "127.0.0.1:8000/api", Options{Machine: t.Local.Machine}).Notes()
+		if len(notes) != 1 || !strings.HasPrefix(notes[0], "127.0.0.1:8000 does not answer") {
+			t.Errorf("notes %q", notes)
+		}
+	})
 }
 
 func TestAnAppWithDefaultsAdoptsTheFeaturesOfItsTeam(t *testing.T) {

@@ -84,6 +84,27 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 	}
 }
 
+// assumeTypes stands in for verifyTypes on a slow server. The columns without a declared type go asParsed if it accepts that.
+func (s *Server) assumeTypes(ctx context.Context, f *candidate) {
+	card, t := s.cardOf(f), typeTrial{server: s, format: f}
+	parsed, rows := *f, s.probeRows(card)
+	parsed.forms = map[string]cellForm{}
+	for j, column := range card.Columns {
+		c := &columnTrial{Column: column, index: j}
+		c.cells = t.chooseCells(c, rows)
+		if s.table != nil && !f.declares(j) && c.Date == "" && len(t.distinct(c, t.form(c), asParsed)) > 1 {
+			parsed.forms[c.Name] = asParsed
+		}
+	}
+	if len(parsed.forms) == 0 {
+		return
+	}
+	f.unfinished = "which value types the server expects"
+	if _, err := s.askOne(ctx, &parsed, rows[0]); err == nil {
+		f.forms = parsed.forms
+	}
+}
+
 // chooseCells returns a few distinct cells of a column. It prefers those whose spelling depends on the form.
 func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 	var special, plain []ml.Value

@@ -1,0 +1,102 @@
+package upstream
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"caucus/ml"
+)
+
+// This file reads the replies of binary classifiers that have more than one reading.
+
+var questionPrefix = regexp.MustCompile(`^(is|has|will|predicted)`)
+
+// underKey returns the answer that a reply gives with value under a normalized key. A lone Boolean or probability usually
+// stands for the second class, but in {"is_fraud":true} or {"churn":0.9} it is about the class that the key names.
+func (a answer) underKey(key string, value any, card ml.Card) answer {
+	if len(card.Labels) != 2 || a.named != nil || slices.Contains(labelKeys, key) {
+		return a
+	}
+	class := onlyMatch(card.Labels, key, ml.ColumnKey)
+	if class < 0 {
+		class = onlyMatch(card.Labels, questionPrefix.ReplaceAllString(key, ""), ml.ColumnKey)
+	}
+	if class != 0 || slices.Contains(card.Labels, a.label) {
+		return a
+	}
+	switch x, err := strconv.ParseFloat(a.label, 64); {
+	case a.label == "True":
+		return answer{label: card.Labels[0]}
+	case a.label == "False":
+		return answer{label: card.Labels[1]}
+	case err != nil || x < 0 || x > 1:
+		return a
+	case !isWhole(value):
+		return answer{named: map[string]float64{card.Labels[0]: x, card.Labels[1]: 1 - x}}
+	case key == ml.ColumnKey(card.Target):
+		const text = "the server returned %s for %.100s, which is both the target and its first class. Return the class's name, or a Boolean"
+		return answer{problem: fmt.Sprintf(text, a.label, card.Target)}
+	default:
+		return answer{label: card.Labels[1-int(x)]}
+	}
+}
+
+// A replyStyle settles how to read the replies that fit two readings. It follows from a server's other replies.
+type replyStyle struct {
+	hasPairs         bool // [0.0,1.0] is the class 0 with its score, since other replies are like [1.0,0.9]
+	hasProbabilities bool // 1.0 is the probability of the second class even if a class is named 1, since other replies are like 0.9
+}
+
+func styleOf(answers []answer) replyStyle {
+	return replyStyle{
+		hasPairs:         every(answers, answer.mayBePair) && !every(answers, answer.addsUp),
+		hasProbabilities: every(answers, answer.mayBeProbability) && slices.ContainsFunc(answers, answer.isFraction),
+	}
+}
+
+// mayHaveStyle reports whether more answers could show a replyStyle that changes some predictions.
+func mayHaveStyle(answers []answer, labels []string) bool {
+	hasNameClash := len(labels) == 2 && (labels[0] == "1" || labels[1] == "0")
+	return every(answers, answer.mayBePair) || hasNameClash && every(answers, answer.mayBeProbability)
+}
+
+// parse is parseAnswer for a server with this style.
+func (s replyStyle) parse(value any, card ml.Card) (answer, error) {
+	a, err := parseAnswer(value, card)
+	switch {
+	case s.hasPairs && a.mayBePair():
+		a.label, a.scores = strconv.FormatFloat(a.scores[0], 'f', -1, 64), nil
+	case s.hasProbabilities && len(card.Labels) == 2 && a.mayBeProbability() && !a.isFraction():
+		x, _ := strconv.ParseFloat(a.label, 64) // mayBeProbability has parsed it
+		a.label, a.scores = "", []float64{1 - x, x}
+	}
+	return a, err
+}
+
+// mayBePair reports whether a's scores could be a class, written as a float, and its probability.
+func (a answer) mayBePair() bool {
+	return a.label == "" && len(a.scores) == 2 && a.scores[0] == math.Trunc(a.scores[0]) && a.scores[1] > 0.02 && a.scores[1] <= 1
+}
+
+// addsUp reports whether two scores are probabilities or percentages.
+func (a answer) addsUp() bool {
+	sum := a.scores[0] + a.scores[1]
+	return math.Abs(sum-1) < 1e-3 || math.Abs(sum-100) < 0.1
+}
+
+func (a answer) mayBeProbability() bool {
+	x, err := strconv.ParseFloat(a.label, 64)
+	return err == nil && x >= 0 && x <= 1 && a.scores == nil && a.named == nil
+}
+
+func (a answer) isFraction() bool {
+	x, err := strconv.ParseFloat(a.label, 64)
+	return err == nil && x > 0 && x < 1
+}
+
+func every(answers []answer, is func(answer) bool) bool {
+	return !slices.ContainsFunc(answers, func(a answer) bool { return !is(a) })
+}
