@@ -14,6 +14,7 @@ import pytest
 from sklearn import ensemble, preprocessing, tree
 from sklearn.base import is_classifier
 from sklearn.compose import make_column_transformer
+from sklearn.discriminant_analysis import LinearDiscriminantAnalysis
 from sklearn.impute import SimpleImputer
 from sklearn.linear_model import LogisticRegression, Ridge
 from sklearn.model_selection import GridSearchCV
@@ -229,6 +230,13 @@ def test_export_is_repeatable_and_leaves_the_model_alone() -> None:
 def test_refusals(share: Share, steps: list[Any], X: pandas.DataFrame, reason: str) -> None:
     with pytest.warns(UserWarning, match=f"not lent: .*{reason}"):
         share(make_pipeline(*steps).fit(X, CLASSES), X, CLASSES, lend=True)
+
+
+@pytest.mark.current
+def test_a_copy_with_other_probabilities_is_not_lent(share: Share) -> None:
+    X, y = COMPLETE[NUMERIC], NUMBERS > 0
+    with pytest.warns(UserWarning, match="not lent: .*predicts differently"):
+        share(LinearDiscriminantAnalysis().fit(X, y), X, y, lend=True)
 
 
 @pytest.mark.parametrize(

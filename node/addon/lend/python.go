@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/ml"
 	"caucus/ml/onnx"
 )
@@ -16,6 +18,8 @@ const (
 	comparedRows = 200     // each row is compared twice: complete, and with one value missing
 	maxMismatch  = 1. / 50 // share of rows that may differ: rounding to float32 moves a few across a decision threshold
 	tolerance    = 1e-3    // tolerance for regressions, as a share of the range of the predictions
+
+	probabilityTolerance = 0.05 // rounding may change the vote of a few trees in a forest
 )
 
 // CheckFile returns an error if file, an ONNX export of the Python model m, is unfit to give to teammates. They must be
@@ -62,6 +66,9 @@ func countMismatches(a, b []ml.Prediction) (n int) {
 	}
 	for i := range a {
 		same := a[i].Label == b[i].Label && math.Abs(a[i].Number-b[i].Number) <= tolerance*(high-low)
+		if len(a[i].Probabilities) > 0 && len(a[i].Probabilities) == len(b[i].Probabilities) {
+			same = same && floats.Distance(a[i].Probabilities, b[i].Probabilities, math.Inf(1)) <= probabilityTolerance
+		}
 		if !same || (a[i].Abstain == "") != (b[i].Abstain == "") {
 			n++
 		}
