@@ -16,6 +16,7 @@ from ._folds import take
 
 SAMPLE = 1000  # rows. A smaller table is taken whole, so that its medians are those that the model has learnt with
 CATEGORIES = 100  # in a column with at most so many values, the sample has each of them
+MAX_COPIES = 5  # of one row behind the sample; more would shift its means
 KEEP_ORDER = "Keep the order, or with pandas the index: sort without reset_index, and merge with how='left'"
 
 
@@ -91,9 +92,17 @@ class Prepare:
         keys = list(map(tuple, after[:, stable]))  # without the columns in which the row moves others, as by a median
         new = collections.Counter(keys) - collections.Counter(map(tuple, before[:, stable]))
         found = [index for index, key in enumerate(keys) if key in new]
-        if len({tuple(after[index]) for index in found}) != 1:
-            raise ValueError(f"prepare reorders the rows, so its output cannot be matched to them. {KEEP_ORDER}")
-        return take(made, found[:1])
+        if len({tuple(after[index]) for index in found}) == 1:
+            return take(made, found[:1])
+        # The row moves all others, as through a scaler. Repeated more often than any of them, it is the most frequent.
+        copies = max(collections.Counter(map(tuple, before)).values()) + 1
+        if copies <= MAX_COPIES:
+            made = self._behind_sample(table, [place] * copies)
+            rows = list(map(tuple, frames.to_objects(made)))
+            frequent = [row for row, count in collections.Counter(rows).items() if count >= copies]
+            if len(frequent) == 1:
+                return take(made, [rows.index(frequent[0])])
+        raise ValueError(f"prepare reorders the rows, so its output cannot be matched to them. {KEEP_ORDER}")
 
     def _with_target(self, rows: Any) -> Any:
         """Add the target as a constant column, because the function may expect it."""

@@ -45,7 +45,9 @@ REORDERING = {
 
 
 @pytest.mark.filterwarnings("error:prepare")
-@pytest.mark.parametrize("name", REORDERING)
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=pytest.mark.current) if name == "polars" else name for name in REORDERING]
+)
 def test_reordered_rows_get_their_own_predictions(share: Any, name: str) -> None:
     (train, y), (test, _), prepare = sales(range(30)), sales(range(30, 33)), REORDERING[name]
     if name == "polars":
@@ -56,9 +58,21 @@ def test_reordered_rows_get_their_own_predictions(share: Any, name: str) -> None
     np.testing.assert_allclose(team.predict(test[::-1])[::-1], model.predict(prepare(test)), atol=0.01)
 
 
-def test_reordered_rows_that_cannot_be_found_are_refused(share: Any) -> None:
+def test_reordered_and_scaled_rows_are_found(share: Any) -> None:
     def prepare(rows: pd.DataFrame) -> Any:
         rows = rows.sort_values(["store", "day"])[["price"]]
+        return (rows - rows.mean()).to_numpy()
+
+    (train, y), (test, _) = sales(range(100)), sales(range(100, 103))
+    model = Ridge().fit(prepare(train), y)
+    team = caucus.Regressor(share(model, train, y, prepare=prepare))
+    expected = model.predict(test[["price"]].to_numpy() - train.price.mean())
+    np.testing.assert_allclose(team.predict(test), expected, atol=0.05)
+
+
+def test_reordered_rows_that_cannot_be_found_are_refused(share: Any) -> None:
+    def prepare(rows: pd.DataFrame) -> Any:
+        rows = rows.sort_values(["store", "day"])[["store"]]
         return (rows - rows.mean()).to_numpy()
 
     train, y = sales(range(30))
