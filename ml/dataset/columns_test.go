@@ -114,3 +114,13 @@ func TestCalendarFeaturesInUTCGetANote(t *testing.T) {
 		}
 	}
 }
+
+func TestACellOfTheFirstRowStillNamesItsColumn(t *testing.T) {
+	file := "15.26,1,0.871\n"
+	for i := range 40 {
+		file += fmt.Sprintf("%d.5,%d,0.%d\n", i%13, i%2, i%7)
+	}
+	if d, err := dataset.Read(strings.NewReader(file), dataset.Options{Label: "1"}); err != nil || d.Target != "column2" || d.Len() != 41 {
+		t.Errorf("got %+v, %v", d, err)
+	}
+}

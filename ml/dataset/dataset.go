@@ -239,6 +239,10 @@ func (f *file) find(name string) (*table.Column, error) {
 	if i := ml.FindName(names, name); i >= 0 {
 		return f.Columns[i], nil
 	}
+	if i := slices.Index(names, f.FormerName(name)); i >= 0 {
+		f.note("%q is a cell of the first row, so it is taken to mean %s.", name, names[i])
+		return f.Columns[i], nil
+	}
 	if f.HasRow(name) {
 		return nil, fmt.Errorf("%q is a row here, not a column. Each sample needs its own row: transpose the table (.T in pandas)", name)
 	}

@@ -24,6 +24,9 @@ type Layout struct {
 	Sheet string `json:"sheet,omitempty"` // name of the worksheet; by default the first one with a table
 	Clean bool   `json:"clean,omitempty"` // skip detection: the first line is the header, and every other line is a row
 
+	// SkipRangeIndex omits the RangeIndex of a Parquet file. Stored rows are compared with those that earlier releases stored without it.
+	SkipRangeIndex bool `json:"-"`
+
 	Progress func(part float64) `json:"-"` // called often, with the part of the file that is read, from 0 to 1
 	Size     int64              `json:"-"` // file size in bytes, for Progress
 }
@@ -48,6 +51,7 @@ type Reader struct {
 	short     bool           // a short row has been reported already
 	needsBOM  bool
 	skipped   []string // first cell of each line skipped between the header and the data
+	firstRow  []string // of a file without a header
 	notes     []string
 	advice    []advice.Advice // the advice in notes
 }

@@ -39,7 +39,7 @@ func (t *Reader) readHeader() error {
 	names := t.readExtraHeaders(above, first.cells)
 	if !areNames(names, sampleColumns(t.ahead, names)) {
 		t.ahead = slices.Insert(t.ahead, 0, first)
-		names = make([]string, len(first.cells))
+		t.firstRow, names = slices.Clone(first.cells), make([]string, len(first.cells))
 		for i := range names {
 			names[i] = fmt.Sprintf("column%d", i+1)
 		}

@@ -116,7 +116,7 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 func (t *Reader) takeParquetColumns(f *parquet.File) {
 	rows, names := &parquetRows{columns: map[int]parquetColumn{}, timestamps: map[int]bool{}}, []string{}
 	types := arrowTypes(f)
-	if index := namedRange(f); index != nil {
+	if index := namedRange(f); index != nil && !t.layout.SkipRangeIndex {
 		names, rows.hasRange = append(names, fmt.Sprint(index.Name)), true
 	}
 	for _, c := range indexFirst(f) {

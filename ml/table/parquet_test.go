@@ -124,6 +124,25 @@ func TestANamedRangeIndexIsTheFirstColumn(t *testing.T) {
 	}
 }
 
+func TestARangeIndexCanBeSkipped(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "table")
+	if err := os.WriteFile(path, []byte(withRange(t, `"id"`, 892, 894, 1)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	rows, err := table.Open(file, table.Layout{SkipRangeIndex: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _, err := rows.Part(9, 99); err != nil || got != "A,B\n1,2\n3,4\n" {
+		t.Errorf("got %q, %v", got, err)
+	}
+}
+
 func TestAFolderOfParts(t *testing.T) {
 	type row struct{ A, B int }
 	one, two, none := asParquet(t, row{1, 2}), asParquet(t, row{3, 4}), asParquet[row](t)

@@ -27,7 +27,18 @@ type Table struct {
 	Advice  []advice.Advice // the advice in Notes
 	Totals  []bool          // marks the input rows that were dropped as totals of other rows; nil if there are none
 
-	skipped []string // first cell of each line skipped between the header and the data
+	skipped  []string // first cell of each line skipped between the header and the data
+	firstRow []string // of a file without a header
+}
+
+// FormerName returns the present name of the only column that begins with the cell name, in a file without a header, or "".
+// Releases up to 0.7.0 took some such first rows for the header, so their settings name columns that way.
+func (t *Table) FormerName(name string) string {
+	i := slices.Index(t.firstRow, name)
+	if i < 0 || slices.Contains(t.firstRow[i+1:], name) {
+		return ""
+	}
+	return fmt.Sprintf("column%d", i+1)
 }
 
 // HasRow reports whether name is the heading of a row: the first cell of exactly one row, or of a skipped line. If the user
@@ -38,7 +49,7 @@ func (t *Table) HasRow(name string) bool {
 
 // Read reads all rows. The error lists up to maxProblems problems, one per line.
 func Read(r *Reader) (*Table, error) {
-	t := &Table{skipped: r.skipped}
+	t := &Table{skipped: r.skipped, firstRow: r.firstRow}
 	problems, err := t.read(r, true)
 	if err != nil {
 		problems = append(problems, err.Error())

@@ -32,7 +32,7 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 	}
 	defer file.Close()
 	test.Label = t.Column
-	rows, err := table.Open(file, table.Layout{Sheet: t.Sheet})
+	rows, err := table.Open(file, table.Layout{Sheet: t.Sheet, SkipRangeIndex: t.Persisted && card.ID == ""})
 	if err == nil {
 		test.CSV, _, err = rows.Part(math.MaxInt, math.MaxInt) // read all rows
 	}

@@ -92,6 +92,7 @@ func readTextTable(path string, layout table.Layout, keepOriginals bool) (*textT
 		return nil, err
 	}
 	defer file.Close()
+	layout.SkipRangeIndex = !keepOriginals // row numbers are not handed out, but a test file's ids find lent predictions
 	r, err := table.Open(file, layout)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
