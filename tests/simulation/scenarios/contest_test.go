@@ -133,7 +133,6 @@ func (s *scenario) checkFigures(p *person, board *api.Board) {
 		old := before[e.Name]
 		moved := math.Abs(math.Round(e.Figure*float64(board.Rows)) - math.Round(old.Figure*float64(c.rows)))
 		isExplained := c.edited > 0 && moved <= float64(c.edited)
-		isExplained = isExplained || c.edited > 1 && e.Rank == 0          // too many rows may lack a stored prediction
 		if old.Node == e.Node && old.Figure != e.Figure && !isExplained { // a file can have the name of an earlier member
 			s.broken("an edit has changed the mark of an unchanged model", "%s shows %+v, and showed %v", p.Name, e, old.Figure)
 		}
