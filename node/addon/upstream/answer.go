@@ -22,17 +22,6 @@ type answer struct {
 	problem string             // why the reply has no single reading, or ""
 }
 
-// The JSON keys under which servers return the label and the probabilities, normalized by ml.ColumnKey. Keys that usually
-// hold a label's name come first, because two servers may number their labels differently.
-var (
-	labelKeys = []string{
-		"label", "classname", "predictedlabel", "predictedclass", "predictedspecies", "species", "flower", "class", "irisclass",
-		"scoredlabels", // used by Azure ML Designer
-		"prediction", "predictions", "predicted", "result", "results", "output", "outputs", "answer", "data",
-	}
-	scoreKeys = []string{"probabilities", "probability", "proba", "predictproba", "scores", "confidence"}
-)
-
 // parseAnswer interprets a server's decoded JSON answer for one row: {"prediction":0}, [0], "[0]", "setosa",
 // {"Class":"setosa"}, {"predictions":[[0.9,0.1]]} and the like.
 func parseAnswer(value any, card ml.Card) (answer, error) { return parseValue(value, card, false) }
@@ -149,22 +138,13 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	}
 	searchKeys := labelKeys
 	if scores == nil || card.Number != nil || normalize(slices.Collect(maps.Values(scores))) == nil || slices.ContainsFunc(names, isMetadataKey) {
-		searchKeys = keysFor(names, card) // the object is not a probability map such as {"died":0.2,"survived":0.8}
+		searchKeys = keysFor(value, card) // the object is not a probability map such as {"died":0.2,"survived":0.8}
 	}
 	classes := classesIn(keys, card)
-	found := slices.ContainsFunc(searchKeys, func(key string) bool {
-		part, ok := keys[key]
-		if ok {
-			delete(keys, key) // parse each value only once
-			a, err = parseValue(part, card, false)
-			a = a.underKey(key, part, card)
-		}
-		if ok && classes.key == key && slices.ContainsFunc(scoreKeys, func(k string) bool { return isList(keys[k]) }) {
-			a = answer{} // the list names the probabilities, so its first class need not be the prediction
-			return false
-		}
-		return ok && err == nil
-	})
+	if slices.ContainsFunc(scoreKeys, func(k string) bool { return isList(keys[k]) }) {
+		delete(keys, classes.key) // the list names the probabilities, so its first class need not be the prediction
+	}
+	a, found := findPrediction(keys, searchKeys, card)
 	a.trained, _ = value["trained"].(bool)
 	for _, key := range scoreKeys {
 		if byName, _ := keys[key].(map[string]any); numbersIn(byName) != nil {
@@ -240,35 +220,6 @@ func (c classList) name(a answer, labels []string) answer {
 	}
 	a.scores = nil
 	return a
-}
-
-// isMetadataKey reports whether a JSON key usually holds something other than the prediction, such as a status or version.
-var isMetadataKey = regexp.MustCompile(`(?i)prob|confiden|version|^(status|success|ok|code|message|msg|detail|error|trace|trained|id|model|time|count)$`).MatchString
-
-// keysFor returns the JSON keys that may hold the prediction, most likely first. names are the keys that the answer has.
-func keysFor(names []string, card ml.Card) []string {
-	target := ml.ColumnKey(card.Target)
-	var likely, others []string
-	for _, name := range names {
-		key := ml.ColumnKey(name)
-		switch {
-		case len(names) > 100 || slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
-		case card.Find(name) >= 0: // skip an input column that the server echoes
-		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
-		case isPredictionKey(key):
-			likely = append(likely, key)
-		default:
-			others = append(others, key)
-		}
-	}
-	if likely == nil {
-		likely = others
-	}
-	if len(likely) > 1 || slices.Contains(names, "prediction") { // guess only if one key fits and "prediction" is absent
-		likely = nil
-	}
-	vague := slices.Index(labelKeys, "result") // keys from here on may hold a status such as "success", so try the target's name first
-	return slices.Concat(labelKeys[:vague], []string{target}, labelKeys[vague:], likely)
 }
 
 // numbersIn returns the object as a map of numbers, or nil unless it has two or more values and all are numbers.

@@ -69,6 +69,11 @@ func TestAnswers(t *testing.T) {
 		{`{"probabilities":{"failure":0.75,"success":0.25}}`, "failure success", 0, 0.75},
 		{`{"prediction":"defect","probabilities":{"defect":0.75,"ok":0.25}}`, "defect ok", 0, 0.75},
 		{`{"defect":0.75,"ok":0.25,"status":"success"}`, "defect ok", 0, 0.75},
+		{`{"prediction":1,"label":"Diabetic","probability":0.99}`, "0 1", 1, 0},
+		{`{"prediction":1,"label":"dog"}`, "bird cat", -1, 0},
+		{`{"result":true,"data":{"prediction":0}}`, "a b", 0, 0},
+		{`{"result":true}`, "a b", 1, 0},
+		{`{"result":1,"predicted_kind":"a"}`, "a b", 0, 0},
 		{`{"is_fraud":true}`, "fraud legit", 0, 0},
 		{`{"isFraud":0,"took":"3 ms"}`, "fraud legit", -1, 0},
 		{`{"is_fraud":0}`, "fraud legit", 1, 0},
@@ -84,7 +89,7 @@ func TestAnswers(t *testing.T) {
 		{`"` + strings.Repeat("x", maxAnswer) + `"`, "a b", -1, 0},
 	} {
 		var answer atomic.Value
-		answer.Store("0")
+		answer.Store("1")
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, answer.Load()) }))
 		m := mustOpen(t, server.URL+"/predict", Options{})
 		answer.Store(test.answer)
@@ -135,8 +140,11 @@ func TestRepliesThatDependOnTheCard(t *testing.T) {
 }
 
 func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
-	card := ml.Card{Target: "price", Number: &ml.NumberCard{}}
-	for _, reported := range []string{`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`} {
+	card := ml.Card{Target: "price", Number: &ml.NumberCard{}, Columns: columnsOf([]string{"class", "hours"})}
+	for _, reported := range []string{
+		`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`, `{"result":1,"predicted_fare":2500}`,
+		`{"class":1,"hours":2,"prediction":2500}`, `{"class":1,"hours":2,"fare":2500}`, `{"label":"expensive","prediction":2500}`,
+	} {
 		if a, err := parseAnswer(decode([]byte(reported)), card); err != nil || a.toPrediction(card).Number != 2500 {
 			t.Errorf("%s is read as %+v, %v", reported, a, err)
 		}

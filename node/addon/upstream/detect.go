@@ -326,7 +326,7 @@ func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ 
 		if err != nil {
 			return false, err
 		}
-		anyIndex := numbering{card.Labels, card.TakesFile()} // any label order will do here; tryPictures finds the true one
+		anyIndex := numbering{card.Labels, true} // any label order will do here; verify finds the true one
 		if p := anyIndex.apply(a).toPrediction(card); p.Abstain != "" && card.Predicts() {
 			return false, &refusal{reason: p.Abstain, kind: wrongLabel}
 		}

@@ -37,7 +37,7 @@ type verification struct {
 	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""
 	order       verdict     // on the columns that are sent by position
 	betterOrder []ml.Column // for wrongOrder, if one was found
-	reversed    int         // how many of classTrialRows get the other class, if that is most of them
+	classOrder  []string    // the classes in the order of the server's class indexes, if that seems to differ from the card's
 
 	forms   map[string]cellForm // overrides candidate.form, by column name; see verifyTypes
 	untyped []string            // numeric columns that the server seems to take for categories, of a type that only a table could tell
@@ -78,13 +78,15 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 		return
 	}
 	if f.ignoresRow && len(f.forms) > 0 { // it may have taken every value for an unknown category
+		f.style = replyStyle{} // f.answers are kept as they came
 		s.askProbeRows(ctx, f)
+		f.style = styleOf(f.answers)
 	}
 	if !f.ignoresRow && !s.ordered {
 		f.order, f.betterOrder = s.verifyOrder(ctx, f)
 	}
 	if !f.ignoresRow && f.order != wrongOrder {
-		f.reversed = s.countReversed(ctx, f)
+		f.classOrder = s.verifyClasses(ctx, f)
 	}
 }
 
@@ -171,7 +173,7 @@ func (v verification) scoredAnswers(labels []string) (predicted []int, scores []
 		if !a.hasLabelAndScores() {
 			continue
 		}
-		if p := a.toClass(labels); p.Probabilities != nil {
+		if p := v.style.resolve(a, labels).toClass(labels); p.Probabilities != nil {
 			predicted = append(predicted, p.Label)
 			scores = append(scores, p.Probabilities)
 		}
@@ -220,9 +222,9 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 	if !card.TakesFile() && f.scoresContradict(card.Labels) {
 		notes = append(notes, "the server's probabilities contradict the class that it predicts, so only the class counts. "+
 			"Give the order of its probabilities with"+listFlag("label-names", f.scoreOrder(card.Labels)))
-	} else if f.reversed > 0 {
-		const text = "the server's classes seem reversed: it gets %d of %d rows of your table wrong. If it returns class indexes, give their order with"
-		notes = append(notes, fmt.Sprintf(text, f.reversed, classTrialRows)+listFlag("label-names", []string{card.Labels[1], card.Labels[0]}))
+	} else if f.classOrder != nil {
+		notes = append(notes, "the server predicts your table far better with its classes in another order. "+
+			"If it returns class indexes, give their order with"+listFlag("label-names", f.classOrder))
 	}
 	return notes
 }

@@ -14,8 +14,6 @@ import (
 const (
 	minTrialRows = 20
 	goodFit      = 0.8 // with this correlation between predictions and target, no other order is tried
-
-	classTrialRows = 40 // by chance, 30 of them are wrong once in 900 trials
 )
 
 // verifyOrder checks the columns that are sent by position. It searches for a better order on one half of some training rows,
@@ -56,34 +54,6 @@ func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.C
 		return unsure, nil
 	}
 	return rightOrder, nil
-}
-
-// countReversed returns how many of classTrialRows training rows a binary classifier gets wrong, if that is three quarters of
-// them, and most rows of each class. Otherwise it returns 0.
-func (s *Server) countReversed(ctx context.Context, f *candidate) int {
-	card := s.cardOf(f)
-	t := s.trainingTrial(card, classTrialRows)
-	if len(card.Labels) != 2 || len(t.rows) < classTrialRows {
-		return 0
-	}
-	var rows, wrong [2]int
-	for i, row := range t.rows {
-		a, err := s.askOne(ctx, f, row)
-		class, p := t.answers[i].Label, a.toClass(card.Labels)
-		if class >= 0 {
-			rows[class]++
-		}
-		if class >= 0 && err == nil && p.Abstain == "" && p.Label != class {
-			wrong[class]++
-		}
-		if others := i + 1 - wrong[0] - wrong[1]; 4*others > classTrialRows {
-			return 0
-		}
-	}
-	if 2*wrong[0] <= rows[0] || 2*wrong[1] <= rows[1] {
-		return 0
-	}
-	return wrong[0] + wrong[1]
 }
 
 // isImbalanced reports whether one class has over 80% of the training rows. A correct model may then predict no other.

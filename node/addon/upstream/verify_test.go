@@ -3,6 +3,7 @@ package upstream
 import (
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strconv"
@@ -78,7 +79,7 @@ func TestVerification(t *testing.T) {
 		"other field names":          {waitApp("minutes", soundModel), "", "stays []", "ignore its input"},
 		"another column order":       {waitApp("feature0", soundModel), "", "stays []", `--feature-names "wait,items,spend"`},
 		"no order helps":             {waitApp("feature1", inverted), "", "stays []", "worse than a single feature"},
-		"reversed classes":           {waitApp("wait", inverted), "", "stays []", `40 of 40 rows of your table wrong`},
+		"reversed classes":           {waitApp("wait", inverted), "", "stays []", `--label-names "stays,leaves"`},
 		"another class order":        {waitApp("wait", scoredModel(50, true)), "", "leaves []", `--label-names "stays,leaves"`},
 		"and a threshold":            {waitApp("wait", scoredModel(20, true)), "", "leaves []", "--label-names"},
 	} {
@@ -96,6 +97,53 @@ func TestVerification(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestClassIndexes(t *testing.T) {
+	for name, c := range map[string]struct {
+		classes       []string
+		want, warning string
+	}{
+		"in alphabetical order":   {[]string{"a", "b", "c"}, "a b c", ""},
+		"of numbers":              {[]string{"1", "2", "3"}, "1 2 3", ""},
+		"of numbers with a gap":   {[]string{"2", "5", "10"}, "2 5 10", ""},
+		"in the app's own order":  {[]string{"low", "medium", "high"}, "high low medium", `--label-names "low,medium,high"`},
+		"with only two misplaced": {[]string{"a", "c", "b"}, "a b c", `--label-names "a,c,b"`},
+	} {
+		csv := "wait,items,target\n"
+		for i := range 200 {
+			csv += fmt.Sprintf("%d,%d,%s\n", i*37%99, i*59%71, c.classes[i*37%99/33])
+		}
+		o := optionsFor(t, csv)
+		m := mustOpen(t, serve(t, waitApp("wait", func(wait float64) string { return fmt.Sprint(int(wait) / 33) })).URL, o)
+		got := strings.Join([]string{says(t, m, "wait=5"), says(t, m, "wait=50"), says(t, m, "wait=90")}, " ")
+		if notes := strings.Join(m.Notes(), "\n"); got != c.want || !strings.Contains(notes, c.warning) || c.warning == "" && notes != "" {
+			t.Errorf("%s: it predicts %s, with the notes %q", name, got, notes)
+		}
+	}
+}
+
+func TestRandomPredictionsRarelyFitAnotherClassOrder(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for classes := 2; classes <= maxTrialClasses; classes++ {
+		alarms := 0
+		for range 2000 {
+			var predicted, truth []int
+			correct := 0
+			for i := range classTrialRows {
+				predicted, truth = append(predicted, random.IntN(classes)), append(truth, i%classes)
+				if predicted[i] == truth[i] {
+					correct++
+				}
+			}
+			if _, matched := matchClasses(predicted, truth, classes); 2*(matched-correct) >= classTrialRows {
+				alarms++
+			}
+		}
+		if alarms > 6 {
+			t.Errorf("%d classes: %d false alarms in 2,000", classes, alarms)
+		}
 	}
 }
 

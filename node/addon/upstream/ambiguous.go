@@ -10,7 +10,7 @@ import (
 	"caucus/ml"
 )
 
-// This file reads the replies of binary classifiers that have more than one reading.
+// This file reads the replies that have more than one reading.
 
 var questionPrefix = regexp.MustCompile(`^(is|has|will|predicted)`)
 
@@ -48,32 +48,69 @@ func (a answer) underKey(key string, value any, card ml.Card) answer {
 type replyStyle struct {
 	hasPairs         bool // [0.0,1.0] is the class 0 with its score, since other replies are like [1.0,0.9]
 	hasProbabilities bool // 1.0 is the probability of the second class even if a class is named 1, since other replies are like 0.9
+
+	wholeNumbers []int // the answers, if all are whole numbers; see hasIndexes
 }
 
 func styleOf(answers []answer) replyStyle {
 	return replyStyle{
 		hasPairs:         every(answers, answer.mayBePair) && !every(answers, answer.addsUp),
 		hasProbabilities: every(answers, answer.mayBeProbability) && slices.ContainsFunc(answers, answer.isFraction),
+		wholeNumbers:     wholeNumbers(answers),
 	}
+}
+
+func wholeNumbers(answers []answer) (numbers []int) {
+	for _, a := range answers {
+		n, err := strconv.Atoi(a.label)
+		if err != nil {
+			return nil
+		}
+		numbers = append(numbers, n)
+	}
+	return numbers
+}
+
+// mayBeIndexes reports whether the classes are numbers other than their indexes, and the answers could all be such indexes.
+func mayBeIndexes(numbers []int, labels []string) bool {
+	isOutside := func(n int) bool { return n < 0 || n >= len(labels) }
+	isNoClass := func(n int) bool { return labelIndex(labels, strconv.Itoa(n)) < 0 }
+	return numbers != nil && !slices.ContainsFunc(numbers, isOutside) && slices.ContainsFunc(indexes(len(labels)), isNoClass)
+}
+
+// hasIndexes reports whether the answer 3 means labels[3] even if a class is named 3, since another answer is no class.
+func (s replyStyle) hasIndexes(labels []string) bool {
+	isNoClass := func(n int) bool { return labelIndex(labels, strconv.Itoa(n)) < 0 }
+	return slices.ContainsFunc(s.wholeNumbers, isNoClass) && mayBeIndexes(s.wholeNumbers, labels)
 }
 
 // mayHaveStyle reports whether more answers could show a replyStyle that changes some predictions.
 func mayHaveStyle(answers []answer, labels []string) bool {
 	hasNameClash := len(labels) == 2 && (labels[0] == "1" || labels[1] == "0")
-	return every(answers, answer.mayBePair) || hasNameClash && every(answers, answer.mayBeProbability)
+	return every(answers, answer.mayBePair) || hasNameClash && every(answers, answer.mayBeProbability) ||
+		mayBeIndexes(wholeNumbers(answers), labels)
 }
 
 // parse is parseAnswer for a server with this style.
 func (s replyStyle) parse(value any, card ml.Card) (answer, error) {
 	a, err := parseAnswer(value, card)
+	return s.resolve(a, card.Labels), err
+}
+
+// resolve returns a in the reading that fits the style.
+func (s replyStyle) resolve(a answer, labels []string) answer {
 	switch {
 	case s.hasPairs && a.mayBePair():
 		a.label, a.scores = strconv.FormatFloat(a.scores[0], 'f', -1, 64), nil
-	case s.hasProbabilities && len(card.Labels) == 2 && a.mayBeProbability() && !a.isFraction():
+	case s.hasProbabilities && len(labels) == 2 && a.mayBeProbability() && !a.isFraction():
 		x, _ := strconv.ParseFloat(a.label, 64) // mayBeProbability has parsed it
 		a.label, a.scores = "", []float64{1 - x, x}
+	case s.hasIndexes(labels):
+		if i, err := strconv.Atoi(a.label); err == nil && i >= 0 && i < len(labels) {
+			a.label = labels[i]
+		}
 	}
-	return a, err
+	return a
 }
 
 // mayBePair reports whether a's scores could be a class, written as a float, and its probability.

@@ -1,0 +1,88 @@
+package upstream
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+
+	"caucus/ml"
+)
+
+// This file finds the key under which a JSON object has the prediction.
+
+// The JSON keys under which servers return the label and the probabilities, normalized by ml.ColumnKey. Keys that usually
+// hold a label's name come first, because two servers may number their labels differently.
+var (
+	labelKeys = []string{
+		"label", "classname", "predictedlabel", "predictedclass", "predictedspecies", "species", "flower", "class", "irisclass",
+		"scoredlabels", // used by Azure ML Designer
+		"prediction", "predictions", "predicted", "result", "results", "output", "outputs", "answer", "data",
+	}
+	scoreKeys = []string{"probabilities", "probability", "proba", "predictproba", "scores", "confidence"}
+)
+
+// isMetadataKey reports whether a JSON key usually holds something other than the prediction, such as a status or version.
+var isMetadataKey = regexp.MustCompile(`(?i)prob|confiden|version|^(status|success|ok|code|message|msg|detail|error|trace|trained|id|model|time|count)$`).MatchString
+
+// keysFor returns the normalized keys that may hold the prediction in object, most likely first.
+func keysFor(object map[string]any, card ml.Card) []string {
+	var likely, others, unlikely []string
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		key := ml.ColumnKey(name)
+		_, isBool := object[name].(bool)
+		switch {
+		case len(object) > 100:
+		case card.Find(name) >= 0, key == "result" && isBool: // an input that the server echoes, or a status
+			unlikely = append(unlikely, key)
+		case slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
+		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
+		case isPredictionKey(key):
+			likely = append(likely, key)
+		default:
+			others = append(others, key)
+		}
+	}
+	// Guess only if one key fits and "prediction" is absent.
+	_, hasPrediction := object["prediction"]
+	if len(others) > 1 || likely != nil || hasPrediction {
+		others = nil
+	}
+	if len(likely) > 1 || hasPrediction {
+		likely = nil
+	}
+	vague := slices.Index(labelKeys, "result") // keys from here on may hold a status such as "success"
+	keys := slices.Concat(labelKeys[:vague], []string{ml.ColumnKey(card.Target)}, likely, labelKeys[vague:], others)
+	rank := func(key string) int { return min(1, 1+slices.Index(unlikely, key)) }
+	slices.SortStableFunc(keys, func(a, b string) int { return rank(a) - rank(b) })
+	return keys
+}
+
+// findPrediction parses the first of keys whose value fits the card, or else the first that has any prediction. It deletes the
+// keys that it has tried from object.
+func findPrediction(object map[string]any, keys []string, card ml.Card) (first answer, found bool) {
+	hasOtherClass := false // the reply names an unknown class, so its class indexes may be of another task
+	for _, key := range keys {
+		value, ok := object[key]
+		if !ok {
+			continue
+		}
+		delete(object, key)
+		a, err := parseValue(value, card, false)
+		if err != nil {
+			continue
+		}
+		a = a.underKey(key, value, card)
+		fits := !card.Predicts() || a.toPrediction(card).Abstain == ""
+		if fits && (!hasOtherClass || slices.Contains(card.Labels, a.label)) {
+			return a, true
+		}
+		if !found {
+			first, found = a, true
+		}
+		if _, isText := value.(string); !isText || a.problem != "" { // only a text may be meant for display
+			break
+		}
+		hasOtherClass = card.Number == nil
+	}
+	return first, found
+}
