@@ -24,6 +24,9 @@ type Layout struct {
 	Sheet string `json:"sheet,omitempty"` // name of the worksheet; by default the first one with a table
 	Clean bool   `json:"clean,omitempty"` // skip detection: the first line is the header, and every other line is a row
 
+	Names         []string `json:"-"` // a first line that has all of these is the header, even if it looks like data
+	KeepEmptyRows bool     `json:"-"` // a row of empty cells counts as a row, unless only such rows follow
+
 	// SkipRangeIndex omits the RangeIndex of a Parquet file. Stored rows are compared with those that earlier releases stored without it.
 	SkipRangeIndex bool `json:"-"`
 
@@ -191,6 +194,12 @@ func (t *Reader) Next() ([]string, error) {
 		case t.mayBeNote(r.cells) && t.onlyNotesFollow():
 			t.leftOut("below the table", r.cells)
 			continue
+		}
+		if t.layout.KeepEmptyRows && t.empty > 0 {
+			r.cells = slices.Clone(r.cells)
+			t.ahead, t.gap = slices.Insert(t.ahead, 0, r), false
+			t.empty--
+			return make([]string, len(t.names)), nil
 		}
 		t.gap, t.between, t.empty = false, t.between+t.empty, 0
 		return t.fit(r.cells, r.line)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,7 +38,9 @@ func (t *Reader) readHeader() error {
 		return nil
 	}
 	names := t.readExtraHeaders(above, first.cells)
-	if !areNames(names, sampleColumns(t.ahead, names)) {
+	isAbsent := func(name string) bool { return !slices.Contains(names, name) }
+	isExpected := len(t.layout.Names) > 0 && !slices.ContainsFunc(t.layout.Names, isAbsent)
+	if !isExpected && !areNames(names, sampleColumns(t.ahead, names)) {
 		t.ahead = slices.Insert(t.ahead, 0, first)
 		t.firstRow, names = slices.Clone(first.cells), make([]string, len(first.cells))
 		for i := range names {
@@ -254,7 +257,21 @@ func areNames(names []string, columns []columnSample) bool {
 			others++
 		}
 	}
-	return words <= others && (numbers <= others || areCounting(names))
+	return words <= others && (numbers <= others || areCounting(names) || others > 0 && numbers > 2 && areAscending(names))
+}
+
+// areAscending reports whether each number among names is larger than the one before, as the wavelengths of a spectrum are.
+func areAscending(names []string) bool {
+	last := math.Inf(-1)
+	for _, name := range names {
+		if x, err := strconv.ParseFloat(strings.TrimSpace(name), 64); err == nil {
+			if x <= last {
+				return false
+			}
+			last = x
+		}
+	}
+	return true
 }
 
 // areCounting reports whether names are ascending years, or 0, 1, 2, ... as pandas writes for unnamed columns. Words may

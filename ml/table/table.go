@@ -31,11 +31,11 @@ type Table struct {
 	firstRow []string // of a file without a header
 }
 
-// FormerName returns the present name of the only column that begins with the cell name, in a file without a header, or "".
+// FormerName returns the present name of the only column that begins with the number name, in a file without a header, or "".
 // Releases up to 0.7.0 took some such first rows for the header, so their settings name columns that way.
 func (t *Table) FormerName(name string) string {
 	i := slices.Index(t.firstRow, name)
-	if i < 0 || slices.Contains(t.firstRow[i+1:], name) {
+	if i < 0 || !isNumber(name) || slices.Contains(t.firstRow[i+1:], name) {
 		return ""
 	}
 	return fmt.Sprintf("column%d", i+1)

@@ -14,6 +14,7 @@ import (
 
 	"caucus/configs"
 	"caucus/internal/advice"
+	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/addon/lend/answers"
 	"caucus/node/question"
@@ -85,7 +86,7 @@ func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]by
 		return nil, err
 	}
 	defer file.Close()
-	reader, err := table.Open(file, table.Layout{})
+	reader, err := table.Open(file, table.Layout{Names: ml.Names(card.Columns)})
 	if err != nil {
 		return nil, err
 	}

@@ -148,7 +148,8 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 	if err != nil {
 		return err
 	}
-	j.Layout.Size = info.Size()
+	j.Layout.Size, j.Layout.Names = info.Size(), ml.Names(j.card.Columns)
+	j.Layout.KeepEmptyRows = j.sample == nil // the output lines up with the input, but a submission needs an id in each row
 	var rows io.Reader = file
 	if picture.IsFile(info) || info.IsDir() {
 		if j.sample != nil {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 
+	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -32,7 +33,8 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 	}
 	defer file.Close()
 	test.Label = t.Column
-	rows, err := table.Open(file, table.Layout{Sheet: t.Sheet, SkipRangeIndex: t.Persisted && card.ID == ""})
+	layout := table.Layout{Sheet: t.Sheet, Names: ml.Names(card.Columns), SkipRangeIndex: t.Persisted && card.ID == ""}
+	rows, err := table.Open(file, layout)
 	if err == nil {
 		test.CSV, _, err = rows.Part(math.MaxInt, math.MaxInt) // read all rows
 	}
