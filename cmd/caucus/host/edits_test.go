@@ -156,6 +156,28 @@ func TestAScoreThatIsNotComparableHasNoRankAnywhere(t *testing.T) {
 	})
 }
 
+func TestEditedRowsAreCountedAfterAChangeOfColumns(t *testing.T) {
+	for name, change := range map[string]struct{ pattern, with string }{
+		"added":   {`,(\w+)$`, ",x,$1"},
+		"swapped": {`,(\w+),(\w+),(\w+)$`, ",$2,$1,$3"},
+		"deleted": {`^\w+,`, ""},
+	} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			teacher, ana := lesson(t)
+			ana.Stop()
+			edited := append(editRows(teacher, true, `(grower \d+,\d+)`, "${1}0")[:30], plants(1)[30:]...)
+			teacher.write("plants.csv", replaced(plants(1), change.pattern, change.with))
+			teacher.serve("--hand-out", "--yes=all")
+			time.Sleep(time.Minute)
+			if mark := teacher.markOf(1, "ana"); mark.Rank == 0 || mark.Note != "" {
+				t.Errorf("no cell has changed: %+v", mark)
+			}
+			teacher.write("plants.csv", replaced(edited, change.pattern, change.with))
+			teacher.serve("--hand-out").wantUnranked(`features changed in \d+ rows of the test`)
+		})
+	}
+}
+
 func TestAnOnlineModelIsScoredAgainAfterASmallCorrection(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 	"caucus/node/team"
 )
 
@@ -74,15 +76,59 @@ func (t *Test) gainedColumn(r result, p predictionSet) string {
 
 // editedRows counts the test rows whose features have changed since r's model predicted them (p).
 func (t *Test) editedRows(r result, p predictionSet) (n int) {
-	if p.Width != 0 && p.Width != len(t.asked.List) { // a column was added or dropped, so all hashes differ
+	if p.Asked == nil {
+		return 0
+	}
+	before, now := p.Asked, t.hashColumns(t.locateColumns(p.Columns))
+	if now == nil { // a column was dropped
+		before, now = p.Used, t.hashColumns(t.findColumns(r.Columns))
+	}
+	if now == nil {
 		return r.EditedRows
 	}
-	for i, row := range distinct(t.ids) {
-		if asked, ok := p.Asked[row]; ok && asked != t.hashes[i] {
+	for id, hash := range now {
+		if old, ok := before[id]; ok && old != hash {
 			n++
 		}
 	}
 	return n
+}
+
+// findColumns returns the index of each name among the test's columns, or -1.
+func (t *Test) findColumns(names []string) (indexes []int) {
+	for _, name := range names {
+		indexes = append(indexes, t.asked.Find(name))
+	}
+	return indexes
+}
+
+// locateColumns is findColumns for all columns of an earlier test. One that was renamed is found by its position. Without names,
+// as stored before 0.8.0, it returns all columns.
+func (t *Test) locateColumns(names []string) []int {
+	if names == nil {
+		names = t.asked.List
+	}
+	indexes := t.findColumns(names)
+	for j := range indexes {
+		if indexes[j] < 0 && len(names) <= len(t.asked.List) && !slices.Contains(indexes, j) {
+			indexes[j] = j
+		}
+	}
+	return indexes
+}
+
+// hashColumns returns a hash of each row's cells in some columns, by row id. It returns nil if an index is -1.
+func (t *Test) hashColumns(indexes []int) map[uint64]uint64 {
+	if slices.Contains(indexes, -1) {
+		return nil
+	}
+	hashes := map[uint64]uint64{}
+	for i, id := range distinct(t.ids) {
+		if hashes[id] = t.hashes[i]; t.pictures == nil {
+			hashes[id] = rowmatch.PrintedHash(ml.Row(table.Pick(t.asked.Values[i], indexes)))
+		}
+	}
+	return hashes
 }
 
 func editedNote(rows int) string {

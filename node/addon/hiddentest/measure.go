@@ -220,6 +220,7 @@ func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (pr
 	predicted = k.test.predictionSetOf(v, ballots)
 	r = k.test.score(v, m, ballots, predicted)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
+	predicted.Used = k.test.hashColumns(k.test.findColumns(r.Columns))
 	r.ByCopy = m.Copy != nil
 	if !m.IsPictures() {
 		r.Lacks = reach.Printable(m.Lacks(k.test.asked.Names), 60)

@@ -24,7 +24,10 @@ type predictionSet struct {
 	Labels  []string          // this node's class labels at scoring time, to detect later renaming
 	Right   map[uint64]string // the true labels when the model answered, keyed by row id
 	Asked   map[uint64]uint64 // hash of the cells that the model was asked about, keyed by row id
-	Width   int               // the number of those cells in a row; 0 before 0.8.0
+
+	// Added in 0.8.0.
+	Columns []string          // the columns of those cells
+	Used    map[uint64]uint64 // like Asked, but only of result.Columns
 
 	Submission submission
 }
@@ -33,7 +36,7 @@ type predictionSet struct {
 // abstention counts as a wrong label or, in a regression, as predicting the median of this node's training targets.
 func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSet {
 	p := predictionSet{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
-	p.Width = len(t.asked.List)
+	p.Columns = t.asked.List
 	for i, id := range distinct(t.ids) {
 		p.Right[id], p.Asked[id] = t.answers[i], t.hashes[i]
 		switch b := ballots[i]; {
