@@ -142,6 +142,7 @@ func (c Card) Redactor(redacted Card) func(string) string {
 
 // Rounded returns c with its figures rounded for privacy and its per-column row counts removed. All categories stay.
 func (c Card) Rounded() Card {
+	c.Balanced = twoDigits(c.Balanced) // more digits would give the size of each class
 	c.Columns = slices.Clone(c.Columns)
 	for i, column := range c.Columns {
 		c.Columns[i] = column.rounded()

@@ -106,3 +106,10 @@ func TestNoRangeIsToldOfTooFewCells(t *testing.T) {
 		t.Errorf("three answers are told as %+v", told)
 	}
 }
+
+// With 276, 121 and 3 rows, only these class sizes fit the exact figure.
+func TestTheBalancedAccuracyIsRounded(t *testing.T) {
+	if got := (ml.Card{Balanced: 0.5026550085838624}).Redacted(0).Balanced; got != 0.5 {
+		t.Errorf("got %v", got)
+	}
+}

@@ -44,11 +44,12 @@ func (h *Host) checkRowsLater(ctx context.Context, started draft, settings confi
 	}
 }
 
-// checkRowsAgain repeats a checkRows that has passed, whenever another of the user's nodes has changed its hidden test.
+// checkRowsAgain repeats a checkRows that has passed, whenever another of the user's nodes has changed its hidden test,
+// or begins to share it.
 func (h *Host) checkRowsAgain(ctx context.Context, started draft, settings configs.Model) func() error {
 	testsVersion := func() (version string) {
 		for _, l := range h.otherNodes(&started) {
-			version += fileVersion(hiddentest.StatePath(l.Path))
+			version += fmt.Sprintln(fileVersion(hiddentest.StatePath(l.Path)), started.sharedTest(settings, l))
 		}
 		return version
 	}

@@ -193,6 +193,19 @@ func TestAModelThatWasLentBeforeTheTestBeganStaysHome(t *testing.T) {
 	}
 }
 
+func TestAnExportStopsWhenAnotherNodeBeginsToShareItsTest(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		full, exam, lines := newPerson(t, "full"), newPerson(t, "exam"), plants(1)
+		exam.Home = full.Home // two nodes of one user
+		full.serve(full.write("all.csv", lines), "--model=tree", "--lend")
+		exam.serve(exam.write("train.csv", slices.Concat(lines[:1], lines[31:])), "--model=tree", "--test", exam.write("q.csv", lines[:31]))
+		full.want(200, "", "GET /export", "")
+		newPerson(t, "ana").serve("--data", exam.write("ana.csv", plants(200)), "--model=tree", "--join", exam.link().String())
+		time.Sleep(time.Minute)
+		full.want(409, "matching the hidden test", "GET /export", "")
+	})
+}
+
 func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, lines := newPerson(t, "ana"), plants(1)

@@ -131,6 +131,6 @@ func (m mailedCopy) hasTableOf(other *team.Card) bool {
 
 func (m mailedCopy) hasModelOf(other *team.Card) bool {
 	own := m.Profile
-	sameScores := own.Accuracy == other.Accuracy && own.Balanced == other.Balanced && reflect.DeepEqual(own.Number, other.Number)
+	sameScores := own.Accuracy == other.Accuracy && own.Rounded().Balanced == other.Rounded().Balanced && reflect.DeepEqual(own.Number, other.Number)
 	return own.IsBuiltIn() && own.Kind == other.Kind && sameScores && m.hasTableOf(other)
 }
