@@ -304,6 +304,7 @@ func (r release) predict(t *testing.T, url string) (got api.Predictions) {
 // checkAnswer compares the votes of ana, and of the copy that ben lent, with those of that day.
 func (r release) checkAnswer(t *testing.T, ana *api.Client) {
 	t.Helper()
+	must(ana.Weights(t.Context())) // waits for the weights, which a single row does not
 	got, want := must(ana.Consensus(t.Context(), r.features(), api.Options{Wait: "all"})), stored[api.Consensus](r.path("replies/consensus.json"))
 	if got.Label != want.Label || !slices.EqualFunc(got.Votes, want.Votes, func(a, b api.Vote) bool {
 		return a.Node == b.Node && a.Probabilities[want.Label] == b.Probabilities[want.Label]
