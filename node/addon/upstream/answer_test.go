@@ -73,6 +73,8 @@ func TestAnswers(t *testing.T) {
 		{`{"prediction":1,"label":"dog"}`, "bird cat", -1, 0},
 		{`{"result":true,"data":{"prediction":0}}`, "a b", 0, 0},
 		{`{"result":true}`, "a b", 1, 0},
+		{`{"result":false,"accuracy":0.81}`, "a b", 0, 0},
+		{`{"result":false,"customer_id":1}`, "a b", 0, 0},
 		{`{"result":1,"predicted_kind":"a"}`, "a b", 0, 0},
 		{`{"is_fraud":true}`, "fraud legit", 0, 0},
 		{`{"isFraud":0,"took":"3 ms"}`, "fraud legit", -1, 0},
@@ -129,6 +131,8 @@ func TestRepliesThatDependOnTheCard(t *testing.T) {
 		{ml.Card{Labels: []string{" <=50K", " >50K"}}, " >50K\n", " >50K"},
 		{ml.Card{Target: "churn", Labels: []string{"churn", "stay"}}, `{"churn":1}`, "the server returned 1 for churn, which is both"},
 		{ml.Card{Target: "churn", Labels: []string{"stay", "churn"}}, `{"churn":1}`, "churn"},
+		{ml.Card{Target: "loan", Labels: []string{"Approved", "Rejected"}}, `{"prediction":1,"loan":"Approved"}`, "the server returned 1 and"},
+		{ml.Card{Target: "loan", Labels: []string{"Rejected", "Approved"}}, `{"prediction":1,"loan":"Approved"}`, "Approved"},
 		{ml.Card{Labels: iris}, `{"y_pred":2,"score":1}`, "the server returned numbers for score, y_pred, but the classes are"},
 	} {
 		a, err := parseAnswer(decode([]byte(c.reply)), c.card)

@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -26,14 +27,13 @@ var isMetadataKey = regexp.MustCompile(`(?i)prob|confiden|version|^(status|succe
 
 // keysFor returns the normalized keys that may hold the prediction in object, most likely first.
 func keysFor(object map[string]any, card ml.Card) []string {
-	var likely, others, unlikely []string
+	var likely, others, echoed []string
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		key := ml.ColumnKey(name)
-		_, isBool := object[name].(bool)
 		switch {
 		case len(object) > 100:
-		case card.Find(name) >= 0, key == "result" && isBool: // an input that the server echoes, or a status
-			unlikely = append(unlikely, key)
+		case card.Find(name) >= 0:
+			echoed = append(echoed, key)
 		case slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
 		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
 		case isPredictionKey(key):
@@ -51,8 +51,12 @@ func keysFor(object map[string]any, card ml.Card) []string {
 		likely = nil
 	}
 	vague := slices.Index(labelKeys, "result") // keys from here on may hold a status such as "success"
-	keys := slices.Concat(labelKeys[:vague], []string{ml.ColumnKey(card.Target)}, likely, labelKeys[vague:], others)
-	rank := func(key string) int { return min(1, 1+slices.Index(unlikely, key)) }
+	vagueKeys := labelKeys[vague:]
+	if _, isBool := object["result"].(bool); isBool { // it may be a status, but is more likely than a guess
+		vagueKeys = slices.Concat(vagueKeys[1:], vagueKeys[:1])
+	}
+	keys := slices.Concat(labelKeys[:vague], []string{ml.ColumnKey(card.Target)}, likely, vagueKeys, others)
+	rank := func(key string) int { return min(1, 1+slices.Index(echoed, key)) } // echoed inputs come last
 	slices.SortStableFunc(keys, func(a, b string) int { return rank(a) - rank(b) })
 	return keys
 }
@@ -74,7 +78,7 @@ func findPrediction(object map[string]any, keys []string, card ml.Card) (first a
 		a = a.underKey(key, value, card)
 		fits := !card.Predicts() || a.toPrediction(card).Abstain == ""
 		if fits && (!hasOtherClass || slices.Contains(card.Labels, a.label)) {
-			return a, true
+			return a.checkedAgainst(object[ml.ColumnKey(card.Target)], card), true
 		}
 		if !found {
 			first, found = a, true
@@ -85,4 +89,15 @@ func findPrediction(object map[string]any, keys []string, card ml.Card) (first a
 		hasOtherClass = card.Number == nil
 	}
 	return first, found
+}
+
+// checkedAgainst returns a with a problem if it is a class index, and the value under the target's name is another class.
+func (a answer) checkedAgainst(target any, card ml.Card) answer {
+	name, _ := target.(string)
+	named, index := slices.Index(card.Labels, name), matchLabel(card.Labels, a.label)
+	if named >= 0 && index >= 0 && index != named && !slices.Contains(card.Labels, a.label) {
+		const text = "the server returned %.100s and %.100s, which are different classes. Give the order of its classes (--label-names)"
+		a.problem = fmt.Sprintf(text, a.label, name)
+	}
+	return a
 }
