@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -133,6 +132,9 @@ func isTitle(cells, next []string, width int) bool {
 func (t *Reader) readExtraHeaders(above, names []string) []string {
 	for len(t.ahead) > 2 && t.ahead[0].err == nil {
 		next, columns := t.ahead[0].cells, sampleColumns(t.ahead[1:], nil)
+		if t.layout.KeepEmptyRows && len(next) > 1 && isEmpty(next) {
+			break
+		}
 		if isSurveySubheader(next, columns) {
 			for i := range min(len(names), len(next)) {
 				names[i] = cmp.Or(names[i], next[i])
@@ -257,21 +259,24 @@ func areNames(names []string, columns []columnSample) bool {
 			others++
 		}
 	}
-	return words <= others && (numbers <= others || areCounting(names) || others > 0 && numbers > 2 && areAscending(names))
+	return words <= others && (numbers <= others || areCounting(names) || others > 0 && areWavelengths(names))
 }
 
-// areAscending reports whether each number among names is larger than the one before, as the wavelengths of a spectrum are.
-func areAscending(names []string) bool {
-	last := math.Inf(-1)
+// areWavelengths reports whether names has at least eight numbers that only rise or only fall, like the header of a spectrum.
+func areWavelengths(names []string) bool {
+	var numbers []float64
 	for _, name := range names {
 		if x, err := strconv.ParseFloat(strings.TrimSpace(name), 64); err == nil {
-			if x <= last {
-				return false
-			}
-			last = x
+			numbers = append(numbers, x)
 		}
 	}
-	return true
+	if len(numbers) < 8 {
+		return false
+	}
+	if numbers[0] > numbers[1] {
+		slices.Reverse(numbers)
+	}
+	return slices.IsSorted(numbers) && len(slices.Compact(numbers)) == len(numbers)
 }
 
 // areCounting reports whether names are ascending years, or 0, 1, 2, ... as pandas writes for unnamed columns. Words may

@@ -72,8 +72,8 @@ func TestWhatIsNoRow(t *testing.T) {
 		{"years as names", "country,2019,2020\nPeru,1.5,2.5\nChad,3,4\nMali,1,1\n", "country|2019|2020 Peru|1.5|2.5 Chad|3|4 Mali|1|1"},
 		{"names that are counted", "0,1,2\n5,6,x\n7,8,y\n", "0|1|2 5|6|x 7|8|y"},
 		{"counted names and a word", "0,1,3+\n5,6,7\n7,8,9\n", "0|1|3+ 5|6|7 7|8|9"},
-		{"wavelengths as names", "900,920,940,kind\n.5,.2,.1,x\n.6,.1,.3,y\n", "900|920|940|kind .5|.2|.1|x .6|.1|.3|y"},
-		{"no names, and ascending numbers", "3,4,5,x\n6,2,1,x\n", "column1|column2|column3|column4 3|4|5|x 6|2|1|x"},
+		{"wavelengths as names", "90,80,70,60,50,40,30,20,kind\n1,5,1,5,1,5,1,5,x\n", "90|80|70|60|50|40|30|20|kind 1|5|1|5|1|5|1|5|x"},
+		{"no names, and ascending numbers", "3,4,5,x\n6,2,1,y\n", "column1|column2|column3|column4 3|4|5|x 6|2|1|y"},
 		{"one year as name", "country,2019\nPeru,1.5\nChad,3\n", "country|2019 Peru|1.5 Chad|3"},
 		{"no names, and class 1", "15.26,0.871,1\n14.88,0.9,2\n", "column1|column2|column3 15.26|0.871|1 14.88|0.9|2"},
 		{"no names, and 0 before 1", "0,5;0;1\n0,7;1;2\n", "column1|column2|column3 0,5|0|1 0,7|1|2"},
@@ -117,6 +117,7 @@ func TestAFileToPredict(t *testing.T) {
 	layout := table.Layout{Names: []string{"920", "900"}, KeepEmptyRows: true}
 	for file, want := range map[string]string{
 		"900,920\n1,2\n,\n,\n\n3,4\n,\n": "900|920 1|2 | | 3|4",
+		"a,b\n,\n1,2\n3,4\n5,6\n":        "a|b | 1|2 3|4 5|6",
 		"900,7\n1,2\n":                   "column1|column2 900|7 1|2",
 	} {
 		if lines, _, err := read(strings.NewReader(file), layout); err != nil || strings.Join(lines, " ") != want {

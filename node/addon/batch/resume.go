@@ -92,7 +92,11 @@ func (j *job) skipFinished(path string) (end int64, err error) {
 		if cells, err = answered.Read(); err != nil { // end of file, or a truncated row
 			break
 		}
-		if asked, err := j.in.Next(); err != nil || !isCopy(last, asked, copied) {
+		asked, inputErr := j.in.Next()
+		for inputErr == nil && strings.Join(asked, "") == "" && !isCopy(last, asked, copied) { // 0.7.0 skipped empty rows
+			asked, inputErr = j.in.Next()
+		}
+		if inputErr != nil || !isCopy(last, asked, copied) {
 			return 0, fmt.Errorf("the rows of %s differ from those in %s: delete the predictions, and start again", j.Data, path)
 		}
 		end = lastEnd
