@@ -160,6 +160,7 @@ func TestEditedRowsAreCountedAfterAChangeOfColumns(t *testing.T) {
 	for name, change := range map[string]struct{ pattern, with string }{
 		"added":   {`,(\w+)$`, ",x,$1"},
 		"swapped": {`,(\w+),(\w+),(\w+)$`, ",$2,$1,$3"},
+		"renamed": {`^id,grower,height,water`, "id,grower,size,rain"},
 		"deleted": {`^\w+,`, ""},
 	} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
@@ -173,7 +174,9 @@ func TestEditedRowsAreCountedAfterAChangeOfColumns(t *testing.T) {
 				t.Errorf("no cell has changed: %+v", mark)
 			}
 			teacher.write("plants.csv", replaced(edited, change.pattern, change.with))
-			teacher.serve("--hand-out").wantUnranked(`features changed in \d+ rows of the test`)
+			teacher.serve("--hand-out")
+			time.Sleep(time.Minute)
+			teacher.has(teacher.markOf(1, "ana").Note, `^scored before features changed in \d rows of the test$`)
 		})
 	}
 }

@@ -31,7 +31,7 @@ func (r result) whyUnranked() string {
 	return ""
 }
 
-// tolerance is how many test rows may be flawed in a score that keeps its rank: 5%, and at least one.
+// tolerance is how many test rows may be edited for a score that keeps its rank: 5%, and at least one.
 func (t *Test) tolerance() int { return max(1, t.Len()/20) }
 
 // mismatch returns the value for r.Mismatch. p has r's predictions, and is empty if release 0.6.0 has scored it.
@@ -42,18 +42,8 @@ func (t *Test) mismatch(r result, p predictionSet) string {
 	if column := t.gainedColumn(r, p); column != "" {
 		return "it was scored while the test lacked the column " + column
 	}
-	unanswered := 0
-	for _, id := range distinct(t.ids) {
-		if _, ok := p.Said[id]; !ok && r.IsOutdated {
-			unanswered++
-		}
-	}
-	// If both tables changed, and most rows did, a feature was rescaled or recoded. That makes the task no easier or harder.
-	isRecoded := 2*r.EditedRows > t.Len() && r.Table != t.table
-	switch {
-	case unanswered > t.tolerance():
-		return "it was scored on an earlier version of the test, and cannot be rescored"
-	case r.EditedRows > t.tolerance() && !isRecoded:
+	// If the training table has changed too, the model keeps its rank until it is trained on the new one.
+	if r.EditedRows > t.tolerance() && r.Table == t.table {
 		return "it was " + editedNote(r.EditedRows)
 	}
 	return ""
@@ -75,23 +65,37 @@ func (t *Test) gainedColumn(r result, p predictionSet) string {
 }
 
 // editedRows counts the test rows whose features have changed since r's model predicted them (p).
-func (t *Test) editedRows(r result, p predictionSet) (n int) {
+func (t *Test) editedRows(r result, p predictionSet) int {
 	if p.Asked == nil {
 		return 0
 	}
-	before, now := p.Asked, t.hashColumns(t.locateColumns(p.Columns))
-	if now == nil { // a column was dropped
-		before, now = p.Used, t.hashColumns(t.findColumns(r.Columns))
+	var counts []int
+	count := func(before map[uint64]uint64, indexes []int) {
+		if slices.Contains(indexes, -1) {
+			return
+		}
+		n := 0
+		for id, hash := range t.hashColumns(indexes) {
+			if old, ok := before[id]; ok && old != hash {
+				n++
+			}
+		}
+		counts = append(counts, n)
 	}
-	if now == nil {
+	names := p.Columns
+	if names == nil { // releases before 0.8.0 did not store them
+		names = t.asked.List
+	}
+	for _, indexes := range t.locateColumns(names) {
+		count(p.Asked, indexes)
+	}
+	if slices.Contains(t.findColumns(names), -1) { // a column that the model does not use may be gone
+		count(p.Used, t.findColumns(r.Columns))
+	}
+	if counts == nil {
 		return r.EditedRows
 	}
-	for id, hash := range now {
-		if old, ok := before[id]; ok && old != hash {
-			n++
-		}
-	}
-	return n
+	return slices.Min(counts)
 }
 
 // findColumns returns the index of each name among the test's columns, or -1.
@@ -102,19 +106,25 @@ func (t *Test) findColumns(names []string) (indexes []int) {
 	return indexes
 }
 
-// locateColumns is findColumns for all columns of an earlier test. One that was renamed is found by its position. Without names,
-// as stored before 0.8.0, it returns all columns.
-func (t *Test) locateColumns(names []string) []int {
-	if names == nil {
-		names = t.asked.List
-	}
+// locateColumns returns the possible indexes of an earlier test's columns. A name that is gone may have become any new one.
+func (t *Test) locateColumns(names []string) (possible [][]int) {
 	indexes := t.findColumns(names)
-	for j := range indexes {
-		if indexes[j] < 0 && len(names) <= len(t.asked.List) && !slices.Contains(indexes, j) {
-			indexes[j] = j
+	var added []int
+	for j := range t.asked.List {
+		if !slices.Contains(indexes, j) {
+			added = append(added, j)
 		}
 	}
-	return indexes
+	for first := range max(1, len(added)) {
+		renamed, rest := slices.Clone(indexes), added[first:]
+		for j := range renamed {
+			if renamed[j] < 0 && len(rest) > 0 {
+				renamed[j], rest = rest[0], rest[1:]
+			}
+		}
+		possible = append(possible, renamed)
+	}
+	return slices.CompactFunc(possible[:min(len(possible), 10)], slices.Equal)
 }
 
 // hashColumns returns a hash of each row's cells in some columns, by row id. It returns nil if an index is -1.

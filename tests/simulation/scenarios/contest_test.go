@@ -285,3 +285,13 @@ func TestRewrittenLabelsCostNoMark(t *testing.T) {
 		})
 	}
 }
+
+func TestACorrectionOfTheWholeTableKeepsTheScores(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types join=ana
+		all calm
+		ana edits ages
+		ana types hand-out=true
+	`)
+}
