@@ -311,7 +311,7 @@ func testAContestOf060GoesOn(t *simulation.T) {
 	teacher.write("plants.csv", lines)
 	teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(scores))
 	teacher.write("plants.csv", lines[:100]) // 0.6.0 has kept no votes to mark again
-	teacher.has(teacher.serve().send("GET /report.csv", ""), `ben,bayes,0\.791667,1,outdated score`)
+	teacher.has(teacher.serve().send("GET /report.csv", ""), `ben,bayes,0\.791667,1,"outdated score`)
 }
 
 func TestSavedMarksHaveTheLastTry(t *testing.T) {
