@@ -281,6 +281,7 @@ func TestRotatingThePasswordKeepsTheIdentity(t *testing.T) {
 		if _, err := io.ReadAll(stream); err != nil { // the stream must end by itself
 			t.Error(err)
 		}
+		time.Sleep(5 * time.Second) // the console waits for its status line to settle
 		if !strings.HasSuffix(strings.TrimSpace(ana.Terminal()), now.Password) {
 			t.Errorf("the console does not show the new link:\n%s", ana.Terminal())
 		}
