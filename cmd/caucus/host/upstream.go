@@ -96,13 +96,16 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 }
 
 // openPaired connects to a model server. If the server names its columns differently, the rows of t are used to match them.
-func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Dataset) (*upstream.Server, error) {
+func (h *Host) openPaired(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Dataset) (*upstream.Server, error) {
 	o.Table = t
-	server, err := upstream.Open(ctx, url, o)
+	server, err := upstream.Open(ctx, m.Upstream, o)
 	if err != nil {
 		return nil, err
 	}
 	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
+		h.Terminal.Say("Note: %s", note)
+	}
+	if note := server.ClassNote(); note != "" && len(m.LabelNames) == 0 {
 		h.Terminal.Say("Note: %s", note)
 	}
 	if note := server.Withheld(); note != "" {
@@ -129,7 +132,7 @@ func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Optio
 		}
 		model, err = llm.Open(m.LLM, m.LLMModel, key, o, examples(t, o.Columns))
 	} else {
-		model, err = h.openPaired(ctx, m.Upstream, o, t)
+		model, err = h.openPaired(ctx, m, o, t)
 	}
 	if err == nil && !joins && model.Card().Predicts() && len(model.Card().Columns) == 0 {
 		return nil, terminal.UsageError("the model's features are unknown. Name them, as in --feature-names text")

@@ -6,13 +6,22 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"caucus/ml"
 )
 
 // This file reads the replies that have more than one reading.
 
-var questionPrefix = regexp.MustCompile(`^(is|has|will|predicted)`)
+var endsInNegation = regexp.MustCompile(`(not?|non|un|in|dis|ab|il|ir|im)$`).MatchString
+
+// isAbout reports whether a normalized key is a class, or ends in it as isfraud and loanapproved do.
+func isAbout(key, class string) bool {
+	name := ml.ColumnKey(class)
+	prefix, ok := strings.CutSuffix(key, name)
+	isWord := len(name) > 3 || slices.Contains([]string{"", "is", "has", "will", "predicted"}, prefix) // casino is not about "no"
+	return ok && name != "" && isWord && !endsInNegation(prefix)
+}
 
 // underKey returns the answer that a reply gives with value under a normalized key. A lone Boolean or probability usually
 // stands for the second class, but in {"is_fraud":true} or {"churn":0.9} it is about the class that the key names.
@@ -20,11 +29,9 @@ func (a answer) underKey(key string, value any, card ml.Card) answer {
 	if len(card.Labels) != 2 || a.named != nil || slices.Contains(labelKeys, key) {
 		return a
 	}
-	class := onlyMatch(card.Labels, key, ml.ColumnKey)
-	if class < 0 {
-		class = onlyMatch(card.Labels, questionPrefix.ReplaceAllString(key, ""), ml.ColumnKey)
-	}
-	if class != 0 || slices.Contains(card.Labels, a.label) {
+	first, second := ml.ColumnKey(card.Labels[0]), ml.ColumnKey(card.Labels[1])
+	isSecondLonger := len(second) >= len(first) && strings.HasSuffix(key, second) // isfemale ends in both male and female
+	if !isAbout(key, card.Labels[0]) || isSecondLonger || slices.Contains(card.Labels, a.label) {
 		return a
 	}
 	switch x, err := strconv.ParseFloat(a.label, 64); {
@@ -84,11 +91,24 @@ func (s replyStyle) hasIndexes(labels []string) bool {
 	return slices.ContainsFunc(s.wholeNumbers, isNoClass) && mayBeIndexes(s.wholeNumbers, labels)
 }
 
+// mayCountFromOne reports whether the answers are class indexes, none of which is 0.
+func mayCountFromOne(numbers []int, labels []string) bool {
+	return len(numbers) > 0 && len(labels) > 1 && !slices.ContainsFunc(labels, isNumber) &&
+		slices.Min(numbers) > 0 && slices.Max(numbers) <= len(labels)
+}
+
+// countsFromOne reports whether one of those indexes is too high by one. The others would then be read as wrong classes.
+func (s replyStyle) countsFromOne(labels []string) bool {
+	return mayCountFromOne(s.wholeNumbers, labels) && slices.Contains(s.wholeNumbers, len(labels))
+}
+
+const countFromZero = "the server seems to count its classes from 1. Count them from 0, or return their names"
+
 // mayHaveStyle reports whether more answers could show a replyStyle that changes some predictions.
 func mayHaveStyle(answers []answer, labels []string) bool {
 	hasNameClash := len(labels) == 2 && (labels[0] == "1" || labels[1] == "0")
 	return every(answers, answer.mayBePair) || hasNameClash && every(answers, answer.mayBeProbability) ||
-		mayBeIndexes(wholeNumbers(answers), labels)
+		mayBeIndexes(wholeNumbers(answers), labels) || mayCountFromOne(wholeNumbers(answers), labels)
 }
 
 // parse is parseAnswer for a server with this style.
@@ -105,6 +125,8 @@ func (s replyStyle) resolve(a answer, labels []string) answer {
 	case s.hasProbabilities && len(labels) == 2 && a.mayBeProbability() && !a.isFraction():
 		x, _ := strconv.ParseFloat(a.label, 64) // mayBeProbability has parsed it
 		a.label, a.scores = "", []float64{1 - x, x}
+	case s.countsFromOne(labels):
+		a.problem = countFromZero
 	case s.hasIndexes(labels):
 		if i, err := strconv.Atoi(a.label); err == nil && i >= 0 && i < len(labels) {
 			a.label = labels[i]

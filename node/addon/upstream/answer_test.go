@@ -79,6 +79,11 @@ func TestAnswers(t *testing.T) {
 		{`{"is_fraud":true}`, "fraud legit", 0, 0},
 		{`{"isFraud":0,"took":"3 ms"}`, "fraud legit", -1, 0},
 		{`{"is_fraud":0}`, "fraud legit", 1, 0},
+		{`{"loan_approved":true}`, "approved rejected", 0, 0},
+		{`{"not_approved":true}`, "approved rejected", 1, 0},
+		{`{"is_female":true}`, "male female", 1, 0},
+		{`{"is_male":true}`, "male female", 0, 0},
+		{`{"casino":true}`, "no yes", 1, 0},
 		{`{"is_spam":true}`, "ham spam", 1, 0},
 		{`{"churn":0.25}`, "churn stay", 1, 0.25},
 		{`{"churn":1.0}`, "churn stay", 0, 1},
@@ -133,6 +138,7 @@ func TestRepliesThatDependOnTheCard(t *testing.T) {
 		{ml.Card{Target: "churn", Labels: []string{"stay", "churn"}}, `{"churn":1}`, "churn"},
 		{ml.Card{Target: "loan", Labels: []string{"Approved", "Rejected"}}, `{"prediction":1,"loan":"Approved"}`, "the server returned 1 and"},
 		{ml.Card{Target: "loan", Labels: []string{"Rejected", "Approved"}}, `{"prediction":1,"loan":"Approved"}`, "Approved"},
+		{ml.Card{Labels: []string{"no", "yes"}}, `{"prediction":0,"label":"Stays"}`, "the server returned Stays as its label, but the classes are no, yes. Return"},
 		{ml.Card{Labels: iris}, `{"y_pred":2,"score":1}`, "the server returned numbers for score, y_pred, but the classes are"},
 	} {
 		a, err := parseAnswer(decode([]byte(c.reply)), c.card)
@@ -148,9 +154,19 @@ func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 	for _, reported := range []string{
 		`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`, `{"result":1,"predicted_fare":2500}`,
 		`{"class":1,"hours":2,"prediction":2500}`, `{"class":1,"hours":2,"fare":2500}`, `{"label":"expensive","prediction":2500}`,
+		`{"log_prediction":7.8,"predicted_fare":2500}`, `{"logistic_prediction":2500,"rows":1}`,
 	} {
 		if a, err := parseAnswer(decode([]byte(reported)), card); err != nil || a.toPrediction(card).Number != 2500 {
 			t.Errorf("%s is read as %+v, %v", reported, a, err)
+		}
+	}
+}
+
+func TestALogarithmIsNotTakenForThePrediction(t *testing.T) {
+	reply := decode([]byte(`{"log_prediction":7.8,"cost":2500}`))
+	for target, want := range map[string]string{"price": "", "cost": "2500", "log_price": "7.8"} {
+		if a, _ := parseAnswer(reply, ml.Card{Target: target, Number: &ml.NumberCard{}}); a.label != want {
+			t.Errorf("for %s, it is read as %q, want %q", target, a.label, want)
 		}
 	}
 }

@@ -208,7 +208,13 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 	if retryable != nil {
 		return retryable, refused, reason
 	}
-	return s.chooseAmongConstant(ctx, same), refused, reason
+	best := s.chooseAmongConstant(ctx, same)
+	if best != nil && reason != nil && reason.kind == wrongLabel {
+		if ignores, _ := s.ignoresInvalidRow(ctx, best); ignores { // the server reads only the format that got an unknown class
+			return nil, refused, reason
+		}
+	}
+	return best, refused, reason
 }
 
 // describedBy returns the format to try next if the refusal of f lists the fields, as those of FastAPI and MLflow do.

@@ -1,10 +1,12 @@
 package upstream
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 )
@@ -25,6 +27,9 @@ var (
 // isMetadataKey reports whether a JSON key usually holds something other than the prediction, such as a status or version.
 var isMetadataKey = regexp.MustCompile(`(?i)prob|confiden|version|^(status|success|ok|code|message|msg|detail|error|trace|trained|id|model|time|count)$`).MatchString
 
+// isTransformed reports whether a name is that of a value on another scale, as log_prediction is.
+var isTransformed = regexp.MustCompile(`(?i:(^|[^a-z])(log|ln|scaled))([^a-z]|$)`).MatchString
+
 // keysFor returns the normalized keys that may hold the prediction in object, most likely first.
 func keysFor(object map[string]any, card ml.Card) []string {
 	var likely, others, echoed []string
@@ -36,7 +41,7 @@ func keysFor(object map[string]any, card ml.Card) []string {
 			echoed = append(echoed, key)
 		case slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
 		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
-		case isPredictionKey(key):
+		case isPredictionKey(key) && (!isTransformed(name) || isTransformed(card.Target)):
 			likely = append(likely, key)
 		default:
 			others = append(others, key)
@@ -64,7 +69,7 @@ func keysFor(object map[string]any, card ml.Card) []string {
 // findPrediction parses the first of keys whose value fits the card, or else the first that has any prediction. It deletes the
 // keys that it has tried from object.
 func findPrediction(object map[string]any, keys []string, card ml.Card) (first answer, found bool) {
-	hasOtherClass := false // the reply names an unknown class, so its class indexes may be of another task
+	otherClassKey := "" // it holds an unknown class, so the reply's class indexes may be of another task
 	for _, key := range keys {
 		value, ok := object[key]
 		if !ok {
@@ -77,8 +82,12 @@ func findPrediction(object map[string]any, keys []string, card ml.Card) (first a
 		}
 		a = a.underKey(key, value, card)
 		fits := !card.Predicts() || a.toPrediction(card).Abstain == ""
-		if fits && (!hasOtherClass || slices.Contains(card.Labels, a.label)) {
+		if fits && (otherClassKey == "" || slices.Contains(card.Labels, a.label)) {
 			return a.checkedAgainst(object[ml.ColumnKey(card.Target)], card), true
+		}
+		if fits {
+			const text = "the server returned %.100s as its %.40s, but the classes are %.200s. Return a class there, or leave that field out"
+			first.problem = fmt.Sprintf(text, first.label, otherClassKey, strings.Join(card.Labels, ", "))
 		}
 		if !found {
 			first, found = a, true
@@ -86,7 +95,9 @@ func findPrediction(object map[string]any, keys []string, card ml.Card) (first a
 		if _, isText := value.(string); !isText || a.problem != "" { // only a text may be meant for display
 			break
 		}
-		hasOtherClass = card.Number == nil
+		if card.Number == nil {
+			otherClassKey = cmp.Or(otherClassKey, key)
+		}
 	}
 	return first, found
 }

@@ -53,6 +53,8 @@ func (a answer) toClass(labels []string) ml.Prediction {
 	switch {
 	case p.Label >= 0:
 		return p
+	case a.label == strconv.Itoa(len(labels)) && !slices.ContainsFunc(labels, isNumber):
+		return ml.Prediction{Abstain: fmt.Sprintf("the server returned %s, but the classes are %.200s. Count them from 0, or return their names", a.label, names)}
 	case a.label != "":
 		return ml.Prediction{Abstain: fmt.Sprintf("the server returned %.100s, but the classes are %.200s", a.label, names)}
 	case a.named != nil:
@@ -111,13 +113,17 @@ func labelIndex(labels []string, text string) int {
 		return i
 	}
 	if i, err := strconv.Atoi(text); err == nil {
-		isNumber := func(label string) bool { _, err := strconv.ParseFloat(label, 64); return err == nil }
 		if i < 0 || i >= len(labels) || slices.ContainsFunc(labels, isNumber) {
 			return -1 // out of range, or ambiguous because the labels are numbers themselves
 		}
 		return i
 	}
 	return onlyMatch(labels, text, labelKey)
+}
+
+func isNumber(label string) bool {
+	_, err := strconv.ParseFloat(label, 64)
+	return err == nil
 }
 
 // onlyMatch returns the index of the only label that has the same key as text, or -1.

@@ -57,7 +57,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		case proven:
 			return irisModel, ""
 		case rightOrder:
-			return irisModel, adoptionNote(mate.Name, before, irisModel.Card())
+			return irisModel, adoptionNote(mate.Name, before, irisModel)
 		}
 		named := withNamesOf(ctx, own, mate.Card)
 		after := named.Card()
@@ -68,14 +68,14 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 			continue // the teammate's card adds no names, or describes a different task
 		}
 		if !dependsOnOrder(ctx, before, named) {
-			return named, adoptionNote(mate.Name, before, after)
+			return named, adoptionNote(mate.Name, before, named)
 		}
 		if compared++; compared <= maxCompared && (irisModel == nil || !sameOrder(irisModel.Card().Columns, after.Columns)) {
 			found = compare(ctx, named, mate)
 		}
 		switch found {
 		case rightOrder:
-			return named, adoptionNote(mate.Name, before, after)
+			return named, adoptionNote(mate.Name, before, named)
 		case unsure:
 			unconfirmed = append(unconfirmed, mate)
 		case wrongOrder:
@@ -86,8 +86,8 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 	}
 	for _, mate := range unconfirmed {
 		if named := withNamesOf(ctx, own, mate.Card); !wrong[columnList(named.Card())] {
-			return named, adoptionNote(mate.Name, before, named.Card()) +
-				". Warning: its predictions do not confirm this order. With a wrong order, its votes are wrong"
+			return named, adoptionNote(mate.Name, before, named) +
+				". Warning: its predictions do not confirm the feature order. With a wrong order, its votes are wrong"
 		}
 	}
 	return nil, note
@@ -134,15 +134,21 @@ func isPositional(ctx context.Context, m ml.Model) bool {
 }
 
 // adoptionNote tells the user which names a model adopted, and from which teammate.
-func adoptionNote(from string, before, after ml.Card) string {
-	switch names := ml.Names(after.Columns); {
-	case !slices.Equal(ml.Names(before.Columns), names):
+func adoptionNote(from string, before ml.Card, named ml.Model) string {
+	var notes []string
+	after := named.Card()
+	if names := ml.Names(after.Columns); !slices.Equal(ml.Names(before.Columns), names) {
 		if len(names) > 8 {
 			names = append(names[:8], "...")
 		}
-		return fmt.Sprintf("assuming the feature order of %s: %s. To change it, use --feature-names", from, strings.Join(names, ", "))
-	case !slices.Equal(before.Labels, after.Labels):
-		return fmt.Sprintf("assuming the class order of %s. To change it, use --label-names", from)
+		notes = append(notes, fmt.Sprintf("assuming the feature order of %s: %s. To change it, use --feature-names", from, strings.Join(names, ", ")))
 	}
-	return ""
+	if !slices.Equal(before.Labels, after.Labels) {
+		if s, ok := named.(*Server); ok && s.ClassNote() != "" {
+			notes = append(notes, s.ClassNote())
+		} else if notes == nil {
+			notes = append(notes, fmt.Sprintf("assuming the class order of %s. To change it, use --label-names", from))
+		}
+	}
+	return strings.Join(notes, ". Also, ")
 }

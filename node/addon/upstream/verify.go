@@ -37,7 +37,7 @@ type verification struct {
 	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""
 	order       verdict     // on the columns that are sent by position
 	betterOrder []ml.Column // for wrongOrder, if one was found
-	classOrder  []string    // the classes in the order of the server's class indexes, if that seems to differ from the card's
+	classOrder  []string    // the classes in the order of the server's class indexes, if training rows have been tried
 
 	forms   map[string]cellForm // overrides candidate.form, by column name; see verifyTypes
 	untyped []string            // numeric columns that the server seems to take for categories, of a type that only a table could tell
@@ -222,7 +222,9 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 	if !card.TakesFile() && f.scoresContradict(card.Labels) {
 		notes = append(notes, "the server's probabilities contradict the class that it predicts, so only the class counts. "+
 			"Give the order of its probabilities with"+listFlag("label-names", f.scoreOrder(card.Labels)))
-	} else if f.classOrder != nil {
+	} else if f.style.countsFromOne(card.Labels) {
+		notes = append(notes, countFromZero)
+	} else if f.classOrder != nil && !slices.Equal(f.classOrder, card.Labels) {
 		notes = append(notes, "the server predicts your table far better with its classes in another order. "+
 			"If it returns class indexes, give their order with"+listFlag("label-names", f.classOrder))
 	}

@@ -2,8 +2,11 @@ package upstream
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
+	"caucus/ml"
 	"caucus/ml/table"
 )
 
@@ -13,7 +16,7 @@ const (
 )
 
 // verifyClasses predicts some training rows. If another order of the classes makes half of them correct in addition, it returns
-// the classes in that order. Otherwise it returns nil.
+// the classes in that order, and otherwise in the card's. It returns nil if it has too few rows to try.
 func (s *Server) verifyClasses(ctx context.Context, f *candidate) []string {
 	card := s.cardOf(f)
 	t := s.trainingTrial(card, classTrialRows)
@@ -33,14 +36,36 @@ func (s *Server) verifyClasses(ctx context.Context, f *candidate) []string {
 			correct++
 		}
 		if 2*correct > classTrialRows { // no order can gain enough
-			return nil
+			return card.Labels
 		}
 	}
 	order, matched := matchClasses(predicted, truth, len(card.Labels))
 	if 2*(matched-correct) < classTrialRows {
-		return nil
+		return card.Labels
 	}
 	return table.Pick(card.Labels, order)
+}
+
+// ClassNote tells how the server's class indexes are read, if no training rows have checked that. Otherwise it returns "".
+func (s *Server) ClassNote() string {
+	f := s.format.Load()
+	card := s.cardOf(f)
+	if f == nil || f.classOrder != nil || card.IsIris() || card.TakesFile() || f.style.countsFromOne(card.Labels) {
+		return ""
+	}
+	isUnnamed := func(a answer) bool {
+		isIndex := isNumber(a.label) || a.label == "True" || a.label == "False" || a.label == "" && a.scores != nil
+		return isIndex && !slices.Contains(card.Labels, a.label)
+	}
+	if len(card.Labels) < 2 || ml.AreNumbers(card.Labels) || !slices.ContainsFunc(f.answers, isUnnamed) {
+		return ""
+	}
+	var pairs []string
+	for i, label := range card.Labels[:min(len(card.Labels), 8)] {
+		pairs = append(pairs, fmt.Sprintf("%d as %.40s", i, label))
+	}
+	return fmt.Sprintf("the server returns no class names, so the node reads %s. If that is wrong, give their order with --label-names",
+		strings.Join(pairs, ", "))
 }
 
 // matchClasses gives each predicted class a different true class, the most frequent pairs first. It also returns how many

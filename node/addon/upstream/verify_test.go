@@ -124,6 +124,38 @@ func TestClassIndexes(t *testing.T) {
 	}
 }
 
+func TestAnAppThatCountsFromOneDoesNotVote(t *testing.T) {
+	for name, isSecond := range map[string]func(float64) bool{
+		"at an extreme": func(wait float64) bool { return wait > 50 },
+		"in between":    func(wait float64) bool { return wait > 20 && wait < 80 },
+	} {
+		app := waitApp("wait", func(wait float64) string { return map[bool]string{false: "1", true: "2"}[isSecond(wait)] })
+		m := mustOpen(t, serve(t, app).URL, optionsFor(t, visits()))
+		p, err := m.Predict(t.Context(), []ml.Row{numbers(5, 5, 5)})
+		if err == nil && p[0].Abstain == "" || !strings.Contains(fmt.Sprint(m.Notes()), "Count them from 0") {
+			t.Errorf("%s: it predicts %+v, with the notes %q", name, p, m.Notes())
+		}
+	}
+}
+
+func TestUncheckedClassIndexesAreSpelledOut(t *testing.T) {
+	indexes := serve(t, waitApp("wait", func(wait float64) string { return fmt.Sprint(1 - int(wait)/51) })).URL
+	names := serve(t, waitApp("wait", soundModel)).URL
+	withTable := optionsFor(t, visits())
+	withoutTable := withTable
+	withoutTable.Table = nil
+	if note := mustOpen(t, indexes, withoutTable).ClassNote(); !strings.Contains(note, "0 as leaves, 1 as stays") {
+		t.Errorf("without training rows: %q", note)
+	}
+	if note := mustOpen(t, indexes, withTable).ClassNote() + mustOpen(t, names, withoutTable).ClassNote(); note != "" {
+		t.Errorf("with training rows, or class names: %q", note)
+	}
+	team := Teammate{Name: "ana", Card: ml.Card{Labels: withTable.Labels, Columns: withTable.Columns}}
+	if _, note := Adopt(t.Context(), mustOpen(t, indexes, Options{Columns: withTable.Columns}), []Teammate{team}); !strings.Contains(note, "0 as leaves") {
+		t.Errorf("with a teammate's classes: %q", note)
+	}
+}
+
 func TestRandomPredictionsRarelyFitAnotherClassOrder(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for classes := 2; classes <= maxTrialClasses; classes++ {
