@@ -41,12 +41,15 @@ def to_onnx(model: Any, example: Any) -> Any:
         if type(part).__name__ == "Pipeline":
             fold_scalers(part)
     classes = {type(part).__name__: type(part) for part in parts}
-    return skl2onnx.convert_sklearn(
+    file = skl2onnx.convert_sklearn(
         model,
         name=f"ONNX({type(model).__name__})",  # the default is random, and teammates fetch a file that has changed
         initial_types=_inputs(example, by_name="ColumnTransformer" in classes),
         custom_conversion_functions={classes[name]: CONVERTERS[name] for name in classes.keys() & CONVERTERS},
     )
+    if not hasattr(model, "predict_proba"):  # skl2onnx gives a hard VotingClassifier its shares of votes
+        del file.graph.output[1:]
+    return file
 
 
 def parts_of(model: Any) -> Iterator[Any]:

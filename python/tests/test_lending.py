@@ -232,6 +232,15 @@ def test_refusals(share: Share, steps: list[Any], X: pandas.DataFrame, reason: s
         share(make_pipeline(*steps).fit(X, CLASSES), X, CLASSES, lend=True)
 
 
+def test_a_hard_vote_has_no_probabilities(share: Share) -> None:
+    members = [("linear", LogisticRegression()), ("tree", tree.DecisionTreeClassifier(random_state=0))]
+    X, rows = COMPLETE[NUMERIC], TEST[NUMERIC].dropna()
+    model = ensemble.VotingClassifier(members).fit(X, CLASSES)
+    votes = votes_of_copy(share, model, X, CLASSES, rows)
+    assert [int(vote["label"]) for vote in votes] == list(model.predict(rows))
+    assert not any("probabilities" in vote for vote in votes)
+
+
 @pytest.mark.current
 def test_a_copy_with_other_probabilities_is_not_lent(share: Share) -> None:
     X, y = COMPLETE[NUMERIC], NUMBERS > 0

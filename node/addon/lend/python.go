@@ -66,7 +66,8 @@ func countMismatches(a, b []ml.Prediction) (n int) {
 	}
 	for i := range a {
 		same := a[i].Label == b[i].Label && math.Abs(a[i].Number-b[i].Number) <= tolerance*(high-low)
-		if len(a[i].Probabilities) > 0 && len(a[i].Probabilities) == len(b[i].Probabilities) {
+		same = same && len(a[i].Probabilities) == len(b[i].Probabilities)
+		if len(a[i].Probabilities) > 0 {
 			same = same && floats.Distance(a[i].Probabilities, b[i].Probabilities, math.Inf(1)) <= probabilityTolerance
 		}
 		if !same || (a[i].Abstain == "") != (b[i].Abstain == "") {
