@@ -51,6 +51,22 @@ func reply(t testing.TB, n *running, query string) (c api.Consensus) {
 	return c
 }
 
+func TestRowsThatAreLabelledTwiceAreReported(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		n, csv := runAll(t, t.TempDir(), owner(t, "ana", patients(40, 1, "0", "1")))[0], patients(30, 2, "0", "1")
+		withIndex := ""
+		for i, line := range strings.Fields(csv) {
+			withIndex += fmt.Sprintf("%s,%s\n", strings.TrimPrefix(fmt.Sprint(i), "0"), line)
+		}
+		for i, table := range []string{csv, csv, patients(30, 3, "0", "1"), withIndex} {
+			got, err := clientOf(n).AddTable(t.Context(), api.TestTable{CSV: table})
+			if err != nil || strings.Contains(got.Note, "30 of these rows equal earlier ones") != (table == withIndex) {
+				t.Errorf("table %d: %q, %v", i, got.Note, err)
+			}
+		}
+	})
+}
+
 func TestLabelsCountAgainstACopyWhoseOwnerIsAway(t *testing.T) {
 	simulation.Run(t, testLabelsCountAgainstACopyWhoseOwnerIsAway)
 }

@@ -164,6 +164,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 		return nil, fmt.Errorf("no model has the class %.40q, only %s. In a file, check which column is the target (--label COLUMN)",
 			unknown, question.ListNames(known))
 	}
+	repeats := s.store.countRepeats(kept, s.Team.Now().Schema.Card.Card)
 	noRoom, err := s.store.Add(kept)
 	if err != nil {
 		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error(), advice.In(err)...)
@@ -173,6 +174,10 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
 		notes = append(notes, fmt.Sprintf("skipped %d of %d rows: no model can predict %.40q", left, len(rows), unknown))
+	}
+	if repeats > 0 {
+		const text = "%d of these rows equal earlier ones in all features of your model, and now count twice. If they are the same rows, undo this addition"
+		notes = append(notes, fmt.Sprintf(text, repeats))
 	}
 	if noRoom+skipped > 0 {
 		notes = append(notes, fmt.Sprintf("%d of %d rows exceed the node's limit, so it kept a random sample", noRoom+skipped, len(kept)+skipped))
