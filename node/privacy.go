@@ -47,10 +47,17 @@ func (c Config) card() team.Card {
 
 func (c Config) lendsModel() bool { return c.LentCopy != nil && !answers.Is(c.LentCopy) }
 
+func (c Config) unlistedCategories() []string {
+	if !c.lendsModel() {
+		return nil
+	}
+	return privacy.UnlistedCategories(c.Model.Card(), c.LentCopy)
+}
+
 // InCopy tells the owner what others can find out from the lent copy.
 func (c Config) InCopy() string {
 	if c.lendsModel() {
-		return privacy.InCopy(c.Model.Card(), c.MinRows)
+		return privacy.InCopy(c.Model.Card(), c.unlistedCategories(), c.MinRows)
 	}
 	text := privacy.InAnswers(answers.Count(c.LentCopy))
 	if c.RowIDs != nil {
@@ -77,7 +84,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
 		RareLabels: privacy.RareLabels(c.Table, c.MinRows), Server: isServer, HasTable: c.Table != nil,
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
-		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version,
+		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version, Unlisted: c.unlistedCategories(),
 	}
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash
 		f.File = filepath.Base(c.File)

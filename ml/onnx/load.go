@@ -103,6 +103,7 @@ func (m *Model) dryRun() {
 				categories = list
 			}
 		}
+		m.categories = append(m.categories, categories)
 		if kind == typeString && len(categories) <= maxCategories {
 			m.card.Columns[i].Uses = map[string]int{} // all counts are 0, so Card.Redacted hides the categories as rare
 			for _, w := range categories {

@@ -21,11 +21,23 @@ type Model struct {
 	inputs []ml.Input // the declared type and the categories of each column
 	labels []float64  // the value that the graph outputs for each of card.Labels
 
+	categories [][]float64 // the string IDs that the file lists for each column
+
 	namedColumns, namedLabels bool // the names come from the file or the user, and are not defaults such as feature0
 }
 
 // Card describes the model.
 func (m *Model) Card() ml.Card { return m.card }
+
+// Categories returns the strings that the file lists for a column. The card has them only if they are few.
+func (m *Model) Categories(column int) (all []string) {
+	for _, id := range m.categories[column] {
+		if isStringID(id) && id != firstStringID {
+			all = append(all, m.file.strings.text(id))
+		}
+	}
+	return all
+}
 
 // KeepsRows reports whether the file contains training rows, as an SVM does in its support vectors.
 func (m *Model) KeepsRows() bool {

@@ -1,11 +1,13 @@
 package privacy
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -59,10 +61,13 @@ func (f File) RareWords() (rows [][]string) {
 				shown[[2]string{c.Name, word}] = true
 			}
 		}
-		for _, c := range m.Model.Card().Columns {
+		for j, c := range m.Model.Card().Columns {
+			if c.Values == nil {
+				c.Values = storedCategories(m.Model, j)
+			}
 			isShown := func(word string) bool { return shown[[2]string{c.Name, word}] }
 			if rare := slices.DeleteFunc(slices.Concat(c.Values, c.Unknown), isShown); len(rare) > 0 {
-				rows = append(rows, []string{m.Name, c.Name, strings.Join(rare, ", ")})
+				rows = append(rows, []string{m.Name, c.Name, listCategories(rare)})
 			}
 		}
 	}
@@ -70,4 +75,20 @@ func (f File) RareWords() (rows [][]string) {
 		return nil
 	}
 	return slices.Insert(rows, 0, []string{"model of", "feature", "rare categories"})
+}
+
+// storedCategories returns what a model file lists for a column, even if that is too much for a model card.
+func storedCategories(m ml.Model, column int) []string {
+	if file, ok := m.(*onnx.Model); ok {
+		return file.Categories(column)
+	}
+	return nil
+}
+
+func listCategories(all []string) string {
+	const most = 100
+	if len(all) <= most {
+		return strings.Join(all, ", ")
+	}
+	return fmt.Sprintf("%d in all: %s, ...", len(all), strings.Join(all[:most], ", "))
 }

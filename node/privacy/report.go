@@ -26,6 +26,7 @@ type Facts struct {
 	File          string    // name of the training file or folder; may be empty
 	Card          team.Card // the redacted card that members get
 	Whole         ml.Card   // the card before redaction
+	Unlisted      []string  // see UnlistedCategories
 	RareLabels    string    // warning that names the labels with very few rows; may be empty
 	HasTable      bool      // the node has its model's training data
 	Server        bool      // an external model server makes the predictions

@@ -9,6 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
+	"caucus/ml/onnx"
 )
 
 func columnsTable(list []ml.Column) [][]string {
@@ -94,9 +95,30 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 }
 
 // InCopy tells the user what a copy of their model reveals to teammates, beyond the published model card.
-func InCopy(whole ml.Card, minRows int) string {
-	return fmt.Sprintf("The copy can reveal exact ranges, and words from free-text columns. It also reveals the categories "+
-		"that occur in fewer than %d rows (your table has %d).", max(minRows, ml.MinRows), len(whole.RareCategories(minRows)))
+func InCopy(whole ml.Card, unlisted []string, minRows int) string {
+	text := fmt.Sprintf("The copy can reveal exact ranges, and words from free-text columns. It also reveals the categories "+
+		"that occur in fewer than %d rows", max(minRows, ml.MinRows))
+	if unlisted != nil {
+		return fmt.Sprintf("%s, and lists %s.", text, strings.Join(unlisted, ", and "))
+	}
+	return fmt.Sprintf("%s (your table has %d).", text, len(whole.RareCategories(minRows)))
+}
+
+// UnlistedCategories describes each column for which a lent model file lists more categories than fit on the card.
+func UnlistedCategories(card ml.Card, file []byte) (columns []string) {
+	if !slices.ContainsFunc(card.Columns, ml.Column.IsFreeText) {
+		return nil
+	}
+	m, err := onnx.Load(file, onnx.Options{FeatureNames: ml.Names(card.Columns)})
+	if err != nil { // a built-in model, whose card has all its categories
+		return nil
+	}
+	for j, c := range card.Columns {
+		if n := len(m.Categories(j)); c.IsFreeText() && n > 0 {
+			columns = append(columns, fmt.Sprintf("%d values of %s", n, c.Name))
+		}
+	}
+	return columns
 }
 
 // InAnswers tells the user what teammates can learn from stored predictions for this many rows (--answers).

@@ -129,7 +129,7 @@ class Column:
         elif markers := {text: n for text, n in uses.items() if text.strip().lower() in MISSING}:
             self.card.update(uses=markers)  # so that the node passes on a file's NA
         if len(common) > len(known) / 2:
-            self.names = common[:10]
+            self.names = common[:: 1 + len(common) // 100]
         return common[0] if self.is_text else float(common[0] == "True")
 
     def read(self, value: Any) -> Any:

@@ -41,6 +41,14 @@ def make_copy(model: Any, example: Any, missing: list[Any]) -> bytes:
     return bytes(file.SerializeToString())
 
 
+def stores_strings(file: bytes, strings: list[str]) -> bool:
+    """Return whether a file of make_copy contains a column's strings. The model may be fitted on only some of them."""
+    if file.startswith(b"{"):  # XGBoost takes strings only as categories, and stores them all
+        return True
+    found = [text for text in strings if text.encode() in file]
+    return len(found) == len(strings) or 5 * sum(len(text) > 4 for text in found) > len(strings)  # short ones by chance
+
+
 def _xgboost_file(model: Any, missing: list[Any]) -> bytes:
     """Return the JSON file of an XGBoost estimator or Booster."""
     methods = [getattr(model, name) for name in ("predict", "predict_proba") if hasattr(model, name)]

@@ -11,7 +11,7 @@ from ._answers import answers_of, as_list, target_name
 from ._cells import Column, as_asked, cells_of, names_of, plain, rows_of, word
 from ._frames import is_frame, select
 from ._ids import pick, sample_indexes
-from ._lend import NotLentError, make_copy
+from ._lend import NotLentError, make_copy, stores_strings
 from ._missing import Imputer
 from ._number import classes_of, errors_of, is_number, number_card, says_places
 from ._prepare import KEEP_ORDER, Prepare
@@ -180,7 +180,7 @@ class Model:
         missing = [None if column.names else fills.get(index) for index, column in enumerate(self.columns)]
         copy = make_copy(self.model, example, missing)
         for column in self.columns:
-            if column.names and all(name.encode() in copy for name in column.names):
+            if column.names and stores_strings(copy, column.names):
                 advice = "Drop that feature, and refit the model"
                 raise NotLentError(f"it stores the strings of {column.card['name']}. {advice}")
         return copy

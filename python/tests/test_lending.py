@@ -1,5 +1,6 @@
 """A lent copy predicts as its model does, and a model that cannot be lent says why."""
 
+import os
 import pathlib
 import pickle
 import subprocess
@@ -230,6 +231,35 @@ def test_export_is_repeatable_and_leaves_the_model_alone() -> None:
 def test_refusals(share: Share, steps: list[Any], X: pandas.DataFrame, reason: str) -> None:
     with pytest.warns(UserWarning, match=f"not lent: .*{reason}"):
         share(make_pipeline(*steps).fit(X, CLASSES), X, CLASSES, lend=True)
+
+
+PASSENGERS = COMPLETE[["a"]].assign(name=[f"Ana {i}" for i in range(300)])
+
+
+def fit_one_hot(X: pandas.DataFrame, y: Any) -> Any:
+    encoder = make_column_transformer((OneHotEncoder(handle_unknown="ignore"), ["name"]), remainder="passthrough")
+    return make_pipeline(encoder, LogisticRegression()).fit(X, y)
+
+
+def test_the_names_of_a_training_split_are_not_lent(share: Share) -> None:
+    with pytest.warns(UserWarning, match="not lent: .*stores the strings of name"):
+        share(fit_one_hot(PASSENGERS[150:], CLASSES[150:]), PASSENGERS, CLASSES, lend=True)
+
+
+@pytest.mark.current
+def test_names_that_xgboost_takes_as_categories_are_not_lent(share: Share) -> None:
+    X = PASSENGERS.astype({"name": "category"})
+    model = pytest.importorskip("xgboost").XGBClassifier(n_estimators=2, enable_categorical=True).fit(X, CLASSES)
+    with pytest.warns(UserWarning, match="not lent: .*stores the strings of name"):
+        share(model, X, CLASSES, lend=True)
+
+
+def test_many_categories_are_shown(share: Share, tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:
+    X, file = PASSENGERS.assign(name=[f"Ana {i % 120}" for i in range(300)]), tmp_path / "ana.caucus"
+    share(fit_one_hot(X, CLASSES), X, CLASSES, lend=True).save(file)
+    assert "lists 120 values of name" in capsys.readouterr().out
+    report = subprocess.run([os.environ["CAUCUS_BIN"], "privacy", file], capture_output=True, text=True, check=True)
+    assert "120 in all: Ana 0" in report.stdout
 
 
 def test_a_hard_vote_has_no_probabilities(share: Share) -> None:
