@@ -25,6 +25,22 @@ func (m *Matching) findID(all columns, unused []string) *commonColumn {
 	return nil
 }
 
+// pairDespiteEditedColumn pairs rows by their id and their other cells, if one feature was edited in most of them. It precedes
+// the rules that ignore the id, since an edited row can equal another old row by chance.
+func (m *Matching) pairDespiteEditedColumn(unused []string) {
+	half, unchanged := min(m.old.Len, m.now.Len)/2, m.countFound(m.common)
+	if len(m.common) < 4 || unchanged > half || m.findID(m.common, unused) == nil {
+		return
+	}
+	for _, c := range m.common {
+		rest, isFeature := m.common.without(c.name), !slices.Contains(unused, c.name) && !m.isCounter(c)
+		if isFeature && m.countFound(rest) > max(half, 2*unchanged) {
+			m.pair(rest, false)
+			return
+		}
+	}
+}
+
 // idsAgree reports whether an id means the same row in both tables. It does if, in some other column, rows with equal ids
 // differ less than half as often as unrelated rows. Two tables that each just number their rows from 1 fail this test.
 func (m *Matching) idsAgree() bool {

@@ -116,6 +116,7 @@ func (m *Matching) FindRows(answer string, unused []string) {
 		return
 	}
 	m.pair(m.common, true)
+	m.pairDespiteEditedColumn(unused)
 	stable := m.withoutRenumbered(m.common, answer)
 	m.pair(stable, true)
 	m.id = m.findID(stable, unused)

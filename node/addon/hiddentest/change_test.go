@@ -145,6 +145,20 @@ func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
 	}
 }
 
+func TestARescaledRowIsNotTakenForAnotherID(t *testing.T) {
+	k, rows := &keeper{t: t}, loans(0, 200)
+	for i := 0; i < 60; i += 2 { // doubling the amount makes each of these equal to what its neighbour was
+		rows[i+1].age, rows[i+1].job, rows[i+1].status, rows[i+1].amount = rows[i].age, rows[i].job, rows[i].status, 2*rows[i].amount
+	}
+	first := k.handOut(text(header, rows, usual), byStatus)
+	for i := range rows {
+		rows[i].amount *= 2
+	}
+	if second := k.take(k.settings(text(header, rows, usual), "", byStatus)); !slices.Equal(first, firstCells(second.Offered)) {
+		t.Errorf("other rows are handed out: %+v", second.News)
+	}
+}
+
 func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
 	rows := loans(0, 200)
 	all, a, b := text(header, rows, usual), text(header, rows[:40], usual), text(header, loans(500, 40), usual)
