@@ -170,6 +170,7 @@ func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
 		s.terminal.Say("Your node has changed:%s. To undo this, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(s.Name, back))
 	}
 	s.warnOfUndropped(now, card)
+	s.warnOfSecondTest(now)
 	all := append(slices.Clone(s.others), now)
 	inTeam := slices.IndexFunc(s.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
 	switch called, stopped := now.CalledBy(all), s.stoppedOthers(); {
@@ -187,6 +188,18 @@ func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
 		s.terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(stopped, all))
 	default:
 		s.terminal.Say("Starting your node:%s", AsTyped(called))
+	}
+}
+
+// warnOfSecondTest warns if a new node hands out a file from which another node keeps a hidden test. Each splits it on its own.
+func (s *Selection) warnOfSecondTest(now *configs.Last) {
+	handsOutFile := func(l *configs.Last) bool {
+		return l.Effective["hand-out"] == "true" && configs.IsSameFile(l.Effective["data"], now.Effective["data"])
+	}
+	if i := slices.IndexFunc(s.others, handsOutFile); s.isNew && i >= 0 && handsOutFile(now) {
+		name := s.others[i].NameAmong(s.others)
+		s.terminal.Say("Warning: your node %s keeps a hidden test from this file, and this new node may hand out its rows. "+
+			"To continue that test, press Ctrl-C, and start with --node %s", name, shell.Quote(name))
 	}
 }
 
