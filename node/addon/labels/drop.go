@@ -19,7 +19,7 @@ func (s *Store) id(row Packed) string {
 	if row.apart != "" {
 		return row.apart
 	}
-	return rowmatch.SecretID(s.idKey, row.key, 1)
+	return rowmatch.SecretID(s.idKey, row.content, 1)
 }
 
 // forSaving removes the --drop columns from newly labelled rows, and adds an id so that rows that differed only there stay
@@ -27,9 +27,9 @@ func (s *Store) id(row Packed) string {
 func (s *Store) forSaving(rows []Packed) []Packed {
 	kept, seen := without(rows, s.drop), map[string]int{}
 	for i, row := range rows {
-		seen[row.key]++
-		if seen[row.key] > 1 || kept[i].key != row.key {
-			kept[i] = kept[i].withApart(ml.Text(rowmatch.SecretID(s.idKey, row.key, seen[row.key])))
+		seen[row.content]++
+		if seen[row.content] > 1 || kept[i].key != row.key {
+			kept[i] = kept[i].withApart(ml.Text(rowmatch.SecretID(s.idKey, row.content, seen[row.content])))
 		}
 	}
 	return kept

@@ -197,3 +197,13 @@ func TestUndoAfterRowsThatCouldNotBeWritten(t *testing.T) {
 		t.Errorf("it has %d rows, want 2: %v", len(l.Rows()), err)
 	}
 }
+
+func TestAMovedImageGetsItsNewLabel(t *testing.T) {
+	l, _ := open(t, t.TempDir())
+	for _, class := range []string{"cat", "dog"} {
+		image := map[string]ml.Value{ml.FirstEmbeddingColumn: ml.Number(0.5), ml.PictureColumn().Name: ml.Text("file:///" + class + "/1.png")}
+		if err := add(l, []labels.Row{{Features: image, Label: class}}); err != nil || l.Labels().Given["bo"] != 1 {
+			t.Errorf("%s: it has %v: %v", class, l.Labels().Given, err)
+		}
+	}
+}

@@ -176,7 +176,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 		notes = append(notes, fmt.Sprintf("skipped %d of %d rows: no model can predict %.40q", left, len(rows), unknown))
 	}
 	if repeats > 0 {
-		const text = "%d of these rows equal earlier ones in all features of your model, and now count twice. If they are the same rows, undo this addition"
+		const text = "%d of these rows equal earlier ones in all features of your model. If they are the same rows, they now count twice: undo this addition"
 		notes = append(notes, fmt.Sprintf(text, repeats))
 	}
 	if noRoom+skipped > 0 {

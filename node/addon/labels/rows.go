@@ -2,6 +2,7 @@ package labels
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -40,6 +41,7 @@ type Packed struct {
 	Label string
 
 	key       string // the features as JSON; equals Row.Key
+	content   string // what makes two rows the same one: key, or for an image a hash of it without the file's path
 	originals string // Row.Originals as JSON, or ""
 	apart     string // id that distinguishes rows with equal features (see apartColumn), or ""
 	isPicture bool
@@ -47,6 +49,11 @@ type Packed struct {
 
 func (r Row) Pack() Packed {
 	p := Packed{Label: r.Label, key: r.Key(), apart: r.Features[apartColumn].String(), isPicture: r.isPicture()}
+	if p.content = p.key; p.isPicture {
+		embedding := r.known()
+		delete(embedding, ml.PictureColumn().Name)
+		p.content = fmt.Sprintf("%x", sha256.Sum256([]byte(rowmatch.FeatureKey(embedding))))
+	}
 	if originals := r.Originals(); originals != nil {
 		text, _ := json.Marshal(originals) // cannot fail for strings
 		p.originals = string(text)
