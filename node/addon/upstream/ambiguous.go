@@ -13,25 +13,36 @@ import (
 
 // This file reads the replies that have more than one reading.
 
-var endsInNegation = regexp.MustCompile(`(not?|non|un|in|dis|ab|il|ir|im)$`).MatchString
+var questionPrefix = regexp.MustCompile(`^(is|has|will|predicted)`)
 
-// isAbout reports whether a normalized key is a class, or ends in it as isfraud and loanapproved do.
-func isAbout(key, class string) bool {
-	name := ml.ColumnKey(class)
-	prefix, ok := strings.CutSuffix(key, name)
-	isWord := len(name) > 3 || slices.Contains([]string{"", "is", "has", "will", "predicted"}, prefix) // casino is not about "no"
-	return ok && name != "" && isWord && !endsInNegation(prefix)
+var negations = []string{"no", "not", "non", "free"}
+
+// classIn returns the index of the only class that a key names, as isFraud and loan_approved do, or -1.
+func classIn(key string, labels []string) int {
+	if i := onlyMatch(labels, key, ml.ColumnKey); i >= 0 {
+		return i
+	}
+	if i := onlyMatch(labels, questionPrefix.ReplaceAllString(ml.ColumnKey(key), ""), ml.ColumnKey); i >= 0 {
+		return i
+	}
+	words := wordsOf(key)
+	isInKey := func(label string) bool { return slices.Contains(words, ml.ColumnKey(label)) }
+	i := slices.IndexFunc(labels, isInKey)
+	if slices.ContainsFunc(labels[i+1:], isInKey) || slices.ContainsFunc(words, func(w string) bool { return slices.Contains(negations, w) }) {
+		return -1
+	}
+	return i
 }
 
-// underKey returns the answer that a reply gives with value under a normalized key. A lone Boolean or probability usually
-// stands for the second class, but in {"is_fraud":true} or {"churn":0.9} it is about the class that the key names.
-func (a answer) underKey(key string, value any, card ml.Card) answer {
-	if len(card.Labels) != 2 || a.named != nil || slices.Contains(labelKeys, key) {
+// underKey returns the answer that a reply gives with value under a key. A lone Boolean or probability usually stands for the
+// second class, but in {"is_fraud":true} or {"churn":0.9} it is about the class that the key names.
+func (a answer) underKey(name string, value any, card ml.Card) answer {
+	key := ml.ColumnKey(name)
+	if len(card.Labels) != 2 || a.named != nil || slices.Contains(labelKeys, key) || slices.Contains(card.Labels, a.label) {
 		return a
 	}
-	first, second := ml.ColumnKey(card.Labels[0]), ml.ColumnKey(card.Labels[1])
-	isSecondLonger := len(second) >= len(first) && strings.HasSuffix(key, second) // isfemale ends in both male and female
-	if !isAbout(key, card.Labels[0]) || isSecondLonger || slices.Contains(card.Labels, a.label) {
+	mayBeIndex := isWhole(value) && !strings.HasSuffix(key, ml.ColumnKey(card.Labels[0])) // as under fraud_prediction
+	if classIn(name, card.Labels) != 0 || mayBeIndex {
 		return a
 	}
 	switch x, err := strconv.ParseFloat(a.label, 64); {

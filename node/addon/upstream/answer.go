@@ -132,9 +132,9 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	if err := errorIn(value); err != nil {
 		return a, err
 	}
-	keys := map[string]any{} // the object's values by normalized key
+	keys, spellings := map[string]any{}, map[string]string{} // the object's values and names by normalized key
 	for _, name := range names {
-		keys[ml.ColumnKey(name)] = value[name]
+		keys[ml.ColumnKey(name)], spellings[ml.ColumnKey(name)] = value[name], name
 	}
 	searchKeys := labelKeys
 	if scores == nil || card.Number != nil || normalize(slices.Collect(maps.Values(scores))) == nil || slices.ContainsFunc(names, isMetadataKey) {
@@ -144,7 +144,7 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	if slices.ContainsFunc(scoreKeys, func(k string) bool { return isList(keys[k]) }) {
 		delete(keys, classes.key) // the list names the probabilities, so its first class need not be the prediction
 	}
-	a, found := findPrediction(keys, searchKeys, card)
+	a, found := findPrediction(keys, searchKeys, spellings, card)
 	a.trained, _ = value["trained"].(bool)
 	for _, key := range scoreKeys {
 		if byName, _ := keys[key].(map[string]any); numbersIn(byName) != nil {
@@ -162,7 +162,21 @@ func parseObject(value map[string]any, card ml.Card) (a answer, err error) {
 	case scores != nil:
 		return answer{named: scores}, nil
 	}
-	return answer{}, refuse(`the server returned no prediction: %.100s. Use this format: {"prediction": 1}`, toJSON(value))
+	no := &refusal{reason: fmt.Sprintf(`the server returned no prediction: %.100s. Use this format: {"prediction": 1}`, toJSON(value)), kind: unreadable}
+	if hasFraction(value) { // its model has run, so the errors for other request formats are beside the point
+		no.kind = wrongLabel
+	}
+	return answer{}, no
+}
+
+// hasFraction reports whether an object has a number that may be a model's output, unlike an error code or a version.
+func hasFraction(object map[string]any) bool {
+	for name, value := range object {
+		if _, ok := number(value); ok && !isWhole(value) && (!isMetadataKey(name) || isConfidenceName(name) || strings.Contains(name, "prob")) {
+			return true
+		}
+	}
+	return false
 }
 
 func isList(value any) bool {

@@ -80,6 +80,13 @@ func TestAnswers(t *testing.T) {
 		{`{"isFraud":0,"took":"3 ms"}`, "fraud legit", -1, 0},
 		{`{"is_fraud":0}`, "fraud legit", 1, 0},
 		{`{"loan_approved":true}`, "approved rejected", 0, 0},
+		{`{"claim_approved":true}`, "approved rejected", 0, 0},
+		{`{"fraudDetected":true}`, "fraud legit", 0, 0},
+		{`{"fraud_free":true}`, "fraud legit", 1, 0},
+		{`{"fraud_prediction":1}`, "fraud legit", 1, 0},
+		{`{"prediction":1,"result":"Approved"}`, "approved rejected", -1, 0},
+		{`{"prediction":0,"result":"Approved"}`, "approved rejected", 0, 0},
+		{`{"prediction":0,"result":"success"}`, "failure success", 0, 0},
 		{`{"not_approved":true}`, "approved rejected", 1, 0},
 		{`{"is_female":true}`, "male female", 1, 0},
 		{`{"is_male":true}`, "male female", 0, 0},
@@ -154,7 +161,7 @@ func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 	for _, reported := range []string{
 		`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`, `{"result":1,"predicted_fare":2500}`,
 		`{"class":1,"hours":2,"prediction":2500}`, `{"class":1,"hours":2,"fare":2500}`, `{"label":"expensive","prediction":2500}`,
-		`{"log_prediction":7.8,"predicted_fare":2500}`, `{"logistic_prediction":2500,"rows":1}`,
+		`{"predicted_scaled_score":2500,"percentile":54}`, `{"predicted_log_fare":2500,"currency":"USD"}`, `{"logistic_prediction":2500,"rows":1}`,
 	} {
 		if a, err := parseAnswer(decode([]byte(reported)), card); err != nil || a.toPrediction(card).Number != 2500 {
 			t.Errorf("%s is read as %+v, %v", reported, a, err)
@@ -164,10 +171,23 @@ func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 
 func TestALogarithmIsNotTakenForThePrediction(t *testing.T) {
 	reply := decode([]byte(`{"log_prediction":7.8,"cost":2500}`))
-	for target, want := range map[string]string{"price": "", "cost": "2500", "log_price": "7.8"} {
+	for target, want := range map[string]string{"price": "", "cost": "2500", "log_price": "7.8", "logprice": "7.8"} {
 		if a, _ := parseAnswer(reply, ml.Card{Target: target, Number: &ml.NumberCard{}}); a.label != want {
 			t.Errorf("for %s, it is read as %q, want %q", target, a.label, want)
 		}
+	}
+}
+
+func TestAnUnreadableReplyIsNotBlamedOnTheRequest(t *testing.T) {
+	app := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		if !r.URL.Query().Has("wait") {
+			http.Error(w, `{"error":"wait is missing"}`, http.StatusBadRequest)
+			return
+		}
+		fmt.Fprint(w, `{"churns":false,"churn_probability":0.07,"threshold":0.5}`)
+	})
+	if notes := fmt.Sprint(mustOpen(t, app.URL+"/predict", optionsFor(t, visits())).Notes()); !strings.Contains(notes, "Use this format") {
+		t.Error(notes)
 	}
 }
 

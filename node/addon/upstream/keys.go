@@ -27,12 +27,23 @@ var (
 // isMetadataKey reports whether a JSON key usually holds something other than the prediction, such as a status or version.
 var isMetadataKey = regexp.MustCompile(`(?i)prob|confiden|version|^(status|success|ok|code|message|msg|detail|error|trace|trained|id|model|time|count)$`).MatchString
 
-// isTransformed reports whether a name is that of a value on another scale, as log_prediction is.
-var isTransformed = regexp.MustCompile(`(?i:(^|[^a-z])(log|ln|scaled))([^a-z]|$)`).MatchString
+var wordPattern = regexp.MustCompile(`\p{Lu}+\p{Ll}*|\p{Ll}+`)
+
+// wordsOf splits a name such as is_fraud or isFraud into lower-case words.
+func wordsOf(name string) []string {
+	return strings.Fields(strings.ToLower(strings.Join(wordPattern.FindAllString(name, 20), " ")))
+}
+
+// isLogarithm reports whether a name is that of a logarithm, and the target's name is not.
+func isLogarithm(name, target string) bool {
+	key := ml.ColumnKey(target)
+	return slices.Contains(wordsOf(name), "log") && !strings.Contains(key, "log") && !strings.HasPrefix(key, "ln")
+}
 
 // keysFor returns the normalized keys that may hold the prediction in object, most likely first.
 func keysFor(object map[string]any, card ml.Card) []string {
 	var likely, others, echoed []string
+	var hasLogarithm, hasOtherNumber bool // if both, either may be the prediction
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		key := ml.ColumnKey(name)
 		switch {
@@ -41,10 +52,12 @@ func keysFor(object map[string]any, card ml.Card) []string {
 			echoed = append(echoed, key)
 		case slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
 		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
-		case isPredictionKey(key) && (!isTransformed(name) || isTransformed(card.Target)):
+		case isPredictionKey(key):
+			hasLogarithm = hasLogarithm || isLogarithm(name, card.Target)
 			likely = append(likely, key)
 		default:
-			others = append(others, key)
+			_, isNumeric := number(object[name])
+			others, hasOtherNumber = append(others, key), hasOtherNumber || isNumeric
 		}
 	}
 	// Guess only if one key fits and "prediction" is absent.
@@ -52,7 +65,7 @@ func keysFor(object map[string]any, card ml.Card) []string {
 	if len(others) > 1 || likely != nil || hasPrediction {
 		others = nil
 	}
-	if len(likely) > 1 || hasPrediction {
+	if len(likely) > 1 || hasPrediction || hasLogarithm && hasOtherNumber {
 		likely = nil
 	}
 	vague := slices.Index(labelKeys, "result") // keys from here on may hold a status such as "success"
@@ -67,8 +80,8 @@ func keysFor(object map[string]any, card ml.Card) []string {
 }
 
 // findPrediction parses the first of keys whose value fits the card, or else the first that has any prediction. It deletes the
-// keys that it has tried from object.
-func findPrediction(object map[string]any, keys []string, card ml.Card) (first answer, found bool) {
+// keys that it has tried from object. names has the reply's spelling of each key.
+func findPrediction(object map[string]any, keys []string, names map[string]string, card ml.Card) (first answer, found bool) {
 	otherClassKey := "" // it holds an unknown class, so the reply's class indexes may be of another task
 	for _, key := range keys {
 		value, ok := object[key]
@@ -80,10 +93,10 @@ func findPrediction(object map[string]any, keys []string, card ml.Card) (first a
 		if err != nil {
 			continue
 		}
-		a = a.underKey(key, value, card)
+		a = a.underKey(names[key], value, card)
 		fits := !card.Predicts() || a.toPrediction(card).Abstain == ""
 		if fits && (otherClassKey == "" || slices.Contains(card.Labels, a.label)) {
-			return a.checkedAgainst(object[ml.ColumnKey(card.Target)], card), true
+			return a.checkedAgainst(object, card), true
 		}
 		if fits {
 			const text = "the server returned %.100s as its %.40s, but the classes are %.200s. Return a class there, or leave that field out"
@@ -102,13 +115,23 @@ func findPrediction(object map[string]any, keys []string, card ml.Card) (first a
 	return first, found
 }
 
-// checkedAgainst returns a with a problem if it is a class index, and the value under the target's name is another class.
-func (a answer) checkedAgainst(target any, card ml.Card) answer {
-	name, _ := target.(string)
-	named, index := slices.Index(card.Labels, name), matchLabel(card.Labels, a.label)
-	if named >= 0 && index >= 0 && index != named && !slices.Contains(card.Labels, a.label) {
-		const text = "the server returned %.100s and %.100s, which are different classes. Give the order of its classes (--label-names)"
-		a.problem = fmt.Sprintf(text, a.label, name)
+// classNameKeys are the keys under which an app may name the class, beside its index.
+var classNameKeys = []string{"result", "output", "answer", "outcome", "decision", "predictiontext", "predictionlabel"}
+
+// checkedAgainst returns a with a problem if it is a class index, and the rest of the reply names another class.
+func (a answer) checkedAgainst(rest map[string]any, card ml.Card) answer {
+	index := matchLabel(card.Labels, a.label)
+	if index < 0 || slices.Contains(card.Labels, a.label) {
+		return a
+	}
+	target := ml.ColumnKey(card.Target)
+	for _, key := range append([]string{target}, classNameKeys...) {
+		name, _ := rest[key].(string)
+		isStatus := key != target && (isMetadataKey(name) || card.Find(key) >= 0) // such as "result":"success", or an echoed input
+		if named := onlyMatch(card.Labels, name, strings.ToLower); named >= 0 && named != index && !isStatus {
+			const text = "the server returned %.100s and %.100s, which are different classes. Give the order of its classes (--label-names)"
+			a.problem = fmt.Sprintf(text, a.label, name)
+		}
 	}
 	return a
 }

@@ -65,6 +65,8 @@ func (o output) rank(card ml.Card) int {
 		return rankConfidence
 	case card.Number == nil && isFloat && x < 1 && x > 0:
 		return rankProbability
+	case isLogarithm(o.name, card.Target):
+		return rankNumber
 	case isPredictionKey(key), slices.Contains(labelKeys, key) && key != "output": // Gradio's own name for an unnamed output
 		return rankNamed
 	case card.Number == nil && isFloat && x <= 1:

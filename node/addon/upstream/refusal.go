@@ -34,7 +34,7 @@ const (
 	unreadable                    // a reply that cannot be parsed as a prediction
 	explained                     // an error with a message that explains it
 	needsCodes                    // the server needs categories encoded as numbers
-	wrongLabel                    // a prediction that matches none of the card's labels
+	wrongLabel                    // a model's output that gives none of the card's labels
 )
 
 func (r *refusal) Error() string { return r.reason }
