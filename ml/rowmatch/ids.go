@@ -25,35 +25,48 @@ func (m *Matching) findID(all columns, unused []string) *commonColumn {
 	return nil
 }
 
-// pairDespiteEditedColumn pairs rows by their id and their other cells, if one feature was edited in most of them. It precedes
-// the rules that ignore the id, since an edited row can equal another old row by chance.
+// pairDespiteEditedColumn pairs rows by their id and their other cells, if edits of one feature explain most differences. It
+// precedes the rules that ignore the id, since an edited row can equal another old row by chance.
 func (m *Matching) pairDespiteEditedColumn(unused []string) {
-	half, unchanged := min(m.old.Len, m.now.Len)/2, m.countFound(m.common)
-	if len(m.common) < 4 || unchanged > half || m.findID(m.common, unused) == nil {
+	id := m.findID(m.common, unused)
+	if id == nil || len(m.common) < 4 || !slices.Contains(m.From, -1) {
 		return
 	}
-	for _, c := range m.common {
-		rest, isFeature := m.common.without(c.name), !slices.Contains(unused, c.name) && !m.isCounter(c)
-		if isFeature && m.countFound(rest) > max(half, 2*unchanged) {
-			m.pair(rest, false)
-			return
+	unchanged, edits := 0, make([]int, len(m.common)) // edits counts the rows that differ only in that column
+	olds, nows := id.equalRows()
+	for k, old := range olds {
+		differs := func(c commonColumn) bool { return c.old[old] != c.now[nows[k]] }
+		if j := slices.IndexFunc(m.common, differs); j < 0 {
+			unchanged++
+		} else if !slices.ContainsFunc(m.common[j+1:], differs) {
+			edits[j]++
 		}
 	}
+	j := slices.Index(edits, slices.Max(edits))
+	found, rows := unchanged+edits[j], min(m.old.Len, m.now.Len)
+	if c := m.common[j]; !m.isCounter(c) && (found >= rows || found > max(rows/2, 2*unchanged)) {
+		m.pair(m.common.without(c.name), false)
+	}
+}
+
+// equalRows pairs each new row with the first old row that has the same cell in c, if there is one.
+func (c commonColumn) equalRows() (olds, nows []int) {
+	oldByCell := map[uint32]int{}
+	for i, cell := range slices.Backward(c.old) {
+		oldByCell[cell] = i
+	}
+	for i, cell := range c.now {
+		if old, ok := oldByCell[cell]; ok {
+			olds, nows = append(olds, old), append(nows, i)
+		}
+	}
+	return olds, nows
 }
 
 // idsAgree reports whether an id means the same row in both tables. It does if, in some other column, rows with equal ids
 // differ less than half as often as unrelated rows. Two tables that each just number their rows from 1 fail this test.
 func (m *Matching) idsAgree() bool {
-	oldByID := map[uint32]int{}
-	for i, id := range slices.Backward(m.id.old) {
-		oldByID[id] = i
-	}
-	var olds, nows []int
-	for i, id := range m.id.now {
-		if old, ok := oldByID[id]; ok {
-			olds, nows = append(olds, old), append(nows, i)
-		}
-	}
+	olds, nows := m.id.equalRows()
 	return slices.ContainsFunc(m.common.without(m.id.name), func(c commonColumn) bool {
 		agrees, between := agree(len(nows), func(a, b int) bool { return c.now[nows[a]] == c.old[olds[b]] })
 		// A nearly constant column is equal in almost any two rows, and so proves nothing. Require enough differences

@@ -115,14 +115,16 @@ func (m *Matching) FindRows(answer string, unused []string) {
 	if m.pairByPosition(m.common.without(answer)) {
 		return
 	}
-	m.pair(m.common, true)
+	// Rows that are equal in the common columns are interchangeable, unless they differ in a column that was replaced.
+	anyWillDo := len(m.common) == min(len(m.old.Names), len(m.now.Names))
+	m.pair(m.common, anyWillDo)
 	m.pairDespiteEditedColumn(unused)
 	stable := m.withoutRenumbered(m.common, answer)
-	m.pair(stable, true)
+	m.pair(stable, anyWillDo)
 	m.id = m.findID(stable, unused)
 	if m.id != nil {
 		if others := stable.without(m.id.name); m.tellApart(others) {
-			m.pair(others, true)
+			m.pair(others, anyWillDo)
 		}
 		if m.idsAgree() {
 			m.pairByID(answer)

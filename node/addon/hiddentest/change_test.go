@@ -159,6 +159,21 @@ func TestARescaledRowIsNotTakenForAnotherID(t *testing.T) {
 	}
 }
 
+func TestARenamedColumnInASortedTableReleasesNoHiddenRow(t *testing.T) {
+	k, hidden, out := handOutWithoutID(t)
+	rows := slices.Concat(hidden, out)
+	for i := range rows {
+		rows[i].age = 30 // without the amount, most rows are now equal
+	}
+	k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
+	slices.Reverse(rows)
+	second := k.take(k.settings(text("euros,age,job,Status", rows, withoutID), "", byStatus))
+	isOut := func(l loan) bool { return slices.Contains(firstCells(second.Offered), fmt.Sprint(l.amount)) }
+	if second.News.Question() == nil && slices.ContainsFunc(hidden, isOut) {
+		t.Errorf("hidden rows are handed out without a question: %+v", second.News)
+	}
+}
+
 func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
 	rows := loans(0, 200)
 	all, a, b := text(header, rows, usual), text(header, rows[:40], usual), text(header, loans(500, 40), usual)
