@@ -150,7 +150,13 @@ func (s *Store) Add(rows []Packed) (left int, err error) {
 	if err := writeRows(s.folder, undoFile, s.own); err != nil {
 		return 0, err
 	}
-	err = s.replace(distinct(slices.Concat(s.own, rows), s.id))
+	replaced := map[string]bool{}
+	for _, row := range again {
+		replaced[s.id(row)] = true
+	}
+	// Earlier releases gave copies of an image no ids of their own, so distinct would merge them.
+	kept := slices.DeleteFunc(slices.Clone(s.own), func(row Packed) bool { return replaced[s.id(row)] })
+	err = s.replace(append(kept, distinct(rows, s.id)...))
 	if err != nil { // restore the previous undo file; failing that, remove it so that Undo reports an error
 		if noUndo != nil || s.folder.Write(undoFile, lastUndo) != nil {
 			os.Remove(s.folder.Path(undoFile))
