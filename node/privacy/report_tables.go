@@ -96,8 +96,8 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 
 // InCopy tells the user what a copy of their model reveals to teammates, beyond the published model card.
 func InCopy(whole ml.Card, unlisted []string, minRows int) string {
-	text := fmt.Sprintf("The copy can reveal exact ranges, and words from free-text columns. It also reveals the categories "+
-		"that occur in fewer than %d rows", max(minRows, ml.MinRows))
+	text := fmt.Sprintf("The copy can reveal exact ranges, words from free-text columns, and numbers used as categories. It also "+
+		"reveals the text categories that occur in fewer than %d rows", max(minRows, ml.MinRows))
 	if unlisted != nil {
 		return fmt.Sprintf("%s, and lists %s.", text, strings.Join(unlisted, ", and "))
 	}

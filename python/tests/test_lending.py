@@ -1,6 +1,5 @@
 """A lent copy predicts as its model does, and a model that cannot be lent says why."""
 
-import os
 import pathlib
 import pickle
 import subprocess
@@ -24,6 +23,7 @@ from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, OneHotEncoder, OrdinalEncoder, StandardScaler
 
 import caucus
+from caucus._child import program
 from caucus._lend import make_copy
 
 Share = Callable[..., caucus.Node]
@@ -256,10 +256,13 @@ def test_names_that_xgboost_takes_as_categories_are_not_lent(share: Share) -> No
 
 def test_many_categories_are_shown(share: Share, tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:
     X, file = PASSENGERS.assign(name=[f"Ana {i % 120}" for i in range(300)]), tmp_path / "ana.caucus"
-    share(fit_one_hot(X, CLASSES), X, CLASSES, lend=True).save(file)
+    node = share(fit_one_hot(X, CLASSES), X, CLASSES, lend=True)
+    node.save(file)
     assert "lists 120 values of name" in capsys.readouterr().out
-    report = subprocess.run([os.environ["CAUCUS_BIN"], "privacy", file], capture_output=True, text=True, check=True)
+    report = subprocess.run([program(), "privacy", file], capture_output=True, text=True, check=True)
     assert "120 in all: Ana 0" in report.stdout
+    pack = [program(), "pack", str(tmp_path / "team.caucus"), "--node", node.url]
+    assert "categories in them: 120" in subprocess.run(pack, capture_output=True, text=True, check=True).stdout
 
 
 def test_a_hard_vote_has_no_probabilities(share: Share) -> None:

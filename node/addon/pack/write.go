@@ -81,9 +81,7 @@ func Write(v *team.View, own []byte, policy privacy.ExportPolicy) (*api.Pack, er
 		members = append(members, member{m.Name, card, copied.Time, copied.File})
 		set := cmp.Or(m.Groups, &groups.Set{})
 		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(set.Rows)})
-		for _, c := range m.Columns {
-			out.Members[len(out.Members)-1].Rare += c.Hidden
-		}
+		out.Members[len(out.Members)-1].Rare = countUnlisted(m.Columns, copied.File)
 	}
 	if members == nil {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
@@ -114,6 +112,18 @@ func Write(v *team.View, own []byte, policy privacy.ExportPolicy) (*api.Pack, er
 	var err error
 	out.File, err = f.encode()
 	return out, err
+}
+
+// countUnlisted returns how many categories a model file reveals beyond the columns of its card.
+func countUnlisted(columns []ml.Column, file []byte) (n int) {
+	model, err := onnx.Load(file, onnx.Options{FeatureNames: ml.Names(columns)}) // it fails for a built-in model
+	for j, c := range columns {
+		n += c.Hidden
+		if err == nil && c.IsFreeText() {
+			n += len(model.Categories(j))
+		}
+	}
+	return n
 }
 
 func (f file) encode() ([]byte, error) {
