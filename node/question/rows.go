@@ -31,7 +31,8 @@ type Rows struct {
 const spareCells = 1_000_000
 
 var errNoLabels = errors.New("this model's classes are unknown: the node has found no teammate whose features fit it. " +
-	"Give it the training table (--data), or the names (--feature-names, --label-names)")
+	"Just after joining, try again. " +
+	"Otherwise, give it the training table (--data), or the names (--feature-names, --label-names)")
 
 // Read parses the rows of a request: lists in this node's column order, or values by name. own is this node's model card,
 // and names is the index of its column names.

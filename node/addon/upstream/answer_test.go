@@ -76,6 +76,11 @@ func TestAnswers(t *testing.T) {
 		{`{"result":false,"accuracy":0.81}`, "a b", 0, 0},
 		{`{"result":false,"customer_id":1}`, "a b", 0, 0},
 		{`{"result":1,"predicted_kind":"a"}`, "a b", 0, 0},
+		{`{"result":"a","predicted_score":0.93}`, "a b", 0, 0},
+		{`{"result":"a","raw_prediction":1}`, "a b", 0, 0},
+		{`{"result":1,"predicted_outcome":"Will churn"}`, "a b", 1, 0},
+		{`{"result":1,"predicted_at":"2026-01-02"}`, "a b", 1, 0},
+		{`{"result":"success","predicted_churn":1}`, "a b", 1, 0},
 		{`{"is_fraud":true}`, "fraud legit", 0, 0},
 		{`{"isFraud":0,"took":"3 ms"}`, "fraud legit", -1, 0},
 		{`{"is_fraud":0}`, "fraud legit", 1, 0},
@@ -161,6 +166,7 @@ func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 	for _, reported := range []string{
 		`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`, `{"result":1,"predicted_fare":2500}`,
 		`{"class":1,"hours":2,"prediction":2500}`, `{"class":1,"hours":2,"fare":2500}`, `{"label":"expensive","prediction":2500}`,
+		`{"result":2500,"log_prediction":7.8}`, `{"output":2500,"raw_prediction":7.8}`,
 		`{"predicted_scaled_score":2500,"percentile":54}`, `{"predicted_log_fare":2500,"currency":"USD"}`, `{"logistic_prediction":2500,"rows":1}`,
 	} {
 		if a, err := parseAnswer(decode([]byte(reported)), card); err != nil || a.toPrediction(card).Number != 2500 {

@@ -73,10 +73,37 @@ func keysFor(object map[string]any, card ml.Card) []string {
 	if _, isBool := object["result"].(bool); isBool { // it may be a status, but is more likely than a guess
 		vagueKeys = slices.Concat(vagueKeys[1:], vagueKeys[:1])
 	}
-	keys := slices.Concat(labelKeys[:vague], []string{ml.ColumnKey(card.Target)}, likely, vagueKeys, others)
+	rest := slices.Concat(likely, vagueKeys, others)
+	if likely != nil && resultPrecedes(object, likely[0], card) {
+		rest = slices.Concat(vagueKeys, likely)
+	}
+	keys := slices.Concat(labelKeys[:vague], []string{ml.ColumnKey(card.Target)}, rest)
 	rank := func(key string) int { return min(1, 1+slices.Index(echoed, key)) } // echoed inputs come last
 	slices.SortStableFunc(keys, func(a, b string) int { return rank(a) - rank(b) })
 	return keys
+}
+
+// resultPrecedes reports whether a field such as "result" has the prediction, and not the normalized key other, such as
+// "rawprediction". It has unless it may be a status, and the other value is clearly a prediction.
+func resultPrecedes(object map[string]any, other string, card ml.Card) bool {
+	values := map[string]any{}
+	for name, value := range object {
+		values[ml.ColumnKey(name)] = value
+	}
+	vagueKeys := labelKeys[slices.Index(labelKeys, "result"):]
+	i := slices.IndexFunc(vagueKeys, func(key string) bool { return values[key] != nil })
+	if i < 0 || !card.Predicts() {
+		return false
+	}
+	result, err := parseValue(values[vagueKeys[i]], card, false)
+	if _, isBool := values[vagueKeys[i]].(bool); isBool || err != nil || result.toPrediction(card).Abstain != "" {
+		return false
+	}
+	label := LabelIn(values[other])
+	if card.Number != nil {
+		return !isNumber(label) || !slices.Contains([]string{"0", "1", "200"}, result.label)
+	}
+	return onlyMatch(card.Labels, label, strings.ToLower) < 0
 }
 
 // findPrediction parses the first of keys whose value fits the card, or else the first that has any prediction. It deletes the

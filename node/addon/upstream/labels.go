@@ -21,6 +21,10 @@ func (a answer) toPrediction(card ml.Card) ml.Prediction {
 	if card.Number == nil {
 		return a.toClass(card.Labels)
 	}
+	if a.label == "" && a.named != nil {
+		const text = `the server returned numbers for %.100s. Use this format: {"prediction": 1.5}`
+		return ml.Prediction{Abstain: fmt.Sprintf(text, strings.Join(slices.Sorted(maps.Keys(a.named)), ", "))}
+	}
 	x, err := strconv.ParseFloat(strings.TrimSpace(a.label), 64)
 	if err != nil || ml.Number(x).IsUnknown() {
 		return ml.Prediction{Abstain: fmt.Sprintf("the server returned %.100q, but the team predicts a number", a.label)}

@@ -64,7 +64,7 @@ func (s *Server) ClassNote() string {
 	for i, label := range card.Labels[:min(len(card.Labels), 8)] {
 		pairs = append(pairs, fmt.Sprintf("%d as %.40s", i, label))
 	}
-	return fmt.Sprintf("the server returns no class names, so the node reads %s. If that is wrong, give their order with --label-names",
+	return fmt.Sprintf("the node reads the server's predictions as class indexes: %s. If that is wrong, give their order with --label-names",
 		strings.Join(pairs, ", "))
 }
 
