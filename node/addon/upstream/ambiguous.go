@@ -41,7 +41,8 @@ func (a answer) underKey(name string, value any, card ml.Card) answer {
 	if len(card.Labels) != 2 || a.named != nil || slices.Contains(labelKeys, key) || slices.Contains(card.Labels, a.label) {
 		return a
 	}
-	mayBeIndex := isWhole(value) && !strings.HasSuffix(key, ml.ColumnKey(card.Labels[0])) // as under fraud_prediction
+	// Under a key such as loan_approved, an integer may be an encoder's index, whose meaning --label-names must decide.
+	mayBeIndex := isWhole(value) && !slices.Contains([]string{"", "is", "has", "will"}, strings.TrimSuffix(key, ml.ColumnKey(card.Labels[0])))
 	if classIn(name, card.Labels) != 0 || mayBeIndex {
 		return a
 	}

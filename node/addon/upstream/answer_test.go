@@ -88,6 +88,11 @@ func TestAnswers(t *testing.T) {
 		{`{"claim_approved":true}`, "approved rejected", 0, 0},
 		{`{"fraudDetected":true}`, "fraud legit", 0, 0},
 		{`{"fraud_free":true}`, "fraud legit", 1, 0},
+		{`{"loan_approved":0}`, "approved rejected", 0, 0},
+		{`{"result":true,"predicted_at":"2026-01-02"}`, "a b", 1, 0},
+		{`{"result":true,"data":{"x":1,"y":2}}`, "a b", 1, 0},
+		{`{"result":true,"output":"Will leave"}`, "a b", 1, 0},
+		{`{"result":true,"raw_prediction":0.3}`, "a b", 1, 0},
 		{`{"fraud_prediction":1}`, "fraud legit", 1, 0},
 		{`{"prediction":1,"result":"Approved"}`, "approved rejected", -1, 0},
 		{`{"prediction":0,"result":"Approved"}`, "approved rejected", 0, 0},
@@ -167,6 +172,7 @@ func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 		`{"prediction":2500,"price":"$2,500"}`, `{"result":"success","price":2500}`, `{"result":1,"predicted_fare":2500}`,
 		`{"class":1,"hours":2,"prediction":2500}`, `{"class":1,"hours":2,"fare":2500}`, `{"label":"expensive","prediction":2500}`,
 		`{"result":2500,"log_prediction":7.8}`, `{"output":2500,"raw_prediction":7.8}`,
+		`{"predicted_logS":2500,"weight":180.2}`,
 		`{"predicted_scaled_score":2500,"percentile":54}`, `{"predicted_log_fare":2500,"currency":"USD"}`, `{"logistic_prediction":2500,"rows":1}`,
 	} {
 		if a, err := parseAnswer(decode([]byte(reported)), card); err != nil || a.toPrediction(card).Number != 2500 {
@@ -176,8 +182,8 @@ func TestThePredictionComesBeforeTheNameOfTheColumn(t *testing.T) {
 }
 
 func TestALogarithmIsNotTakenForThePrediction(t *testing.T) {
-	reply := decode([]byte(`{"log_prediction":7.8,"cost":2500}`))
-	for target, want := range map[string]string{"price": "", "cost": "2500", "log_price": "7.8", "logprice": "7.8"} {
+	reply := decode([]byte(`{"log_prediction":7.824,"cost":2500}`))
+	for target, want := range map[string]string{"price": "", "cost": "2500", "log_price": "7.824", "logprice": "7.824"} {
 		if a, _ := parseAnswer(reply, ml.Card{Target: target, Number: &ml.NumberCard{}}); a.label != want {
 			t.Errorf("for %s, it is read as %q, want %q", target, a.label, want)
 		}

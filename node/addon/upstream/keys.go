@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -40,12 +41,27 @@ func isLogarithm(name, target string) bool {
 	return slices.Contains(wordsOf(name), "log") && !strings.Contains(key, "log") && !strings.HasPrefix(key, "ln")
 }
 
+// hasPowerOf reports whether object has a number of which value is the logarithm.
+func hasPowerOf(value any, object map[string]any) bool {
+	x, isNumeric := number(value)
+	for _, other := range object {
+		y, ok := number(other)
+		isNear := func(power float64) bool { return math.Abs(power-y) < 0.02*y }
+		if isNumeric && ok && (isNear(math.Exp(x)) || isNear(math.Expm1(x)) || isNear(math.Pow(10, x))) {
+			return true
+		}
+	}
+	return false
+}
+
 // keysFor returns the normalized keys that may hold the prediction in object, most likely first.
 func keysFor(object map[string]any, card ml.Card) []string {
 	var likely, others, echoed []string
-	var hasLogarithm, hasOtherNumber bool // if both, either may be the prediction
+	values := map[string]any{} // by normalized key
+	hasTwoScales := false      // a logarithm and its power, either of which may be the prediction
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		key := ml.ColumnKey(name)
+		values[key] = object[name]
 		switch {
 		case len(object) > 100:
 		case card.Find(name) >= 0:
@@ -53,11 +69,10 @@ func keysFor(object map[string]any, card ml.Card) []string {
 		case slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
 		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
 		case isPredictionKey(key):
-			hasLogarithm = hasLogarithm || isLogarithm(name, card.Target)
+			hasTwoScales = hasTwoScales || isLogarithm(name, card.Target) && hasPowerOf(object[name], object)
 			likely = append(likely, key)
 		default:
-			_, isNumeric := number(object[name])
-			others, hasOtherNumber = append(others, key), hasOtherNumber || isNumeric
+			others = append(others, key)
 		}
 	}
 	// Guess only if one key fits and "prediction" is absent.
@@ -65,45 +80,53 @@ func keysFor(object map[string]any, card ml.Card) []string {
 	if len(others) > 1 || likely != nil || hasPrediction {
 		others = nil
 	}
-	if len(likely) > 1 || hasPrediction || hasLogarithm && hasOtherNumber {
+	if len(likely) > 1 || hasPrediction || hasTwoScales {
 		likely = nil
 	}
 	vague := slices.Index(labelKeys, "result") // keys from here on may hold a status such as "success"
-	vagueKeys := labelKeys[vague:]
-	if _, isBool := object["result"].(bool); isBool { // it may be a status, but is more likely than a guess
-		vagueKeys = slices.Concat(vagueKeys[1:], vagueKeys[:1])
-	}
-	rest := slices.Concat(likely, vagueKeys, others)
-	if likely != nil && resultPrecedes(object, likely[0], card) {
-		rest = slices.Concat(vagueKeys, likely)
-	}
-	keys := slices.Concat(labelKeys[:vague], []string{ml.ColumnKey(card.Target)}, rest)
+	keys := slices.Concat(labelKeys[:vague], []string{ml.ColumnKey(card.Target)}, byClarity(labelKeys[vague:], likely, values, card), others)
 	rank := func(key string) int { return min(1, 1+slices.Index(echoed, key)) } // echoed inputs come last
 	slices.SortStableFunc(keys, func(a, b string) int { return rank(a) - rank(b) })
 	return keys
 }
 
-// resultPrecedes reports whether a field such as "result" has the prediction, and not the normalized key other, such as
-// "rawprediction". It has unless it may be a status, and the other value is clearly a prediction.
-func resultPrecedes(object map[string]any, other string, card ml.Card) bool {
-	values := map[string]any{}
-	for name, value := range object {
-		values[ml.ColumnKey(name)] = value
+// byClarity orders vague keys, such as "result", and likely ones, such as "predictedfare" or "rawprediction". A vague key
+// comes first, unless its value may be a status and another is more clearly a prediction.
+func byClarity(vague, likely []string, values map[string]any, card ml.Card) []string {
+	const (
+		className = iota
+		indexOrNumber
+		maybeStatus
+		maybeScore
+		unfit
+	)
+	clarity := func(key string) int {
+		a, err := parseValue(values[key], card, false)
+		_, isBool := values[key].(bool)
+		isLikely := slices.Contains(likely, key)
+		switch {
+		case err != nil || card.Predicts() && a.toPrediction(card).Abstain != "":
+			return unfit
+		case !card.Predicts() && isLikely, !isBool && onlyMatch(card.Labels, a.label, strings.ToLower) >= 0 && (isLikely || !isNumber(a.label)):
+			return className
+		case isBool && key == "result":
+			return maybeStatus
+		case card.Number == nil && isLikely && a.isFraction():
+			return maybeScore
+		case card.Number != nil && isLikely && !strings.HasPrefix(key, "predicted"):
+			return maybeScore
+		case card.Number != nil && !isLikely && slices.Contains([]string{"0", "1", "200"}, a.label) && key == "result":
+			return maybeStatus
+		}
+		return indexOrNumber
 	}
-	vagueKeys := labelKeys[slices.Index(labelKeys, "result"):]
-	i := slices.IndexFunc(vagueKeys, func(key string) bool { return values[key] != nil })
-	if i < 0 || !card.Predicts() {
-		return false
+	keys := slices.DeleteFunc(slices.Concat(vague, likely), func(key string) bool { return values[key] == nil })
+	ranks := map[string]int{}
+	for _, key := range keys {
+		ranks[key] = clarity(key)
 	}
-	result, err := parseValue(values[vagueKeys[i]], card, false)
-	if _, isBool := values[vagueKeys[i]].(bool); isBool || err != nil || result.toPrediction(card).Abstain != "" {
-		return false
-	}
-	label := LabelIn(values[other])
-	if card.Number != nil {
-		return !isNumber(label) || !slices.Contains([]string{"0", "1", "200"}, result.label)
-	}
-	return onlyMatch(card.Labels, label, strings.ToLower) < 0
+	slices.SortStableFunc(keys, func(a, b string) int { return ranks[a] - ranks[b] })
+	return keys
 }
 
 // findPrediction parses the first of keys whose value fits the card, or else the first that has any prediction. It deletes the
