@@ -93,6 +93,7 @@ func NewMatching(old, now Version) *Matching {
 			m.common = append(m.common, commonColumn{now.Names[k], old.Cells[j], now.Cells[k]})
 		}
 	}
+	m.findRenamed()
 	return m
 }
 

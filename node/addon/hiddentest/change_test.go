@@ -159,18 +159,21 @@ func TestARescaledRowIsNotTakenForAnotherID(t *testing.T) {
 	}
 }
 
-func TestARenamedColumnInASortedTableReleasesNoHiddenRow(t *testing.T) {
-	k, hidden, out := handOutWithoutID(t)
-	rows := slices.Concat(hidden, out)
-	for i := range rows {
-		rows[i].age = 30 // without the amount, most rows are now equal
-	}
-	k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
-	slices.Reverse(rows)
-	second := k.take(k.settings(text("euros,age,job,Status", rows, withoutID), "", byStatus))
-	isOut := func(l loan) bool { return slices.Contains(firstCells(second.Offered), fmt.Sprint(l.amount)) }
-	if second.News.Question() == nil && slices.ContainsFunc(hidden, isOut) {
-		t.Errorf("hidden rows are handed out without a question: %+v", second.News)
+func TestARenamedColumnInASortedTableMovesNoRowUnasked(t *testing.T) {
+	for _, factor := range []float64{1, 100} {
+		k, rows := &keeper{t: t}, loans(0, 100)
+		for i := range rows {
+			rows[i].age = 30 + i%2 // without the amount, most rows are equal
+		}
+		first := k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
+		slices.Reverse(rows)
+		for i := range rows {
+			rows[i].amount *= factor
+		}
+		second := k.take(k.settings(text("paid,age,job,Status", rows, withoutID), "", byStatus))
+		if asks := second.News.Question() != nil; asks != (factor != 1) || !asks && !slices.Equal(first, firstCells(second.Offered)) {
+			t.Errorf("with the factor %v: %+v", factor, second.News)
+		}
 	}
 }
 
