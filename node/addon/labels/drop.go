@@ -35,6 +35,17 @@ func (s *Store) forSaving(rows []Packed) []Packed {
 	return kept
 }
 
+// withCopiesApart gives ids to the copies of an image that a release before 0.8.0 has stored, which told them apart by path.
+func (s *Store) withCopiesApart(stored []Packed) []Packed {
+	stored, seen := slices.Clone(stored), map[string]int{}
+	for i, row := range stored {
+		if seen[row.content]++; seen[row.content] > 1 && row.apart == "" {
+			stored[i] = row.withApart(ml.Text(rowmatch.SecretID(s.idKey, row.content, seen[row.content])))
+		}
+	}
+	return stored
+}
+
 // forSharing prepares labelled rows for teammates. It removes the private row ids, and the --drop columns from rows that were
 // saved before these were dropped. Rows that are then equal get a counter in apartColumn.
 func (s *Store) forSharing(rows []Packed) []Packed {

@@ -128,8 +128,8 @@ func (s *Store) Add(rows []Packed) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	rows = s.forSaving(rows)
-	had := map[string]bool{}
-	for _, row := range s.own {
+	own, had := s.withCopiesApart(s.own), map[string]bool{}
+	for _, row := range own {
 		had[s.id(row)] = true
 	}
 	var again, fresh []Packed
@@ -150,13 +150,7 @@ func (s *Store) Add(rows []Packed) (left int, err error) {
 	if err := writeRows(s.folder, undoFile, s.own); err != nil {
 		return 0, err
 	}
-	replaced := map[string]bool{}
-	for _, row := range again {
-		replaced[s.id(row)] = true
-	}
-	// Earlier releases gave copies of an image no ids of their own, so distinct would merge them.
-	kept := slices.DeleteFunc(slices.Clone(s.own), func(row Packed) bool { return replaced[s.id(row)] })
-	err = s.replace(append(kept, distinct(rows, s.id)...))
+	err = s.replace(distinct(slices.Concat(own, rows), s.id))
 	if err != nil { // restore the previous undo file; failing that, remove it so that Undo reports an error
 		if noUndo != nil || s.folder.Write(undoFile, lastUndo) != nil {
 			os.Remove(s.folder.Path(undoFile))
