@@ -166,7 +166,7 @@ func findPrediction(object map[string]any, keys []string, names map[string]strin
 }
 
 // classNameKeys are the keys under which an app may name the class, beside its index.
-var classNameKeys = []string{"result", "output", "answer", "outcome", "decision", "predictiontext", "predictionlabel"}
+var classNameKeys = []string{"result", "output", "answer", "outcome", "predictiontext", "predictionlabel"}
 
 // checkedAgainst returns a with a problem if it is a class index, and the rest of the reply names another class.
 func (a answer) checkedAgainst(rest map[string]any, card ml.Card) answer {
