@@ -105,6 +105,7 @@ func TestAnswers(t *testing.T) {
 		{`{"churn":0.25}`, "churn stay", 1, 0.25},
 		{`{"churn":1.0}`, "churn stay", 0, 1},
 		{`{"churn":"stay"}`, "churn stay", 1, 0},
+		{strings.Repeat(`{"data":1,"result":`, 100) + "1" + strings.Repeat("}", 100), "a b", 1, 0},
 		{`["a","b"]`, "a b", -1, 0},
 		{`[]`, "a b", -1, 0},
 		{`{"x":1,"y":2}`, "a b", -1, 0},

@@ -101,6 +101,9 @@ func byClarity(vague, likely []string, values map[string]any, card ml.Card) []st
 		unfit
 	)
 	clarity := func(key string) int {
+		if !isFlat(values[key]) { // parsing it here and again later would double the time at each level
+			return indexOrNumber
+		}
 		a, err := parseValue(values[key], card, false)
 		_, isBool := values[key].(bool)
 		isLikely := slices.Contains(likely, key)
@@ -127,6 +130,21 @@ func byClarity(vague, likely []string, values map[string]any, card ml.Card) []st
 	}
 	slices.SortStableFunc(keys, func(a, b string) int { return ranks[a] - ranks[b] })
 	return keys
+}
+
+// isFlat reports whether a JSON value is a scalar, or a list or object of scalars.
+func isFlat(value any) bool {
+	cells, _ := value.([]any)
+	if object, ok := value.(map[string]any); ok {
+		cells = slices.Collect(maps.Values(object))
+	} else if cells == nil {
+		cells = []any{value}
+	}
+	return !slices.ContainsFunc(cells, func(cell any) bool {
+		text, _ := cell.(string)
+		_, isObject := cell.(map[string]any)
+		return isObject || isList(cell) || strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")
+	})
 }
 
 // findPrediction parses the first of keys whose value fits the card, or else the first that has any prediction. It deletes the
