@@ -211,7 +211,7 @@ func SeveralModels(fs *pflag.FlagSet) string {
 		return ""
 	}
 	const text = "a node has one model, so only --%s %s votes. For each other model, start a node with its own --name and --join"
-	return fmt.Sprintf(text, named[0], given[named[0]])
+	return fmt.Sprintf(text, named[0], given.Printable(named[0]))
 }
 
 // modelFlags are the flags that name an already trained model, in order of precedence.

@@ -171,6 +171,9 @@ func (l *Last) CalledBy(all []*Last) Settings {
 		return Settings{"name": l.Effective["name"]}
 	}
 	source, model := l.Effective.Model()
+	if l.Effective.HasSecrets(source) {
+		return Settings{"node": l.NameAmong(all)}
+	}
 	if l.Effective["data"] == "" && source != "model" {
 		return Settings{source: model}
 	}

@@ -19,6 +19,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/cluster/tunnel"
 	"caucus/node"
+	"caucus/node/addon/upstream/contract"
 	"caucus/node/api"
 )
 
@@ -58,7 +59,8 @@ type Fit struct {
 type Model struct {
 	Fit
 	File          string // path of a model that is already trained
-	Upstream      string // URL of a model server
+	Upstream      string // a model server: its URL, a curl command, or @FILE
+	Reply         contract.Settings
 	LLM           string // URL of a language model
 	LLMModel      string
 	LLMKeyFile    string

@@ -62,6 +62,9 @@ func readFile(path string) (map[string]entry, error) {
 
 // resolvePath resolves a relative path from a settings file: first in the working directory, then next to that file.
 func resolvePath(settings, name, value string) string {
+	if path, ok := requestFile(name, value); ok {
+		return "@" + resolvePath(settings, "data", path)
+	}
 	beside := filepath.Join(filepath.Dir(settings), value)
 	if !IsFile(name) || value == "" || filepath.IsAbs(value) || state.Exists(value) || !state.Exists(beside) {
 		return value

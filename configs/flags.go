@@ -27,6 +27,7 @@ const (
 	inUp         trait = 1 << iota // "caucus up" and "caucus train" have the flag too
 	inTrain                        // "caucus train" has the flag too
 	inExport                       // "caucus export" has the flag too, as well as those of "caucus train"
+	inProbe                        // "caucus probe" and "caucus aggregate" have the flag too, as well as those of "caucus up"
 	selectsNode                    // the value helps to decide which saved node is resumed, or whether a new one starts
 	definesModel                   // changing the value changes the model
 	definesTask                    // changing the value may change what the model predicts
@@ -45,6 +46,7 @@ func table(m *Model, n *Node) []setting {
 	c := &n.config
 	m.Kind, m.Groups, c.Nearby = defaultModel, groups.MinRows, true // all other defaults are zero values
 	n.Service.DrainTimeout = node.DefaultDrainTimeout
+	const ofReply = inExport | inProbe | definesModel | perServer
 	return []setting{
 		{"model", &m.Kind, inTrain | selectsNode | definesModel, "Model `TYPE`: " + strings.Join(train.Kinds(), ", ") + " (default: auto; knn for Iris)"},
 		{"data", &m.Data.File, inUp | selectsNode | definesModel | definesTask | backedUp | filePath, "Train on `FILE`: CSV, Excel, Parquet and others, or a folder of images (default: iris)"},
@@ -52,11 +54,15 @@ func table(m *Model, n *Node) []setting {
 		{"as", &m.As, inUp | definesModel | perTable, "`TASK` for a numeric target: number (regression) or labels (classification) (default: labels for up to 50 distinct integers)"},
 		{"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp, "Read the worksheet `NAME` of an .xlsx file (default: the first with a table)"},
 		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "Remove these comma-separated `COLUMNS` from your table and labelled rows, but not from the input rows that teammates predict"},
-		{"ignore", &m.Ignore, inTrain | definesModel | perTable, "Exclude these `COLUMNS` from the model's features; unlike --drop, this leaves them in your table and labelled rows"},
+		{"ignore", &m.Ignore, inTrain | inProbe | definesModel | perTable, "Exclude these `COLUMNS` from the model's features; unlike --drop, this leaves them in your table and labelled rows"},
 		{"params", &m.Params, inTrain | definesModel | perTable, "Hyperparameters as `KEY=VALUE` pairs, such as n_neighbors=7; see \"caucus train --help\""},
 
 		{"model-file", &m.File, inExport | selectsNode | definesModel | definesTask | filePath, "Serve a trained model from `FILE`: ONNX, XGBoost JSON, or the output of \"caucus train\" or \"caucus pack\""},
-		{"upstream", &m.Upstream, inExport | selectsNode | definesModel | definesTask, "Get predictions from the model server at `URL`, such as a Flask app"},
+		{"upstream", &m.Upstream, inExport | selectsNode | definesModel | definesTask, "Get predictions from a model server, such as a Flask app: its `URL`, a curl command with {{COLUMN}} placeholders, or @FILE with either"},
+		{"reply", &m.Reply.Prediction, ofReply, "`SELECTOR` of the prediction in the server's reply: a JSONPath such as $.result, or a regular expression with one group (default: detected)"},
+		{"reply-probabilities", &m.Reply.Probabilities, ofReply, "`SELECTOR` of the probabilities, as for --reply (default: detected)"},
+		{"reply-values", &m.Reply.Values, ofReply, "`MEANING` of the server's prediction: a map to your classes such as healthy=0,ill=1, or probability, or percent"},
+		{"reply-decimal", &m.Reply.Decimal, ofReply, "Decimal `MARK` of the number that --reply selects: point or comma (default: detected)"},
 		{"llm", &m.LLM, selectsNode | definesModel | definesTask, "Get predictions from a language model with an OpenAI-compatible API at `URL`"},
 		{"llm-model", &m.LLMModel, definesModel | perServer, "`NAME` of the language model, such as llama3.2"},
 		{"llm-key-file", &m.LLMKeyFile, perServer | filePath, "Read the language model's API key from `FILE` (default: $OPENAI_API_KEY)"},
@@ -71,8 +77,8 @@ func table(m *Model, n *Node) []setting {
 		{"test", &m.Test, perTable | sharing | backedUp | filePath, "Score each member on the hidden test set in `FILE` or a folder; they get its features, never its targets"},
 		{"new-contest", &m.NewContest, oneStart, "With --hand-out or --test, start an empty leaderboard; earlier scores are kept"},
 		{"yes", &m.Yes, inExport | oneStart, "Confirm the change to the hidden test that has this `CODE`; \"all\" confirms any change unseen"},
-		{"feature-names", &m.FeatureNames, inExport | definesModel | perServer, "Feature `NAMES` in the model's order, if it does not declare them"},
-		{"label-names", &m.LabelNames, inExport | definesModel | perServer, "Class `NAMES` in the model's order, if it does not declare them"},
+		{"feature-names", &m.FeatureNames, inExport | inProbe | definesModel | perServer, "Feature `NAMES` in the model's order, if it does not declare them"},
+		{"label-names", &m.LabelNames, inExport | inProbe | definesModel | perServer, "Class `NAMES` in the model's order, if it does not declare them"},
 
 		{"join", &n.join, 0, "Join a team by the `LINK` that a member prints; HOST:PORT is enough on the same machine"},
 		{"name", &c.Name, inExport, "`NAME` that teammates see; a new name creates a new node (default: user and model type, such as ana-knn)"},
@@ -130,6 +136,12 @@ func (m *Model) UpFlags(fs *pflag.FlagSet) { flagsWith(fs, m, new(Node), inUp) }
 
 // TrainFlags declares the settings of "caucus train".
 func (m *Model) TrainFlags(fs *pflag.FlagSet) { flagsWith(fs, m, new(Node), inUp|inTrain) }
+
+// ProbeFlags declares the settings of "caucus probe" and "caucus aggregate".
+func (m *Model) ProbeFlags(fs *pflag.FlagSet) {
+	flagsWith(fs, m, new(Node), inUp|inProbe)
+	fs.Lookup("data").Usage = "Take the features and classes from the training table in `FILE`"
+}
 
 // ExportFlags declares the settings of "caucus export".
 func ExportFlags(fs *pflag.FlagSet, m *Model, n *Node) {

@@ -24,7 +24,7 @@ func lineOf(s Settings, joins bool) string {
 	line := url.Values{}
 	for _, name := range append(namesWith(definesModel|selectsNode), "name", "listen") {
 		if s[name] != "" {
-			line.Set(name, s[name])
+			line.Set(name, s.value(name))
 		}
 	}
 	if joins {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"caucus/ml/train"
+	"caucus/node/addon/upstream/curl"
 
 	"github.com/spf13/pflag"
 )
@@ -30,12 +31,11 @@ func (s Settings) over(earlier Settings) Settings {
 		}
 	}
 	for _, source := range sources {
-		value, ok := s[source]
-		if !ok {
+		if _, ok := s[source]; !ok {
 			continue
 		}
 		end(sources...)
-		if value != earlier[source] {
+		if s.value(source) != earlier.value(source) {
 			end("params")
 			if source == "model-file" { // a trained model does not use the earlier table
 				end("data", "label", "as", "drop", "ignore", "sheet", "hand-out", "id")
@@ -43,7 +43,7 @@ func (s Settings) over(earlier Settings) Settings {
 		}
 		// A different model invalidates the settings for the old model's server. Keep them if no old model was saved: it
 		// may have come from a --config file, and be the same as now.
-		if name, old := earlier.Model(); earlier[name] != "" && old != value {
+		if name, _ := earlier.Model(); earlier[name] != "" && earlier.value(name) != s.value(source) {
 			end(namesWith(perServer)...)
 		}
 	}
@@ -85,8 +85,12 @@ func (s Settings) Model() (name, value string) {
 	return "model", defaultModel
 }
 
-// value returns the named setting. If Caucus trains the model itself, "data" defaults to the Iris data set.
+// value returns the named setting. If Caucus trains the model itself, "data" defaults to the Iris data set. An app is
+// identified by its URL without credentials, so that a new cookie does not make it another model.
 func (s Settings) value(name string) string {
+	if name == "upstream" {
+		return curl.Identity(s[name])
+	}
 	if source, _ := s.Model(); name == "data" && source == "model" {
 		return cmp.Or(s[name], Flowers)
 	}
@@ -153,6 +157,9 @@ func Files(fs *pflag.FlagSet) (paths []string) {
 			paths = append(paths, given[name])
 		}
 	}
+	if path, ok := requestFile("upstream", given["upstream"]); ok {
+		paths = append(paths, path)
+	}
 	for _, name := range namesWith(fileList) {
 		list, _ := fs.GetStringSlice(name) // ignore the error: not every command has the flag
 		paths = append(paths, list...)
@@ -162,6 +169,10 @@ func Files(fs *pflag.FlagSet) (paths []string) {
 
 // absolute makes value an absolute path if the named setting is a file.
 func absolute(name, value string) string {
+	if path, ok := requestFile(name, value); ok {
+		path, _ = filepath.Abs(path)
+		return "@" + path
+	}
 	if IsFile(name) && value != "" && value != Flowers {
 		value, _ = filepath.Abs(value)
 	}

@@ -22,6 +22,7 @@ var mayWrite = map[string]string{
 	"configs/token.go":                 "a new --token-file, never over another file",
 	"cluster/state/replace.go":         "the atomic write itself",
 	"cluster/machine/machine.go":       "state",
+	"cmd/caucus/probe.go":              "state",
 	"configs/next.go":                  "state",
 	"node/api/running.go":              "state",
 	"node/addon/hiddentest/handout.go": "state",

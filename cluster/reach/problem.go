@@ -27,7 +27,7 @@ var ngrokCode = regexp.MustCompile(`(?i)err_ngrok_\d{1,9}`)
 // TunnelProblem explains an error reply from ngrok itself. It returns "" for any other reply. The first few hundred bytes
 // of the body are enough.
 func TunnelProblem(header http.Header, body []byte) string {
-	code := strings.ToLower(cmp.Or(ngrokCode.FindString(header.Get("Ngrok-Error-Code")), string(ngrokCode.Find(body))))
+	code := ngrokError(header, body)
 	switch code {
 	case "":
 		return ""
@@ -101,4 +101,14 @@ func Printable(s string, limit int) string {
 		return -1
 	}, s)
 	return strings.ToValidUTF8(s[:min(len(s), limit)], "")
+}
+
+// IsRateLimit reports whether an error reply from ngrok itself says that the tunnel gets too many requests per minute.
+func IsRateLimit(header http.Header, body []byte) bool {
+	return ngrokError(header, body) == "err_ngrok_734"
+}
+
+// ngrokError returns the code in an error reply from ngrok, in lower case, or "".
+func ngrokError(header http.Header, body []byte) string {
+	return strings.ToLower(cmp.Or(ngrokCode.FindString(header.Get("Ngrok-Error-Code")), string(ngrokCode.Find(body))))
 }

@@ -21,7 +21,7 @@ var serveGroups = []struct{ title, flags string }{
 	{"Offline members", "answers id allow-guessing with"},
 	{"Competitions", "hand-out test new-contest yes"},
 	{"Training and weighting", "as sheet ignore params for labels-from"},
-	{"Existing models", "model-file upstream llm llm-model llm-key-file feature-names label-names"},
+	{"Existing models", "model-file upstream reply reply-probabilities reply-values reply-decimal llm llm-model llm-key-file feature-names label-names"},
 	{"Network", "listen public-url nearby allow-origin token-file"},
 	{"Running as a service", "log-format log-level drain-timeout metrics-token-file"},
 	{"Other", ""},

@@ -148,7 +148,8 @@ votes into one prediction.`,
 	add("ask", "Predict:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
 	add("learn", "Evaluate:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
 	add("look", "Inspect:",
-		hintsCommand(), asking(membersCommand), asking(roundsCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
+		hintsCommand(), asking(membersCommand), asking(roundsCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand),
+		probeCommand())
 	add("more", "Other:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
 	root.AddCommand(saveExportCommand())
 	root.SetHelpCommandGroupID("more")

@@ -35,6 +35,9 @@ import (
 // model server may lack column and label names: it gets them from the team.
 func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	other := m.File != "" || m.Upstream != "" || m.LLM != ""
+	if m.Upstream == "" && m.StatesContract() {
+		h.Terminal.Say("Note: the --reply settings have no effect without --upstream")
+	}
 	if !other || m.Data.File != "" {
 		if t, err = h.OpenTable(m.Data); err != nil {
 			return nil, nil, err
@@ -47,12 +50,8 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 			model, err = file.Measured(ctx, t)
 		}
 	case other:
-		o := serverOptions(m, t)
-		o.Machine = h.Machine
-		if t != nil && !renameLabels(t, m.LabelNames) {
-			h.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data.File)
-			t = nil
-		}
+		o := h.ServerOptions(m, t)
+		t = o.Table
 		model, err = h.openServer(ctx, m, o, t, joins)
 	default:
 		o := train.Options{}

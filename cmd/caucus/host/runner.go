@@ -22,7 +22,10 @@ import (
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/uploads"
+	"caucus/node/addon/upstream"
+	"caucus/node/addon/upstream/curl"
 	"caucus/node/api"
+	"caucus/node/api/plain"
 	"caucus/node/server"
 )
 
@@ -166,10 +169,13 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 func (h *runner) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
 	if app := h.plan.model.Upstream; app != "" && h.plan.model.File+h.plan.model.LLM == "" {
-		card.Kind += " at " + app
+		card.Kind += " at " + curl.Identity(app)
 	}
 	h.Terminal.Printf("%s runs until you press Ctrl-C.\n", terminal.Clean(n.Name()))
 	h.Terminal.Println(strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))
+	if server, ok := config.Model.(*upstream.Server); ok && server.Reads() != "" {
+		h.Terminal.Printf("It reads %s.\n", plain.Line(server.Reads()))
+	}
 	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {
 		h.Terminal.Say("Note: the leaderboard lists you as %s. You can set your name in the web UI", n.Name())
 	}

@@ -16,8 +16,8 @@ import (
 	"caucus/node/addon/upstream/llm"
 )
 
-// serverOptions returns a model server's columns and labels. Names from flags override names from t, which may be nil.
-func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
+// namesOfServer returns a model server's columns and labels. Names from flags override names from t, which may be nil.
+func namesOfServer(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
@@ -95,23 +95,52 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 	return list
 }
 
-// openPaired connects to a model server. If the server names its columns differently, the rows of t are used to match them.
-func (h *Host) openPaired(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Dataset) (*upstream.Server, error) {
+// ServerOptions describes a model server by the settings, and by its training table t, which may be nil.
+func (h *Host) ServerOptions(m configs.Model, t *dataset.Dataset) upstream.Options {
+	o := namesOfServer(m, t)
+	o.Machine = h.Machine
+	o.Reply = m.Reply
 	o.Table = t
-	server, err := upstream.Open(ctx, m.Upstream, o)
-	if err != nil {
-		return nil, err
+	if t != nil && !renameLabels(t, m.LabelNames) {
+		h.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data.File)
+		o.Table = nil
 	}
+	return o
+}
+
+// ShowGuesses prints what was assumed about a model server, apart from its lasting notes.
+func (h *Host) ShowGuesses(server *upstream.Server, m configs.Model) {
 	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
 		h.Terminal.Say("Note: %s", note)
 	}
 	if note := server.ClassNote(); note != "" && len(m.LabelNames) == 0 {
 		h.Terminal.Say("Note: %s", note)
 	}
+	if note := server.Lacking(); note != "" {
+		h.Terminal.Say("Note: %s", note)
+	}
 	if note := server.Withheld(); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
-	return server, nil
+}
+
+func (h *Host) openApp(ctx context.Context, m configs.Model, o upstream.Options) (*upstream.Server, error) {
+	server, err := upstream.Open(ctx, m.Upstream, o)
+	if err == nil {
+		h.ShowGuesses(server, m)
+	}
+	return server, err
+}
+
+// DefaultTask returns what a model without a table or a team predicts: the classes of --reply-values, or else Iris.
+func DefaultTask(m configs.Model) ml.Card {
+	iris := dataset.Iris()
+	card := ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target}
+	stated, _ := m.Reply.Parse() // upstream.Open reports the error
+	if classes := stated.Values.Classes(); classes != nil && stated.Check(card) != nil {
+		return ml.Card{Labels: classes}
+	}
+	return card
 }
 
 // openServer connects to a model server or a language model. t is its training table, or nil.
@@ -132,7 +161,7 @@ func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Optio
 		}
 		model, err = llm.Open(m.LLM, m.LLMModel, key, o, examples(t, o.Columns))
 	} else {
-		model, err = h.openPaired(ctx, m, o, t)
+		model, err = h.openApp(ctx, m, o)
 	}
 	if err == nil && !joins && model.Card().Predicts() && len(model.Card().Columns) == 0 {
 		return nil, terminal.UsageError("the model's features are unknown. Name them, as in --feature-names text")
@@ -140,8 +169,7 @@ func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Optio
 	if err != nil || joins || model.Card().Predicts() {
 		return model, err
 	}
-	iris := dataset.Iris()
-	named := model.Named(ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target})
+	named := model.Named(DefaultTask(m))
 	if len(named.Card().Labels) == 0 { // the server's columns are not the Iris columns
 		return nil, terminal.UsageError("the model's classes are unknown. Name them, as in --label-names no,yes. For regression, add --as number")
 	}

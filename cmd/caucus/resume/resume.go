@@ -135,7 +135,7 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 	}
 	again := maps.Clone(next.Settings)
 	maps.DeleteFunc(again, func(name, value string) bool {
-		return value == "" || typed[name] != "" || value != s.Last.Effective[name]
+		return value == "" || typed[name] != "" || value != s.Last.Effective[name] || again.HasSecrets(name)
 	})
 	if len(again) > 0 {
 		s.terminal.Say("As last time:%s", AsTyped(again))
@@ -217,7 +217,7 @@ func Command(s configs.Settings) string { return terminal.Program() + " serve" +
 // AsTyped formats settings as command-line flags, with a leading space: " --data iris.csv --lend".
 func AsTyped(s configs.Settings) (text string) {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		switch value := s[name]; {
+		switch value := s.Printable(name); {
 		case value == "true" && (name == "here" || name == "members-only" || name == "lend" || name == "hand-out"):
 			text += " --" + name
 		case value == "true" || value == "false" || value == "": // boolean flags need "=", and PowerShell drops an empty argument

@@ -16,11 +16,12 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/train"
+	"caucus/node/addon/upstream/wire"
 )
 
 // fittedApp stands for a Flask app with unnamed columns, without the cost of HTTP.
 type fittedApp struct {
-	flask
+	wire.Flask
 	model     ml.Model
 	order     []int
 	threshold float64
@@ -32,14 +33,14 @@ type fittedApp struct {
 
 func (fittedApp) batchSize() int { return 1000 }
 
-func (app fittedApp) ask(ctx context.Context, _ endpoint, b batch) ([]any, error) {
+func (app fittedApp) ask(ctx context.Context, _ wire.Endpoint, b wire.Batch) ([]any, error) {
 	var rows []ml.Row
-	for _, values := range b.rows {
+	for _, values := range b.Rows {
 		row := app.defaults
 		for _, value := range table.Pick(values, app.order) {
 			x, ok := value.(float64)
 			if !ok {
-				return nil, refuse("not a number")
+				return nil, wire.Refuse("not a number")
 			}
 			row = append(row, ml.Number(x))
 		}
@@ -65,9 +66,9 @@ func (app fittedApp) ask(ctx context.Context, _ endpoint, b batch) ([]any, error
 // warns reports whether a node with these options warns about the app.
 func (app fittedApp) warns(t *testing.T, o Options) bool {
 	inputs := o.Table.Inputs()
-	s := &Server{base: endpoint{URL: &url.URL{}}, state: &state{}, SendCounter: &SendCounter{}, table: o.Table}
+	s := &Server{base: wire.Endpoint{URL: &url.URL{}}, state: &state{}, SendCounter: &SendCounter{}, table: o.Table}
 	s.given, s.tableInputs = ml.Card{Labels: o.Labels, Columns: o.Columns}, func() []ml.Input { return inputs }
-	f := &candidate{format: app}
+	f := &candidate{Format: app}
 	if _, err := s.test(t.Context(), f, samples(o.Columns)); err != nil {
 		t.Fatal(err)
 	}

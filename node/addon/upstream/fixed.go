@@ -1,14 +1,12 @@
 package upstream
 
 import (
-	"encoding/json"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
-	"strings"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/wire"
 )
 
 // This file copies fixed fields, the query parameters of a URL such as /predict?model_name=small, into the request body.
@@ -23,17 +21,17 @@ func withFixedFields(base *url.URL, plain []candidate) (all []candidate) {
 	}
 	for _, g := range plain {
 		fixed := g
-		switch f := g.format.(type) {
-		case jsonBody:
-			if f.isObject() {
-				f.fixed = base.Query()
-				fixed.format = f
+		switch f := g.Format.(type) {
+		case wire.JSONBody:
+			if f.IsObject() {
+				f.Fixed = base.Query()
+				fixed.Format = f
 				all = append(all, fixed)
 			}
-		case query:
-			if f.form {
-				f.fixed = base.Query()
-				fixed.format = f
+		case wire.Query:
+			if f.Form {
+				f.Fixed = base.Query()
+				fixed.Format = f
 				all = append(all, fixed)
 			}
 		}
@@ -69,55 +67,9 @@ func removeExampleRow(u *url.URL, columns []ml.Column) {
 	}
 }
 
-// addFields encodes question, which must be a JSON object, and appends fields to it. A value that is valid JSON, such as 2
-// or true, is sent unquoted, and any other as a string.
-func addFields(question any, fields url.Values) json.RawMessage {
-	object := toJSON(question)
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		value := []byte(fields.Get(name))
-		if !json.Valid(value) {
-			value = toJSON(fields.Get(name))
-		}
-		object = object[:len(object)-1]
-		if len(object) > 1 { // the object is empty if all of the row's values are missing
-			object = append(object, ',')
-		}
-		object = slices.Concat(object, toJSON(name), []byte(":"), value, []byte("}"))
-	}
-	return object
-}
-
 // withoutFixed removes the fixed fields (the URL's query parameters) from s, so that they are not mistaken for columns.
 func (s schema) withoutFixed(fixed url.Values) schema {
 	s.Properties = slices.DeleteFunc(slices.Clone(s.Properties), func(f field) bool { return fixed.Has(f.Name) })
 	s.Required = slices.DeleteFunc(slices.Clone(s.Required), fixed.Has)
 	return s
-}
-
-var secretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^code$`)
-
-// secretsIn returns a pattern for each key or password in the query of server. An app may quote a request that it refuses,
-// and the node forwards that message to its caller.
-func secretsIn(server *url.URL) (secrets []*regexp.Regexp) {
-	const minLength = 6 // a shorter value might appear in a reply by chance
-	for name, values := range server.Query() {
-		if value := values[0]; secretName.MatchString(name) && len(value) >= minLength {
-			secrets = append(secrets, anySpelling(value))
-		}
-	}
-	return secrets
-}
-
-// anySpelling matches a value of a URL's query however an app quotes it. Apps escape some of its signs, all, or all twice:
-// "a/b" may come back as a/b, a%2Fb or a%252Fb. They also mix up "+" and a space.
-func anySpelling(value string) *regexp.Regexp {
-	var pattern strings.Builder
-	for _, r := range value {
-		if sign := string(r); url.QueryEscape(sign) == sign {
-			pattern.WriteString(regexp.QuoteMeta(sign))
-		} else {
-			pattern.WriteString(`(?:\\?` + regexp.QuoteMeta(sign) + `|[+ ]|(?:%(?:25)*[[:xdigit:]]{2})+)`)
-		}
-	}
-	return regexp.MustCompile(pattern.String())
 }

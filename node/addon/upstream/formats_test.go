@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/wire"
 )
 
 // get is a server that reads the third feature under this name.
@@ -62,7 +63,7 @@ func triton(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, `{"inputs":[{"name":"sl","datatype":"FP32","shape":[-1,1]},{"name":"sw","datatype":"FP32","shape":[-1,1]},
 			{"name":"pl","datatype":"FP32","shape":[-1,1]},{"name":"pw","datatype":"FP32","shape":[-1,1]}]}`)
 	case "/v2/models/flowers/infer":
-		var q struct{ Inputs []tensor }
+		var q struct{ Inputs []wire.Tensor }
 		json.NewDecoder(r.Body).Decode(&q)
 		var names []string
 		for _, x := range q.Inputs[2].Data {

@@ -9,6 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/node/addon/upstream/wire"
 )
 
 // standIn starts what looks like a Gradio app with two inputs.
@@ -45,7 +46,7 @@ func TestGradioGetsTheValuesThatItsInputsTake(t *testing.T) {
 		`"type":"dropdown","props":{"label":"x","choices":["1"],"allow_custom_value":true}`: {"Female": `"Female"`},
 	} {
 		labels := []string{"got true", "got false", `got "1"`, `got "Female"`, "got 1", "got 2"}
-		url := standIn(t, input, numberInput("age"), func(x, _ any) any { return "got " + string(toJSON(x)) })
+		url := standIn(t, input, numberInput("age"), func(x, _ any) any { return "got " + string(wire.ToJSON(x)) })
 		m := mustOpen(t, url, Options{Labels: labels})
 		for value, want := range sent {
 			if got := strings.TrimPrefix(says(t, m, "age=30 x="+value), "got "); got != want {

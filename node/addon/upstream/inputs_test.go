@@ -182,39 +182,6 @@ func TestUnnamedColumnsOfAnyCountAreNamedByATeammate(t *testing.T) {
 	}
 }
 
-func TestThePredictionIsFoundAmongSeveralOutputs(t *testing.T) {
-	words, digits := ml.Card{Labels: []string{"no", "yes"}}, ml.Card{Labels: []string{"0", "1"}}
-	for _, c := range []struct {
-		card              ml.Card
-		firstName, values string
-		want              string
-	}{
-		{words, "", `[0.9,"no"]`, "no"},
-		{words, "", `[1.0,"no"]`, "no"},
-		{words, "", `["90%","no"]`, "no"},
-		{words, "", `["no",0.9]`, "no"},
-		{words, "", `[{"no":0.3,"yes":0.7},"no"]`, "no"},
-		{words, "", `[0.9,"a remark"]`, "0.9"},
-		{digits, "", `[1.0,0]`, "0"},
-		{digits, "Confidence", `[1,0]`, "0"},
-		{ml.Card{Number: &ml.NumberCard{}}, "Confidence", `[0.9,215]`, "215"},
-		{ml.Card{Number: &ml.NumberCard{}}, "", `[0.9,215]`, "0.9"},
-		{ml.Card{Number: &ml.NumberCard{}}, "Lower bound", `[200,215]`, "215"},
-	} {
-		values := decode([]byte(c.values)).([]any)
-		if a, err := parseAnswer([]output{{c.firstName, values[0]}, {"", values[1]}}, c.card); err != nil || a.label != c.want {
-			t.Errorf("%s: %+v, %v; want %s", c.values, a, err, c.want)
-		}
-	}
-	for _, name := range []string{"Prediction", "Predicted price", "Price"} {
-		for _, card := range []ml.Card{{Target: "price", Labels: digits.Labels}, {Target: "price", Number: &ml.NumberCard{}}} {
-			if a, err := parseAnswer([]output{{"Risk (%)", json.Number("1")}, {name, json.Number("0")}}, card); err != nil || a.label != "0" {
-				t.Errorf("the output %s is not taken: %+v, %v", name, a, err)
-			}
-		}
-	}
-}
-
 func TestAnOldNodesMissingValueBecomesANotebooksMarker(t *testing.T) {
 	var got atomic.Value
 	notebook := serve(t, func(w http.ResponseWriter, r *http.Request) {

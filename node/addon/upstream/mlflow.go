@@ -1,52 +1,32 @@
 package upstream
 
 import (
-	"context"
 	"encoding/json"
 	"regexp"
 	"slices"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/wire"
 )
-
-// mlflow is MLflow's format: {"dataframe_split":{"columns":[..],"data":[[..]]}}, or {"inputs":[[..]]} if names is nil.
-type mlflow struct {
-	names []string
-	azure bool // use Azure ML's variant, which names the table input_data
-}
-
-func (mlflow) kind() string   { return "mlflow" }
-func (mlflow) batchSize() int { return 1000 }
-
-func (m mlflow) ask(ctx context.Context, base endpoint, b batch) ([]any, error) {
-	path, question := "/invocations", map[string]any{"inputs": b.rows}
-	if table := map[string]any{"columns": m.names, "data": b.rows}; m.azure {
-		path, question = azurePath, map[string]any{"input_data": table}
-	} else if m.names != nil {
-		question = map[string]any{"dataframe_split": table}
-	}
-	answer, err := base.ask(ctx, withDefaultPath(base.URL, path), question)
-	return splitPredictions(answer, err, len(b.rows))
-}
 
 // withSignature returns the candidate for a model with this signature. It keeps the user's columns, own, unless they lack a
 // required one: MLflow selects columns by name.
-func (m mlflow) withSignature(signature fields, own []ml.Column) candidate {
-	m.names = ml.Names(own)
+func withSignature(m wire.MLflow, signature fields, own []ml.Column) candidate {
+	m.Names = ml.Names(own)
 	list := make(fields, len(own))
-	for j, name := range m.names {
+	for j, name := range m.Names {
 		list[j].Name = name
 	}
 	for _, f := range signature {
-		if j := ml.FindName(m.names, f.Name); j >= 0 {
+		if j := ml.FindName(m.Names, f.Name); j >= 0 {
 			list[j] = f
 		} else if f.Required {
-			m.names = signature.names()
-			return candidate{format: m, columns: signature.columns(), fields: signature}
+			m.Names = signature.names()
+			return candidate{Format: m, columns: signature.columns(), fields: signature}
 		}
 	}
-	m.names = list.names()
-	return candidate{format: m, columns: columnsOf(m.names), fields: list}
+	m.Names = list.names()
+	return candidate{Format: m, columns: columnsOf(m.Names), fields: list}
 }
 
 var (

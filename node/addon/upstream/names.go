@@ -98,7 +98,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 func withNamesOf(ctx context.Context, own Nameless, team ml.Card) ml.Model {
 	named := own.Named(team)
 	s, isServer := named.(*Server)
-	if !isServer {
+	if !isServer || s.stated.request != nil {
 		return named
 	}
 	columns, f := s.Card().Columns, s.format.Load()

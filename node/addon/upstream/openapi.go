@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/wire"
 )
 
 // openAPISpec holds the parts of an OpenAPI document that format detection needs. FastAPI and BentoML generate one.
@@ -55,11 +56,11 @@ func (s schema) allowed(v ml.Value, large bool) ml.Value {
 	}
 	switch {
 	case len(s.Enum) > 0 && large:
-		return valueOf(s.Enum[len(s.Enum)-1])
+		return wire.ValueOf(s.Enum[len(s.Enum)-1])
 	case len(s.Enum) > 0:
-		return valueOf(s.Enum[0])
+		return wire.ValueOf(s.Enum[0])
 	case s.Type == "string":
-		return cmp.Or(valueOf(s.Example), valueOf(s.Default), ml.Text(v.Original()))
+		return cmp.Or(wire.ValueOf(s.Example), wire.ValueOf(s.Default), ml.Text(v.Original()))
 	case !isNumber && s.Type == nil:
 		return v
 	}
@@ -94,11 +95,6 @@ func limit(side int, inclusive, exclusive any) float64 {
 	return math.Inf(side)
 }
 
-func valueOf(x any) (v ml.Value) {
-	_ = v.UnmarshalJSON(toJSON(x)) // on error, v stays a missing value
-	return v
-}
-
 type field struct {
 	Name, In string
 	Required bool
@@ -126,7 +122,7 @@ func (f *fields) UnmarshalJSON(b []byte) error {
 var predictPath = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{]*$`)
 
 // findOpenAPI returns the request formats that the server's OpenAPI document describes, for a model with the given columns.
-func findOpenAPI(ctx context.Context, base endpoint, own []ml.Column) (all []candidate) {
+func findOpenAPI(ctx context.Context, base wire.Endpoint, own []ml.Column) (all []candidate) {
 	for _, file := range []string{"/openapi.json", "/docs.json"} { // FastAPI's and BentoML's path, respectively
 		d := openAPISpec{fixed: base.Query()}
 		at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
@@ -143,18 +139,18 @@ func findOpenAPI(ctx context.Context, base endpoint, own []ml.Column) (all []can
 }
 
 func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml.Column) []candidate {
-	if content, ok := o.RequestBody.Content[formType]; ok {
+	if content, ok := o.RequestBody.Content[wire.FormType]; ok {
 		s := d.resolve(content.Schema)
-		return []candidate{byName(query{path: path, form: true}, d.resolveAll(s.Properties, s.Required), own)}
+		return []candidate{byName(wire.Query{Path: path, Form: true}, d.resolveAll(s.Properties, s.Required), own)}
 	}
 	content, ok := o.RequestBody.Content["application/json"]
 	inURL := slices.DeleteFunc(o.Parameters, func(f field) bool { return f.In != "query" || d.fixed.Has(f.Name) })
 	switch {
 	case ok: // the row goes in the JSON body, so query parameters are only settings
 	case len(inURL) == 1 && d.isContainer(inURL[0].Schema):
-		return []candidate{{format: query{path: path, post: isPost, names: slices.Repeat([]string{inURL[0].Name}, len(own))}}}
+		return []candidate{{Format: wire.Query{Path: path, Post: isPost, Names: slices.Repeat([]string{inURL[0].Name}, len(own))}}}
 	case len(inURL) > 0:
-		return []candidate{byName(query{path: path, post: isPost}, d.resolveAll(inURL, nil), own)}
+		return []candidate{byName(wire.Query{Path: path, Post: isPost}, d.resolveAll(inURL, nil), own)}
 	}
 	var wrappers []string
 	for s := d.resolve(content.Schema); ok && len(wrappers) < 5; {
@@ -162,23 +158,23 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 		case len(s.Properties) > 0 && len(s.Required) < 2 && d.isContainer(s.Properties[0].Schema):
 			wrappers, s = append(wrappers, s.Properties[0].Name), d.resolve(s.Properties[0].Schema)
 		case len(s.Properties) > 0:
-			return []candidate{byName(jsonBody{path: path, wrappers: wrappers}, d.resolveAll(s.Properties, s.Required), own)}
+			return []candidate{byName(wire.JSONBody{Path: path, Wrappers: wrappers}, d.resolveAll(s.Properties, s.Required), own)}
 		case s.Type == "object": // a dict, or a DataFrame as records or columns
 			values, _ := s.Values.(map[string]any)
-			return []candidate{withOwnNames(jsonBody{path: path, wrappers: wrappers, lists: values["type"] == "array"}, own)}
+			return []candidate{withOwnNames(wire.JSONBody{Path: path, Wrappers: wrappers, Lists: values["type"] == "array"}, own)}
 		case s.Items != nil && d.isContainer(*s.Items):
 			wrappers, s = append(wrappers, ""), d.resolve(*s.Items)
 		default: // the array may be one row or a list of rows: try both
-			return []candidate{{format: jsonBody{path: path, wrappers: wrappers}}, {format: jsonBody{path: path, wrappers: append(slices.Clip(wrappers), "")}}}
+			return []candidate{{Format: wire.JSONBody{Path: path, Wrappers: wrappers}}, {Format: wire.JSONBody{Path: path, Wrappers: append(slices.Clip(wrappers), "")}}}
 		}
 	}
 	return nil
 }
 
 // withOwnNames returns the candidate for a server that takes named columns, but does not list them.
-func withOwnNames(b jsonBody, own []ml.Column) candidate {
-	b.names = ml.Names(own)
-	return candidate{format: b, columns: columnsOf(b.names)}
+func withOwnNames(b wire.JSONBody, own []ml.Column) candidate {
+	b.Names = ml.Names(own)
+	return candidate{Format: b, columns: columnsOf(b.Names)}
 }
 
 // resolve follows $ref and takes the first option of anyOf or allOf. It omits fields whose value the server's URL already
@@ -234,7 +230,7 @@ func (f fields) columns() (columns []ml.Column) {
 
 // byName returns a variant of request format f that sends each value under its field name. If the fields are exactly the
 // model's columns (own), they are sorted into the same order.
-func byName(f format, list fields, own []ml.Column) candidate {
+func byName(f wire.Format, list fields, own []ml.Column) candidate {
 	if iris := (ml.Card{Columns: columnsOf(irisNames[0])}); isNumbered(own) && countCommon(iris.Columns, list.columns()) == len(iris.Columns) {
 		// The server seems to host an Iris model. Drop its optional fields, such as a comment, so that users type only four
 		// values.
@@ -245,14 +241,14 @@ func byName(f format, list fields, own []ml.Column) candidate {
 	}
 	names := list.names()
 	switch q := f.(type) {
-	case query:
-		q.names = names
+	case wire.Query:
+		q.Names = names
 		f = q
-	case jsonBody:
-		q.names = names
+	case wire.JSONBody:
+		q.Names = names
 		f = q
 	}
-	return candidate{format: f, columns: list.columns(), fields: list}
+	return candidate{Format: f, columns: list.columns(), fields: list}
 }
 
 // countCommon returns how many of columns have a name that is also in others.
@@ -263,4 +259,21 @@ func countCommon(columns, others []ml.Column) (n int) {
 		}
 	}
 	return n
+}
+
+// missingFields returns the fields that an error of FastAPI lists as missing.
+func missingFields(no *wire.Refusal) (missing fields) {
+	var failure struct {
+		Detail []struct {
+			Loc  []any // such as ["body", "petal_length"]
+			Type string
+		}
+	}
+	_ = json.Unmarshal(no.Body, &failure) // most servers are not FastAPI
+	for _, d := range failure.Detail {
+		if len(d.Loc) == 2 && strings.HasSuffix(d.Type, "missing") {
+			missing = append(missing, field{Name: fmt.Sprint(d.Loc[1]), In: fmt.Sprint(d.Loc[0]), Required: true})
+		}
+	}
+	return missing
 }

@@ -12,6 +12,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
+	"caucus/node/addon/upstream/contract"
+	"caucus/node/addon/upstream/wire"
 )
 
 // This file checks whether a model without column names expects its columns in the same order as a teammate's model.
@@ -100,7 +102,7 @@ func trialBudget(m ml.Model) (rows, swaps int) {
 	switch card := m.Card(); {
 	case card.Asks != "": // a remote server may be behind a tunnel that limits requests
 		return 60, 0
-	case card.Kind == flask{}.kind() || card.Kind == gradio{}.kind() || len(card.Columns) > 200: // these models take long for each row
+	case card.Kind == wire.Query{}.Kind() || card.Kind == wire.Gradio{}.Kind() || len(card.Columns) > 200: // these models take long for each row
 		return 100, 10
 	}
 	return 300, 120
@@ -192,7 +194,7 @@ func (t trial) correlation(ctx context.Context, m ml.Model, order []int) float64
 		x, y = centred(own, -1), centred(other, -1)
 	}
 	for i, label := range card.Labels {
-		if j := labelIndex(t.card.Labels, label); j >= 0 {
+		if j := contract.LabelIndex(t.card.Labels, label); j >= 0 {
 			x, y = append(x, centred(own, i)...), append(y, centred(other, j)...)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/wire"
 )
 
 // This file pairs the user's columns with a server's inputs, which may have other names, such as "Ticket price" for Fare.
@@ -44,10 +45,11 @@ func (f *candidate) pairColumns(own []ml.Column) []ml.Column {
 
 // byPosition returns the indexes of the user's columns that the server does not get under their own name.
 func (s *Server) byPosition(f *candidate) (list []int) {
-	if isNumbered(s.given.Columns) || is[caucus](f) {
+	if isNumbered(s.given.Columns) || is[wire.Caucus](f) {
 		return nil
 	}
 	names := append(ml.Names(f.columns), f.fields.names()...)
+	names = slices.Compact(slices.Sorted(slices.Values(names))) // to FindName, a repeated name is ambiguous
 	for j, c := range s.cardOf(f).Columns {
 		if ml.FindName(names, c.Name) < 0 {
 			list = append(list, j)

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"caucus/ml"
 	"caucus/ml/picture"
+	"caucus/node/addon/upstream/contract"
+	"caucus/node/addon/upstream/sniff"
 )
 
 // A numbering maps the class indexes of a picture model to labels.
@@ -34,20 +34,27 @@ func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, no
 		if time.Now().After(end) {
 			break
 		}
-		truth := labelIndex(card.Labels, s.pictures[i].Label)
+		truth := contract.LabelIndex(card.Labels, s.pictures[i].Label)
 		cell, err := picture.Cell(ctx, s.pictures[i].Path, false)
 		if err != nil || truth < 0 {
 			continue
 		}
 		tried++
-		a, err := s.askOne(ctx, g, ml.Row{ml.Text(cell)})
+		reply, err := s.askOne(ctx, g, ml.Row{ml.Text(cell)})
 		if err != nil {
 			continue // a failed request counts as a wrong answer
 		}
+		g.addSample(sniff.Sample{Row: ml.Row{{}}, Reply: reply, Target: &ml.Prediction{Label: truth}})
+	}
+	for _, sample := range g.samples() {
+		if sample.Target == nil {
+			continue
+		}
+		truth := sample.Target.Label
 		for k, n := range all {
-			p := n.apply(a).toClass(card.Labels)
+			p, err := n.apply(s.detected(g).Reply).Read(sample.Reply, card)
 			scoresAgree := p.Probabilities == nil || p.Probabilities[truth] == slices.Max(p.Probabilities)
-			if p.Abstain == "" && p.Label == truth && scoresAgree {
+			if err == nil && p.Label == truth && scoresAgree {
 				right[k]++
 			}
 		}
@@ -60,16 +67,17 @@ func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, no
 	return all[best], note
 }
 
-// apply returns the answer with its class indexes replaced by label names.
-func (n numbering) apply(a answer) answer {
-	if i, err := strconv.Atoi(strings.TrimSuffix(a.label, ".0")); err == nil && n.saysIndex && i >= 0 && i < len(n.labels) {
-		a.label = n.labels[i]
+// apply returns r with this numbering, if one was determined.
+func (n numbering) apply(r contract.Reply) contract.Reply {
+	if n.labels == nil {
+		return r
 	}
-	if len(a.scores) > 0 && len(a.scores) == len(n.labels) {
-		a.named = map[string]float64{}
-		for i, label := range n.labels {
-			a.named[label] = a.scores[i]
+	r.Shapes = slices.Clone(r.Shapes)
+	for i := range r.Shapes {
+		if r.Shapes[i].Values == nil {
+			r.Shapes[i].Order = n.labels
+			r.Shapes[i].IsIndex = n.saysIndex
 		}
 	}
-	return a
+	return r
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/wire"
 )
 
 // This file handles a server that changes while its node runs, as when its owner edits and restarts an app.
@@ -22,7 +23,7 @@ func (s *Server) currentFormat() *candidate {
 	return f
 }
 
-func (s *Server) hasBeenDown() bool { return s.outages.Load() != s.base.health.outages.Load() }
+func (s *Server) hasBeenDown() bool { return s.outages.Load() != s.base.Outages() }
 
 // findFormatAgain returns the request format of a server that had the format old. It fails if the server no longer fits the
 // model card, on which the team relies.
@@ -37,7 +38,7 @@ func (s *Server) findFormatAgain(ctx context.Context, old *candidate, question m
 	}
 	before := s.failed.Load()
 	f, err := s.searchFormat(ctx, question)
-	if no := asRefusal(err); no != nil && !no.busy && !s.IsDown() {
+	if no := wire.AsRefusal(err); no != nil && !no.Busy && !s.IsDown() {
 		return nil, fmt.Errorf("%w. If its features or classes have changed, restart its node", err)
 	}
 	if err != nil {
@@ -51,12 +52,12 @@ func (s *Server) findFormatAgain(ctx context.Context, old *candidate, question m
 		}
 		change = "it now ignores the features that it gets"
 	}
-	misfit := failure{since: time.Now(), at: time.Now(), outages: s.base.health.outages.Load()}
+	misfit := failure{since: time.Now(), at: time.Now(), outages: s.base.Outages()}
 	if before != nil {
 		misfit.since = before.since
 	}
 	misfit.err = fmt.Errorf("%s no longer fits its model card: %s. Restart its node", s.base.Host, change)
-	misfit.isFinal = !is[caucus](f) // reading a card again costs only one request
+	misfit.isFinal = !is[wire.Caucus](f) // reading a card again costs only one request
 	s.failed.Store(&misfit)
 	return nil, misfit.err
 }
@@ -64,11 +65,11 @@ func (s *Server) findFormatAgain(ctx context.Context, old *candidate, question m
 // canKeep repeats the rows of detection in the old format, and reports whether that makes a new detection unnecessary. An
 // error means that the server is still down or busy.
 func (s *Server) canKeep(ctx context.Context, old *candidate) (bool, error) {
-	again, outages := *old, s.base.health.outages.Load()
+	again, outages := *old, s.base.Outages()
 	again.verification = verification{}
 	differ, err := s.test(ctx, &again, samples(s.Card().Columns))
 	switch {
-	case err != nil && s.base.health.outages.Load() != outages, isInterrupted(ctx, err):
+	case err != nil && s.base.Outages() != outages, isInterrupted(ctx, err):
 		return false, err
 	case err != nil:
 		return false, nil
@@ -76,8 +77,8 @@ func (s *Server) canKeep(ctx context.Context, old *candidate) (bool, error) {
 		return true, nil
 	}
 	// Tunnels drop out often and limit requests, so a remote server is trusted if its answers are the same.
-	n := len(again.answers)
-	return !s.isLocal() && differ && len(old.answers) >= n && reflect.DeepEqual(again.answers, old.answers[:n]), nil
+	before, now := s.answers(old), s.answers(&again)
+	return !s.base.IsLocal() && differ && len(before) >= len(now) && reflect.DeepEqual(now, before[:len(now)]), nil
 }
 
 // cardChange describes how the features or the task differ between two model cards, or returns "".
@@ -89,4 +90,19 @@ func cardChange(before, after ml.Card) string {
 		return "its classes have changed"
 	}
 	return ""
+}
+
+// IsDown reports whether the server was unreachable at the last request. A server that rejects a request is up.
+func (s *Server) IsDown() bool { return s.base.IsDown() }
+
+// Monitor calls onChange whenever the server goes down or comes back, until ctx ends. It sends no rows.
+func (s *Server) Monitor(ctx context.Context, onChange func(isDown bool)) {
+	s.base.Monitor(ctx, onChange)
+}
+
+// ForgetOutage removes the last request's error from Notes, once a server that worked before is up again.
+func (s *Server) ForgetOutage() {
+	if s.format.Load() != nil && s.failed.Load() == nil {
+		s.problem.Store("")
+	}
 }

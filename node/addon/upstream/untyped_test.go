@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/addon/upstream/wire"
 )
 
 // jsonApp is an app without declared types that reads x, and returns only a class. predict returns -1 to refuse a row.
@@ -37,7 +38,7 @@ func TestAnAppWithoutATableGetsValuesAsTyped(t *testing.T) {
 		if _, isText := row["age"].(string); isText {
 			return -1
 		}
-		last.Store(string(toJSON([]any{row["x"], row["age"]})))
+		last.Store(string(wire.ToJSON([]any{row["x"], row["age"]})))
 		return oneIf(row["x"] == 5.1)
 	})
 	m := mustOpen(t, app, Options{Labels: []string{"0", "1"}, Columns: columnsOf([]string{"x", "age"})})
@@ -148,9 +149,9 @@ func TestAColumnThatTheTableLeavesOut(t *testing.T) {
 }
 
 func TestEveryFormatIsAServerKind(t *testing.T) {
-	for _, f := range []format{query{}, serving{}, gradio{}, mlflow{}, openInference{}} {
-		if card := (ml.Card{Kind: f.kind()}); !card.IsServer() {
-			t.Error(f.kind())
+	for _, f := range []wire.Format{wire.Query{}, wire.Serving{}, wire.Gradio{}, wire.MLflow{}, wire.OpenInference{}} {
+		if card := (ml.Card{Kind: f.Kind()}); !card.IsServer() {
+			t.Error(f.Kind())
 		}
 	}
 }

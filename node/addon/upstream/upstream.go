@@ -1,5 +1,13 @@
 // Package upstream wraps an external model server as an ml.Model, so that it can vote: a Flask app, MLflow, TensorFlow
-// Serving, Triton, or a notebook. It detects the server's request format by trial. For language models, see package llm.
+// Serving, Triton, or a notebook. It detects by trial the parts of the server's contract that the owner has not stated.
+//
+//	upstream  sends test rows, and detects the request, the features' forms and their order
+//	sniff     detects from the test replies where the prediction is, and what it means
+//	contract  the result, and the executor that follows it
+//	wire      HTTP, and each kind of request
+//	curl      a request that the owner has stated
+//
+// Each of these packages imports only later ones. For language models, see package llm.
 package upstream
 
 import (
@@ -18,24 +26,28 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/picture"
+	"caucus/node/addon/upstream/contract"
+	"caucus/node/addon/upstream/wire"
 )
 
 // Options describe the model, for servers that cannot describe it themselves.
 type Options struct {
-	Target   string           // name of the column that the model predicts
-	Labels   []string         // class names, in the order of the model's class indexes
-	Number   *ml.NumberCard   // set instead of Labels for a regression model
-	Columns  []ml.Column      // input columns, in the order that the model expects
-	Ordered  bool             // the user gave the order of Columns; if false, it may just be a table's order
-	Pictures []picture.File   // the model's training pictures
-	Table    *dataset.Dataset // the model's training table, or nil
+	Target   string            // name of the column that the model predicts
+	Labels   []string          // class names, in the order of the model's class indexes
+	Number   *ml.NumberCard    // set instead of Labels for a regression model
+	Columns  []ml.Column       // input columns, in the order that the model expects
+	Ordered  bool              // the user gave the order of Columns; if false, it may just be a table's order
+	Pictures []picture.File    // the model's training pictures
+	Table    *dataset.Dataset  // the model's training table, or nil
+	Reply    contract.Settings // what the owner has stated about replies
 
 	Machine *machine.Machine // provides the network connections; nil means this computer
 }
 
 // Server is an ml.Model that sends its rows to an external model server over HTTP.
 type Server struct {
-	base        endpoint
+	base        wire.Endpoint
+	stated      statement
 	given       ml.Card // the card built from Options
 	names       ml.Card // labels, columns and target adopted from a teammate
 	ordered     bool    // given.Columns are known to be in the order that the server expects
@@ -48,10 +60,11 @@ type Server struct {
 
 // state holds the mutable fields of a Server, which its copies share (see Named and Pair).
 type state struct {
-	format  atomic.Pointer[candidate] // the detected request format; nil until detection succeeds
-	search  singleflight.Group
-	problem atomic.Value // string: the error of the last request, or "" if it succeeded
-	failed  atomic.Pointer[failure]
+	format   atomic.Pointer[candidate] // the detected request format; nil until detection succeeds
+	search   singleflight.Group
+	problem  atomic.Value // string: the error of the last request, or "" if it succeeded
+	failed   atomic.Pointer[failure]
+	attempts atomic.Pointer[attemptLog] // of the first search; see Inspect
 
 	outages atomic.Int64              // health.outages when the format was detected
 	refused atomic.Pointer[candidate] // a format whose route or method the server has refused since
@@ -61,16 +74,21 @@ type state struct {
 
 const probeTimeout = 20 * time.Second
 
-// Open returns the model behind a URL such as http://localhost:5000. It fails only if the URL is invalid. An unreachable
-// server is reported by Notes, and votes as soon as it is up.
-func Open(ctx context.Context, address string, o Options) (*Server, error) {
-	base, err := ParseURL(address)
+// Open returns the model behind a URL, a curl command or @FILE. It fails only if what was stated is invalid. An
+// unreachable server is reported by Notes, and votes as soon as it is up.
+func Open(ctx context.Context, source string, o Options) (*Server, error) {
+	stated, base, err := parseStatement(source, o)
 	if err != nil {
 		return nil, err
 	}
+	if stated.request != nil {
+		o.Columns = stated.request.columns
+		o.Ordered = true
+	}
 	removeExampleRow(base, o.Columns)
-	s := &Server{base: endpoint{base, NewClient(o.Machine, base)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
-	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: RemoteHost(base)}
+	s := &Server{base: wire.Endpoint{URL: base, Client: wire.NewClient(o.Machine, base)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
+	s.stated = stated
+	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: wire.RemoteHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // assume the four Iris features, the most common case
 	}
@@ -106,11 +124,14 @@ func (s *Server) Card() ml.Card { return s.cardOf(s.format.Load()) }
 // precedence: the server's own description, the Options, and the card of a teammate with matching columns.
 func (s *Server) cardOf(f *candidate) ml.Card {
 	card, names := s.given, s.names
+	if s.stated.request != nil {
+		f = &candidate{Format: &wire.Stated{}, width: len(card.Columns)} // the card needs no detection
+	}
 	if f == nil {
 		return WithNames(card, names)
 	}
-	if c, ok := f.format.(caucus); ok {
-		card = c.card
+	if c, ok := f.Format.(wire.Caucus); ok {
+		card = c.Card
 		card.Asks = cmp.Or(s.given.Asks, card.Asks) // the host that gets the rows; a local Caucus node may forward them to one
 	} else if f.columns != nil {
 		card.Columns = f.pairColumns(card.Columns)
@@ -120,12 +141,12 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	} else if isNumbered(card.Columns) {
 		card.Columns = columnsOf(numbered("feature", 0, f.width))
 	}
-	card.Kind = f.kind()
-	if f.batchSize() == 1 && card.Asks != "" {
+	card.Kind = f.Kind()
+	if f.BatchSize() == 1 && card.Asks != "" {
 		card.MaxRows = 100 // each row costs a request, and tunnels such as ngrok limit requests
 	}
 	fit := countCommon(card.Columns, names.Columns) > 0 || len(names.Columns) == 0
-	if is[openInference](f) || isNumbered(card.Columns) { // generic names: compare only the count
+	if is[wire.OpenInference](f) || isNumbered(card.Columns) { // generic names: compare only the count
 		fit = fit || len(card.Columns) == len(names.Columns)
 	}
 	if !fit {

@@ -8,6 +8,8 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/addon/upstream/contract"
+	"caucus/node/addon/upstream/sniff"
 )
 
 const (
@@ -26,9 +28,8 @@ func (s *Server) verifyClasses(ctx context.Context, f *candidate) []string {
 	var predicted, truth []int
 	correct := 0
 	for i, row := range t.rows {
-		a, err := s.askOne(ctx, f, row)
-		p := a.toClass(card.Labels)
-		if err != nil || p.Abstain != "" || t.answers[i].Label < 0 {
+		p, err := s.predictOne(ctx, f, row)
+		if err != nil || t.answers[i].Label < 0 {
 			continue
 		}
 		predicted, truth = append(predicted, p.Label), append(truth, t.answers[i].Label)
@@ -39,7 +40,7 @@ func (s *Server) verifyClasses(ctx context.Context, f *candidate) []string {
 			return card.Labels
 		}
 	}
-	order, matched := matchClasses(predicted, truth, len(card.Labels))
+	order, matched := sniff.MatchClasses(predicted, truth, len(card.Labels))
 	if 2*(matched-correct) < classTrialRows {
 		return card.Labels
 	}
@@ -50,14 +51,18 @@ func (s *Server) verifyClasses(ctx context.Context, f *candidate) []string {
 func (s *Server) ClassNote() string {
 	f := s.format.Load()
 	card := s.cardOf(f)
-	if f == nil || f.classOrder != nil || card.IsIris() || card.TakesFile() || f.style.countsFromOne(card.Labels) {
+	if f == nil || f.classOrder != nil || card.IsIris() || card.TakesFile() {
 		return ""
 	}
-	isUnnamed := func(a answer) bool {
-		isIndex := isNumber(a.label) || a.label == "True" || a.label == "False" || a.label == "" && a.scores != nil
-		return isIndex && !slices.Contains(card.Labels, a.label)
+	reply := s.detected(f).Reply
+	if reply.Problem != "" || len(reply.Shapes) == 0 || reply.Shapes[0].Values != nil || reply.Shapes[0].Positive != "" {
+		return ""
 	}
-	if len(card.Labels) < 2 || ml.AreNumbers(card.Labels) || !slices.ContainsFunc(f.answers, isUnnamed) {
+	isUnnamed := func(a contract.Answer) bool {
+		isIndex := contract.IsNumber(a.Label) || a.Label == "True" || a.Label == "False" || a.Label == "" && a.Scores != nil
+		return isIndex && !slices.Contains(card.Labels, a.Label)
+	}
+	if len(card.Labels) < 2 || ml.AreNumbers(card.Labels) || !slices.ContainsFunc(s.answers(f), isUnnamed) {
 		return ""
 	}
 	var pairs []string
@@ -66,22 +71,4 @@ func (s *Server) ClassNote() string {
 	}
 	return fmt.Sprintf("the node reads the server's predictions as class indexes: %s. If that is wrong, give their order with --label-names",
 		strings.Join(pairs, ", "))
-}
-
-// matchClasses gives each predicted class a different true class, the most frequent pairs first. It also returns how many
-// predictions that makes correct.
-func matchClasses(predicted, truth []int, classes int) (order []int, correct int) {
-	counts := make([]int, classes*classes)
-	for i := range predicted {
-		counts[predicted[i]*classes+truth[i]]++
-	}
-	pairs := indexes(len(counts))
-	slices.SortStableFunc(pairs, func(a, b int) int { return counts[b] - counts[a] })
-	order = slices.Repeat([]int{-1}, classes)
-	for _, pair := range pairs {
-		if from, to := pair/classes, pair%classes; order[from] < 0 && !slices.Contains(order, to) {
-			order[from], correct = to, correct+counts[pair]
-		}
-	}
-	return order, correct
 }

@@ -2,12 +2,13 @@ package upstream
 
 import (
 	"context"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"sync"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/contract"
+	"caucus/node/addon/upstream/sniff"
 )
 
 // search looks for rows in which the form of an undecided column matters. If a server returns only a class, those are the few
@@ -46,7 +47,7 @@ func (t *typeTrial) compareForms(ctx context.Context, columns []*columnTrial, ro
 		if len(c.forms) < 2 || t.budget == 0 {
 			continue
 		}
-		cell, gains := row[c.index], map[cellForm]float64{}
+		cell, gains := row[c.index], map[contract.Form]float64{}
 		sent := t.values(c, t.form(c), cell)
 		if askUnchanged == nil && sent != nil {
 			askUnchanged = sync.OnceValues(func() (ml.Prediction, bool) { return t.ask(ctx, row, c, sent[0]) })
@@ -61,7 +62,7 @@ func (t *typeTrial) compareForms(ctx context.Context, columns []*columnTrial, ro
 				return
 			}
 			if after, ok := t.ask(ctx, row, c, other[0]); ok && !isSamePrediction(before, after) {
-				gains[form] = loss(before, target) - loss(after, target)
+				gains[form] = sniff.Loss(before, target) - sniff.Loss(after, target)
 			}
 		}
 		if len(gains) > 0 && t.record(ctx, c, row, gains) {
@@ -71,7 +72,7 @@ func (t *typeTrial) compareForms(ctx context.Context, columns []*columnTrial, ro
 }
 
 // record takes in the gains of a row in which the form of c matters, and reports whether that has changed its form.
-func (t *typeTrial) record(ctx context.Context, c *columnTrial, row ml.Row, gains map[cellForm]float64) (isChanged bool) {
+func (t *typeTrial) record(ctx context.Context, c *columnTrial, row ml.Row, gains map[contract.Form]float64) (isChanged bool) {
 	if c.gains != nil {
 		for form, gain := range gains {
 			c.gains[form] += gain
@@ -88,17 +89,6 @@ func (t *typeTrial) record(ctx context.Context, c *columnTrial, row ml.Row, gain
 	}
 	c.gains = gains
 	return false
-}
-
-// loss returns the absolute error of a number, or 1 for a wrong class. Without a target it is 0.
-func loss(p ml.Prediction, target *ml.Prediction) float64 {
-	switch {
-	case target == nil:
-		return 0
-	case p.Label != target.Label:
-		return 1
-	}
-	return math.Abs(p.Number - target.Number)
 }
 
 // typicalRows returns random rows near the card's typical values, with the cells of the columns on trial.

@@ -14,6 +14,8 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/node/addon/upstream/sniff"
+	"caucus/node/addon/upstream/wire"
 	"caucus/tests/simulation"
 )
 
@@ -57,7 +59,7 @@ func scoredModel(threshold float64, reversed bool) func(float64) string {
 		if reversed {
 			slices.Reverse(p)
 		}
-		return fmt.Sprintf(`{"prediction":%q,"probabilities":%s}`, leavesIf(wait > threshold), toJSON(p))
+		return fmt.Sprintf(`{"prediction":%q,"probabilities":%s}`, leavesIf(wait > threshold), wire.ToJSON(p))
 	}
 }
 
@@ -169,7 +171,7 @@ func TestRandomPredictionsRarelyFitAnotherClassOrder(t *testing.T) {
 					correct++
 				}
 			}
-			if _, matched := matchClasses(predicted, truth, classes); 2*(matched-correct) >= classTrialRows {
+			if _, matched := sniff.MatchClasses(predicted, truth, classes); 2*(matched-correct) >= classTrialRows {
 				alarms++
 			}
 		}

@@ -10,6 +10,8 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/addon/upstream/contract"
+	"caucus/node/addon/upstream/wire"
 )
 
 const (
@@ -34,19 +36,19 @@ type columnTrial struct {
 	ml.Column
 	index         int
 	cells         []ml.Value
-	forms         []cellForm // those that have scored best so far, the most likely one first
-	isCategorical bool       // the column is numeric, but the server accepts any text in it
-	hasEffect     bool       // some cell has changed a prediction
+	forms         []contract.Form // those that have scored best so far, the most likely one first
+	isCategorical bool            // the column is numeric, but the server accepts any text in it
+	hasEffect     bool            // some cell has changed a prediction
 
-	gains map[cellForm]float64 // by how much each form lowers the error on training rows; nil until the search finds a difference
+	gains map[contract.Form]float64 // by how much each form lowers the error on training rows; nil until the search finds a difference
 }
 
-// verifyTypes sets f.forms and f.untyped. Without evidence, a column goes asParsed if the server accepts that.
+// verifyTypes sets f.forms and f.untyped. Without evidence, a column goes AsParsed if the server accepts that.
 func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 	card, t := s.cardOf(f), typeTrial{server: s, format: f, budget: maxTypeRequests}
 	rows := s.probeRows(card)
 	sample := append(s.trainingTrial(card, typeSampleRows).rows, rows...)
-	detected := map[string]cellForm{}
+	detected := map[string]contract.Form{}
 	for j, c := range card.Columns {
 		if table.AreBools(c.Values) { // formOf has another default once f.forms is set
 			detected[c.Name] = s.formOf(f, j, c)
@@ -77,30 +79,30 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 		if s.hasUnit(c.Column) {
 			mayLoseText = !c.hasEffect
 		}
-		if s.table == nil && c.isCategorical && c.forms[0] == asParsed && mayLoseText {
-			f.forms[c.Name] = asParsed
+		if s.table == nil && c.isCategorical && c.forms[0] == contract.AsParsed && mayLoseText {
+			f.forms[c.Name] = contract.AsParsed
 			f.untyped = append(f.untyped, c.Name)
 		}
 	}
 }
 
-// assumeTypes stands in for verifyTypes on a slow server. The columns without a declared type go asParsed if it accepts that.
+// assumeTypes stands in for verifyTypes on a slow server. The columns without a declared type go AsParsed if it accepts that.
 func (s *Server) assumeTypes(ctx context.Context, f *candidate) {
 	card, t := s.cardOf(f), typeTrial{server: s, format: f}
 	parsed, rows := *f, s.probeRows(card)
-	parsed.forms = map[string]cellForm{}
+	parsed.forms = map[string]contract.Form{}
 	for j, column := range card.Columns {
 		c := &columnTrial{Column: column, index: j}
 		c.cells = t.chooseCells(c, rows)
-		if s.table != nil && !f.declares(j) && c.Date == "" && len(t.distinct(c, t.form(c), asParsed)) > 1 {
-			parsed.forms[c.Name] = asParsed
+		if s.table != nil && !f.declares(j) && c.Date == "" && len(t.distinct(c, t.form(c), contract.AsParsed)) > 1 {
+			parsed.forms[c.Name] = contract.AsParsed
 		}
 	}
 	if len(parsed.forms) == 0 {
 		return
 	}
 	f.unfinished = "which value types the server expects"
-	if _, err := s.askOne(ctx, &parsed, rows[0]); err == nil {
+	if _, err := s.predictOne(ctx, &parsed, rows[0]); err == nil {
 		f.forms = parsed.forms
 	}
 }
@@ -132,25 +134,25 @@ func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 }
 
 // chooseForms returns the forms that the server may expect for a column. It also sets c.isCategorical.
-func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []cellForm {
+func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []contract.Form {
 	s, f := t.server, t.format
-	forms := []cellForm{asInTable, asParsed}
+	forms := []contract.Form{contract.AsInTable, contract.AsParsed}
 	switch {
 	case c.Date != "" || f.declares(c.index) && !c.Text:
 		return nil
 	case c.Text && s.table == nil:
-		return t.distinct(c, asTrimmed, asInTable, asParsed)
+		return t.distinct(c, contract.AsTrimmed, contract.AsInTable, contract.AsParsed)
 	case c.Text:
-		return t.distinct(c, asInTable, asParsed, asText)
+		return t.distinct(c, contract.AsInTable, contract.AsParsed, contract.AsText)
 	case s.table == nil:
-		forms = []cellForm{asParsed}
+		forms = []contract.Form{contract.AsParsed}
 	}
-	all := t.distinct(c, append(forms, withPoint, asText)...)
+	all := t.distinct(c, append(forms, contract.WithPoint, contract.AsText)...)
 	mayMatter := s.table == nil || len(all) > 1
 	if mayMatter && t.mayBeCategorical(c.Column) && t.budget > maxTypeRequests/2 {
 		_, c.isCategorical = t.ask(ctx, samples(s.cardOf(f).Columns)[0], c, probeText)
 	}
-	if c.isCategorical || s.hasUnit(c.Column) || s.formOf(f, c.index, c.Column) == asText {
+	if c.isCategorical || s.hasUnit(c.Column) || s.formOf(f, c.index, c.Column) == contract.AsText {
 		return all
 	}
 	return t.distinct(c, forms...)
@@ -162,7 +164,7 @@ func (t *typeTrial) mayBeCategorical(c ml.Column) bool {
 }
 
 // distinct returns the forms without those in which the server would get the same as in an earlier one.
-func (t *typeTrial) distinct(c *columnTrial, forms ...cellForm) (kept []cellForm) {
+func (t *typeTrial) distinct(c *columnTrial, forms ...contract.Form) (kept []contract.Form) {
 	seen := map[string]bool{}
 	for _, form := range forms {
 		if sent := t.spell(t.values(c, form, c.cells...)); !seen[sent] {
@@ -176,22 +178,22 @@ func (t *typeTrial) distinct(c *columnTrial, forms ...cellForm) (kept []cellForm
 // spell returns values as the server gets them.
 func (t *typeTrial) spell(values []any) (sent string) {
 	for _, value := range values {
-		if is[query](t.format) { // a URL has no types
-			value = textOf(value)
+		if is[wire.Query](t.format) { // a URL has no types
+			value = wire.TextOf(value)
 		}
-		sent += fmt.Sprintf("%s,", toJSON(value))
+		sent += fmt.Sprintf("%s,", wire.ToJSON(value))
 	}
 	return sent
 }
 
 // form returns the form in which c is sent at present.
-func (t *typeTrial) form(c *columnTrial) cellForm {
+func (t *typeTrial) form(c *columnTrial) contract.Form {
 	return t.server.formOf(t.format, c.index, c.Column)
 }
 
-// preferParsed makes asParsed the first form of a column without a declared type, if the server accepts it in one of the rows.
+// preferParsed makes AsParsed the first form of a column without a declared type, if the server accepts it in one of the rows.
 func (t *typeTrial) preferParsed(ctx context.Context, c *columnTrial, rows ...ml.Row) {
-	i := slices.Index(c.forms, asParsed)
+	i := slices.Index(c.forms, contract.AsParsed)
 	if i <= 0 || t.format.declares(c.index) {
 		return
 	}
@@ -203,19 +205,19 @@ func (t *typeTrial) preferParsed(ctx context.Context, c *columnTrial, rows ...ml
 			_, ok := t.ask(ctx, row, c, value)
 			return !ok
 		}
-		if !slices.ContainsFunc(t.values(c, asParsed, c.cells...), isRefused) {
-			c.forms = slices.Insert(slices.Delete(c.forms, i, i+1), 0, asParsed)
-			t.format.forms[c.Name] = asParsed
+		if !slices.ContainsFunc(t.values(c, contract.AsParsed, c.cells...), isRefused) {
+			c.forms = slices.Insert(slices.Delete(c.forms, i, i+1), 0, contract.AsParsed)
+			t.format.forms[c.Name] = contract.AsParsed
 			return
 		}
 	}
 }
 
 // values returns cells of c in one form.
-func (t *typeTrial) values(c *columnTrial, form cellForm, cells ...ml.Value) (values []any) {
+func (t *typeTrial) values(c *columnTrial, form contract.Form, cells ...ml.Value) (values []any) {
 	in := t.server.input(t.format, c.index, c.Column, form)
 	for _, cell := range cells {
-		if value, err := t.format.convert(in, c.Column, cell, form); err == nil {
+		if value, err := in.Convert(cell, t.format.Format); err == nil {
 			values = append(values, value)
 		}
 	}
@@ -224,7 +226,7 @@ func (t *typeTrial) values(c *columnTrial, form cellForm, cells ...ml.Value) (va
 
 // isDeterministic reports whether the server repeats its prediction. Otherwise a difference proves nothing.
 func (t *typeTrial) isDeterministic(ctx context.Context, c *columnTrial, row ml.Row) bool {
-	value, _ := t.server.converter(t.format).value(c.index, row[c.index]) // after an error, ask fails too
+	value, _ := t.server.request(t.format).Inputs[c.index].Convert(row[c.index], t.format.Format) // after an error, ask fails too
 	var all []ml.Prediction
 	for range 5 {
 		if p, ok := t.ask(ctx, row, c, value); ok {
@@ -251,7 +253,7 @@ func (t *typeTrial) narrow(ctx context.Context, c *columnTrial, row ml.Row) {
 }
 
 // bestForms returns the forms of c with the highest score in one row, or nil if the trial has ended.
-func (t *typeTrial) bestForms(ctx context.Context, c *columnTrial, row ml.Row) (best []cellForm) {
+func (t *typeTrial) bestForms(ctx context.Context, c *columnTrial, row ml.Row) (best []contract.Form) {
 	var unknown *ml.Prediction
 	if p, ok := t.ask(ctx, row, c, probeText); ok {
 		unknown = &p
@@ -277,7 +279,7 @@ func (t *typeTrial) bestForms(ctx context.Context, c *columnTrial, row ml.Row) (
 
 // score returns how many cells of c the server recognises in a form, or -1 if it refuses one. unknown is its prediction for
 // nonsense in that column. If it refuses nonsense, the score is the number of distinct predictions.
-func (t *typeTrial) score(ctx context.Context, c *columnTrial, row ml.Row, form cellForm, unknown *ml.Prediction) int {
+func (t *typeTrial) score(ctx context.Context, c *columnTrial, row ml.Row, form contract.Form, unknown *ml.Prediction) int {
 	var recognised []ml.Prediction
 	for _, value := range t.values(c, form, c.cells...) {
 		p, ok := t.ask(ctx, row, c, value)
@@ -305,20 +307,20 @@ func isSamePrediction(a, b ml.Prediction) bool {
 
 // ask sends row with another value in column c. A timeout or a rate limit ends the trial.
 func (t *typeTrial) ask(ctx context.Context, row ml.Row, c *columnTrial, value any) (_ ml.Prediction, ok bool) {
-	converter := t.server.converter(t.format)
-	sent, err := converter.row(row)
+	request := t.server.request(t.format)
+	sent, err := request.Values(row)
 	if err != nil || t.budget == 0 {
 		return ml.Prediction{}, false
 	}
 	t.budget--
 	sent[c.index] = value
-	a, err := t.server.sendOne(ctx, t.format, batch{converter.inputs, [][]any{sent}})
-	if no := asRefusal(err); ctx.Err() != nil || no != nil && no.busy {
+	reply, err := t.server.sendOne(ctx, t.format, request.Batch(sent))
+	if no := wire.AsRefusal(err); ctx.Err() != nil || no != nil && no.Busy {
 		t.budget, t.isOver = 0, true
 	}
 	if err != nil {
 		return ml.Prediction{}, false
 	}
-	p := a.toPrediction(t.server.cardOf(t.format))
-	return p, p.Abstain == ""
+	p, err := t.server.read(t.format, reply)
+	return p, err == nil
 }

@@ -41,6 +41,9 @@ func (s shell) quote(word string) string {
 	if s == unixShell || s == gitBash {
 		special += `\`
 	}
+	if s == powerShell {
+		special += "@" // @name would expand a variable
+	}
 	switch {
 	case !strings.ContainsAny(word, special):
 		return word

@@ -22,6 +22,9 @@ import (
 
 	"caucus/ml"
 	"caucus/node/addon/upstream"
+	"caucus/node/addon/upstream/contract"
+	"caucus/node/addon/upstream/sniff"
+	"caucus/node/addon/upstream/wire"
 )
 
 const (
@@ -42,7 +45,7 @@ type Example struct {
 // Model votes with a language model behind any server that speaks OpenAI's chat completions API,
 // such as Ollama, llama.cpp or OpenAI itself.
 type Model struct {
-	client   upstream.Client
+	client   wire.Client
 	chatURL  string
 	loadURL  string // Ollama's route for loading a model
 	model    string
@@ -66,7 +69,7 @@ type usage struct {
 // Open returns the language model at a URL such as http://localhost:11434/v1. The API key may be empty. If the server is
 // Ollama, Open starts loading the model in the background.
 func Open(address, model, key string, o upstream.Options, examples []Example) (*Model, error) {
-	base, err := upstream.ParseURL(address)
+	base, err := wire.ParseURL(address)
 	if err != nil {
 		return nil, err
 	}
@@ -77,14 +80,14 @@ func Open(address, model, key string, o upstream.Options, examples []Example) (*
 		base.Path = "/v1"
 	}
 	m := &Model{
-		client:  upstream.NewClient(o.Machine, base),
-		chatURL: upstream.WithPathSuffix(*base, "/chat/completions"),
+		client:  wire.NewClient(o.Machine, base),
+		chatURL: wire.WithPathSuffix(*base, "/chat/completions"),
 		loadURL: (&url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: "/api/generate"}).String(),
 		model:   model,
 		key:     func() string { return strings.TrimSpace(key) },
 		card: ml.Card{
 			Kind: upstream.LanguageModel, Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns,
-			Asks: upstream.RemoteHost(base), PatienceS: 15, MaxRows: rowsPerMinute,
+			Asks: wire.RemoteHost(base), PatienceS: 15, MaxRows: rowsPerMinute,
 		},
 		examples: interleave(examples[:min(len(examples), maxExamples)]),
 		usage:    &usage{},
@@ -103,7 +106,7 @@ func (m *Model) startLoading() <-chan singleflight.Result {
 		ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute)
 		defer cancel()
 		err := m.client.Call(ctx, m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
-		_, refused := upstream.Refused(err)
+		_, refused := wire.Refused(err)
 		m.skipLoad.Store(refused)
 		return nil, err
 	})
@@ -140,7 +143,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	ctx, stop := m.client.WhileResponsive(ctx)
 	defer stop()
 	answers := make([]ml.Prediction, len(rows))
-	err := upstream.InBatches(answers, 1, func(i, _ int) error {
+	err := contract.InBatches(answers, 1, func(i, _ int) error {
 		question := m.encode(rows[i])
 		if len(question) > maxRowBytes {
 			answers[i].Abstain = fmt.Sprintf("the row is too long for a language model: %d bytes", len(question))
@@ -193,7 +196,7 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 	}
 	m.Add(1 + len(m.examples))
 	err := m.client.Call(ctx, m.chatURL, m.key(), question, &reply)
-	if status, _ := upstream.Refused(err); !plain && (status == http.StatusBadRequest || status == http.StatusUnprocessableEntity) {
+	if status, _ := wire.Refused(err); !plain && (status == http.StatusBadRequest || status == http.StatusUnprocessableEntity) {
 		delete(question, "temperature")
 		delete(question, "response_format")
 		m.Add(1 + len(m.examples))
@@ -216,7 +219,7 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 }
 
 func explain(err error) error {
-	switch status, _ := upstream.Refused(err); status {
+	switch status, _ := wire.Refused(err); status {
 	case http.StatusUnauthorized:
 		return errors.New("the language model's server rejects the API key: check it")
 	case http.StatusTooManyRequests:
@@ -298,7 +301,7 @@ func findLabel(labels []string, text string) int {
 	if start, end := strings.Index(text, "{"), strings.LastIndex(text, "}"); start >= 0 && start < end {
 		var reply any
 		if json.Unmarshal([]byte(text[start:end+1]), &reply) == nil {
-			text = cmp.Or(upstream.LabelIn(reply), text)
+			text = cmp.Or(sniff.LabelIn(reply), text)
 		}
 	}
 	if i := slices.Index(labels, strings.Trim(text, " \n.\"'`*")); i >= 0 {

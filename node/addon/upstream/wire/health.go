@@ -1,4 +1,4 @@
-package upstream
+package wire
 
 import (
 	"cmp"
@@ -63,6 +63,9 @@ func (h *health) RoundTrip(req *http.Request) (*http.Response, error) {
 // isGatewayError reports whether a proxy or tunnel replies in place of a server that it cannot reach.
 func isGatewayError(resp *http.Response) bool {
 	const cloudflareTunnelDown = 530
+	if reach.IsRateLimit(resp.Header, nil) {
+		return false
+	}
 	switch resp.StatusCode {
 	case http.StatusBadGateway, cloudflareTunnelDown:
 		return true
@@ -108,21 +111,21 @@ func (c Client) WhileResponsive(ctx context.Context) (context.Context, context.C
 }
 
 // IsDown reports whether the server was unreachable at the last request. A server that rejects a request is up.
-func (s *Server) IsDown() bool { return !s.base.health.current().downSince.IsZero() }
+func (e Endpoint) IsDown() bool { return !e.health.current().downSince.IsZero() }
 
 // Monitor calls onChange whenever the server goes down or comes back, until ctx ends. It sends no rows.
-func (s *Server) Monitor(ctx context.Context, onChange func(isDown bool)) {
+func (e Endpoint) Monitor(ctx context.Context, onChange func(isDown bool)) {
 	wasDown := false
 	report := func() {
-		if s.IsDown() != wasDown {
+		if e.IsDown() != wasDown {
 			wasDown = !wasDown
 			onChange(wasDown)
 		}
 	}
 	for {
 		report()
-		if s.needsCheck() {
-			s.check(ctx)
+		if e.needsCheck() {
+			e.Check(ctx)
 			report()
 		}
 		select {
@@ -134,55 +137,51 @@ func (s *Server) Monitor(ctx context.Context, onChange func(isDown bool)) {
 }
 
 // needsCheck reports whether to spend a request on a health check. A local server that accepts connections gets none.
-func (s *Server) needsCheck() bool {
-	h := s.base.health
+func (e Endpoint) needsCheck() bool {
+	h := e.health
 	status := h.current()
 	age := time.Since(status.observed)
 	switch {
 	case status.abandoned && age >= checkTimeout:
 		return true
-	case s.isLocal():
-		address := net.JoinHostPort(s.base.Hostname(), cmp.Or(s.base.Port(), "80"))
-		return age >= localCheckInterval && (s.IsDown() || !h.machine.Listens(address, time.Second))
-	case s.IsDown():
+	case e.IsLocal():
+		address := net.JoinHostPort(e.Hostname(), cmp.Or(e.Port(), "80"))
+		return age >= localCheckInterval && (e.IsDown() || !h.machine.Listens(address, time.Second))
+	case e.IsDown():
 		return age >= min(max(time.Since(status.downSince)/4, minRemoteRetry), remoteCheckInterval)
 	}
 	return age >= remoteCheckInterval
 }
 
-// isLocal reports whether the server is reached directly on this machine or its network, where requests cost nothing.
-func (s *Server) isLocal() bool {
-	if proxy := s.base.health.transport.Proxy; proxy != nil {
-		if via, _ := proxy(&http.Request{URL: s.base.URL}); via != nil {
+// IsLocal reports whether the server is reached directly on this machine or its network, where requests cost nothing.
+func (e Endpoint) IsLocal() bool {
+	if proxy := e.health.transport.Proxy; proxy != nil {
+		if via, _ := proxy(&http.Request{URL: e.URL}); via != nil {
 			return false
 		}
 	}
-	host := s.base.Hostname()
+	host := e.Hostname()
 	ip, _ := netip.ParseAddr(host) // a name gives the zero address
 	isLocalName := !strings.ContainsAny(host, ".:") || strings.HasSuffix(host, ".local")
-	return s.base.Scheme == "http" && (ip.IsLoopback() || ip.IsPrivate() || isLocalName)
+	return e.Scheme == "http" && (ip.IsLoopback() || ip.IsPrivate() || isLocalName)
 }
 
-// check sends an OPTIONS request, which web frameworks answer without running the model. RoundTrip records the result.
-func (s *Server) check(ctx context.Context) {
+// Check sends an OPTIONS request, which web frameworks answer without running the model. RoundTrip records the result.
+func (e Endpoint) Check(ctx context.Context) {
 	limited, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	req, err := request(limited, s.Origin()+s.base.EscapedPath(), "", nil)
+	req, err := request(limited, e.Scheme+"://"+e.Host+e.EscapedPath(), "", nil)
 	if err != nil {
 		return
 	}
 	req.Method = http.MethodOptions
-	resp, err := s.base.http.Do(req)
+	resp, err := e.http.Do(req)
 	if err == nil {
 		resp.Body.Close()
-	} else if ctx.Err() == nil && time.Since(s.base.health.current().replied) >= checkTimeout {
-		s.base.health.observe(false)
+	} else if ctx.Err() == nil && time.Since(e.health.current().replied) >= checkTimeout {
+		e.health.observe(false)
 	}
 }
 
-// ForgetOutage removes the last request's error from Notes, once a server that worked before is up again.
-func (s *Server) ForgetOutage() {
-	if s.format.Load() != nil && s.failed.Load() == nil {
-		s.problem.Store("")
-	}
-}
+// Outages counts the requests that have found no server.
+func (c Client) Outages() int64 { return c.health.outages.Load() }

@@ -1,0 +1,102 @@
+// Package curl turns a curl command into a template for HTTP requests. The command is parsed, and never executed.
+//
+//	curl http://localhost:5000/predict -H "X-Key: abc" -d "age={{Age}}&sex={{Sex}}"
+//
+// A placeholder such as {{Age}} stands for a feature. Its value may come from anybody, so [Template.Render] escapes
+// it for its position, or refuses it. The command may hold secrets, so no error quotes a header or a value from it.
+package curl
+
+import (
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+const maxCommand = 1 << 20 // bytes
+
+// Load returns the value of --upstream itself, or the content of the file if the value is @FILE.
+func Load(source string) (string, error) {
+	path, isFile := strings.CutPrefix(source, "@")
+	if !isFile {
+		return strings.TrimSpace(source), nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return "", fmt.Errorf("%w. After @, name a file that has your app's curl command or URL", err)
+	}
+	defer file.Close()
+	decoder := unicode.BOMOverride(transform.Nop) // PowerShell writes UTF-16
+	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, decoder), maxCommand+1))
+	if err == nil && len(text) > maxCommand {
+		err = fmt.Errorf("%s is larger than 1 MiB, so it is no curl command", path)
+	}
+	return strings.TrimSpace(string(text)), err
+}
+
+// startsWithCurl matches a curl command, which may follow comment lines.
+var startsWithCurl = regexp.MustCompile(`^(\s*#.*\n)*\s*curl(\.exe)?\s`).MatchString
+
+// IsTemplate reports whether text is a curl command or a URL with placeholders, and not a plain URL.
+func IsTemplate(text string) bool { return startsWithCurl(text) || placeholder.MatchString(text) }
+
+// IsSecretName reports whether a field with this name usually holds a credential.
+var IsSecretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^code$`).MatchString
+
+// Identity returns the URL that identifies the app behind a value of --upstream. It has no credentials.
+func Identity(source string) string {
+	text, err := Load(source)
+	if err != nil {
+		return source
+	}
+	if !IsTemplate(text) {
+		return withoutCredentials(text)
+	}
+	t, err := Parse(text)
+	if err != nil {
+		return "curl"
+	}
+	return t.Address()
+}
+
+// MayHaveSecrets reports whether a value of --upstream must not be printed.
+func MayHaveSecrets(source string) bool {
+	if strings.HasPrefix(source, "@") {
+		return false
+	}
+	if !IsTemplate(source) {
+		return withoutCredentials(source) != source
+	}
+	t, err := Parse(source)
+	return err != nil || len(t.Secrets()) > 0
+}
+
+var userInfo = regexp.MustCompile(`^(\s*\w+://)?[^/]*@`)
+
+// withoutCredentials removes user:password@ and query parameters such as api_key. The rest keeps its spelling.
+func withoutCredentials(address string) string {
+	address = userInfo.ReplaceAllString(address, "$1")
+	path, query, hasQuery := strings.Cut(address, "?")
+	kept := slices.DeleteFunc(strings.Split(query, "&"), func(pair string) bool {
+		name, _, _ := strings.Cut(pair, "=")
+		return IsSecretName(unescape(name))
+	})
+	if !hasQuery || len(kept) == 0 {
+		return path
+	}
+	return path + "?" + strings.Join(kept, "&")
+}
+
+// unescape decodes a name or value of a form. Like web frameworks, it leaves an invalid one as it is.
+func unescape(text string) string {
+	if decoded, err := url.QueryUnescape(text); err == nil {
+		return decoded
+	}
+	return text
+}

@@ -1,0 +1,76 @@
+package upstream
+
+import (
+	"math"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+	"caucus/ml/table"
+)
+
+// This file makes up test rows.
+
+// samples returns two synthetic rows that should get different labels: each column's minimum and maximum if known, and
+// otherwise the measurements of a small and a large Iris flower.
+func samples(columns []ml.Column) []ml.Row {
+	small, large := make(ml.Row, len(columns)), make(ml.Row, len(columns))
+	for i, c := range columns {
+		switch {
+		case c.Picture:
+			small[i], large[i] = picture.Sample(), picture.Sample()
+		case len(c.Values) > 0:
+			small[i], large[i] = category(c.Values[0]), category(c.Values[len(c.Values)-1])
+		case c.Text:
+			small[i], large[i] = ml.Text("a"), ml.Text("b")
+		case c.Date != "":
+			small[i], large[i] = date(c.Min, c.Date), date(c.Max, c.Date)
+		case c.Min < c.Max:
+			small[i], large[i] = ml.Number(c.Min), ml.Number(c.Max)
+		default:
+			small[i] = ml.Number([]float64{5.1, 3.5, 1.4, 0.2}[i%4])
+			large[i] = ml.Number([]float64{6.3, 3.3, 6.0, 2.5}[i%4])
+		}
+	}
+	return []ml.Row{small, large}
+}
+
+// category returns a text as a file would give it, in which True is a Boolean.
+func category(text string) ml.Value { return ml.Text(text).WithOriginal(text) }
+
+// date returns days since 1970 as a file with this layout would give them.
+func date(days float64, layout string) ml.Value {
+	return ml.Number(days).WithOriginal(time.Unix(int64(days*86_400), 0).UTC().Format(layout))
+}
+
+// testRows returns rows, or others if the format g has other columns, with values that its schema allows.
+func (s *Server) testRows(g *candidate, rows []ml.Row) []ml.Row {
+	own := s.Card().Columns
+	isReordered := countCommon(own, g.columns) > 0 && !sameOrder(own, g.columns)
+	if len(g.columns) > 0 && (len(g.columns) != len(rows[0]) || isReordered) {
+		rows = samples(s.cardOf(g).Columns)
+	}
+	rows = ml.CloneRows(rows)
+	for i, row := range rows {
+		for j, f := range g.fields {
+			row[j] = f.Schema.allowed(row[j], i > 0)
+		}
+	}
+	return rows
+}
+
+// ExampleColumn returns a column of which only one value is known. Test rows then have values near it.
+func ExampleColumn(name, value string) ml.Column {
+	x, isNumber := ml.Parse(value).Number()
+	if !isNumber || table.IsCode(value) {
+		return ml.Column{Name: name, Text: true, Values: []string{value}}
+	}
+	other := x / 2
+	switch {
+	case x == 0:
+		other = 1
+	case x == math.Trunc(x):
+		other = math.Trunc(other)
+	}
+	return ml.Column{Name: name, Min: min(x, other), Max: max(x, other), Typical: x}
+}

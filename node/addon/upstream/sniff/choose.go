@@ -1,0 +1,126 @@
+package sniff
+
+import (
+	"math"
+	"slices"
+
+	"caucus/ml"
+)
+
+// choose returns the best of the usable readings. The result has no shapes yet, but says what remains in doubt.
+func (d *detector) choose(usable, all []*reading) (*reading, Result) {
+	best := usable[0]
+	for _, r := range usable[1:] {
+		if d.outranks(r, best) {
+			best = r
+		}
+	}
+	rivals := filter(all, func(r *reading) bool {
+		return r.fits() && r.disagreesWith(best) && (r == usable[0] || d.isRival(r, best))
+	})
+	for _, r := range rivals {
+		hidesThreshold := d.isScore(r) && !d.isScore(best)
+		if !hidesThreshold && d.clearlyBeats(r, best) {
+			best = r
+		}
+	}
+	rivals = filter(rivals, func(r *reading) bool { return r.disagreesWith(best) && !d.clearlyBeats(best, r) })
+
+	result := Result{NeedsTargets: len(rivals) > 0}
+	mayBeStatus := best.rank != explicit && !best.varies() && len(all) > 1
+	result.NeedsSamples = len(usable) > 1 || mayBeStatus || d.mayChangeMeaning(best) || best.warning != ""
+	if best.warning != "" && !d.beatsChance(best) {
+		result.Warnings = []string{best.warning}
+		result.NeedsTargets = true
+	}
+	switch {
+	case slices.ContainsFunc(rivals, func(r *reading) bool { return d.forbids(r, best) }):
+		result.Reply.Problem = "the server's replies are ambiguous, so it does not vote. Choose " +
+			d.listFlags(slices.Insert(rivals, 0, best)...)
+	case len(rivals) > 0:
+		result.Warnings = append(result.Warnings, "the server's replies are ambiguous. They are read as with "+
+			d.listFlags(best)+". Add that to confirm it, or else "+d.listFlags(rivals...))
+	case mayBeStatus && !d.hasClassNames(best) && slices.ContainsFunc(all, d.isUnreadOutput):
+		result.Warnings = append(result.Warnings, "the field that is read is the same in all test replies, unlike others. "+
+			"Confirm it with "+d.listFlags(best)+", or select another")
+	}
+	return best, result
+}
+
+// isUnreadOutput reports whether a field may be the model's output, although its values are no votes.
+func (d *detector) isUnreadOutput(r *reading) bool {
+	return !r.fits() && r.varies() && !isMetadataKey(r.key) && !d.isEcho(r)
+}
+
+// outranks reports whether the replies speak for r, although the names speak for best.
+func (d *detector) outranks(r, best *reading) bool {
+	switch {
+	case r.rank > likely:
+		return false
+	case r.varies() && !r.disagreesWith(best) && len(present(r.votes)) > len(present(best.votes)):
+		return !d.isScore(r)
+	case isPowerOf(r, best):
+		return ml.ColumnKey(r.key) == ml.ColumnKey(d.Card.Target)
+	case best.rank != vague || best.varies() || d.hasClassNames(best):
+		return false
+	case d.isScore(r): // best may be a rare class, and not a status
+		return r.rank == explicit && r.disagreesWith(best)
+	}
+	mayBeStatus := d.Card.Number == nil || within(best.numbers(), 0, 1)
+	return r.varies() || r.rank != vague && mayBeStatus
+}
+
+// isRival reports whether r, which gives other votes than best, could as well be the prediction.
+func (d *detector) isRival(r, best *reading) bool {
+	switch {
+	case r.Prediction.String() == best.Prediction.String():
+		return r.isTwoSided
+	case d.isEcho(r):
+		return false
+	case isPowerOf(r, best), d.namesIndexes(r, best):
+		return true
+	case r.rank == unnamed:
+		return best.rank != explicit && !best.varies() && r.varies() && !isMetadataKey(r.key)
+	case d.isScore(r) && !d.isScore(best):
+		return best.rank != explicit && !best.varies()
+	}
+	return r.varies() || !best.varies()
+}
+
+// forbids reports whether a rival makes best so doubtful that the app should not vote.
+func (d *detector) forbids(rival, best *reading) bool {
+	if isPowerOf(rival, best) {
+		return isLogarithm(best.key, d.Card.Target)
+	}
+	key := ml.ColumnKey(rival.key)
+	isClassKey := key == ml.ColumnKey(d.Card.Target) || slices.Contains(classNameKeys, key)
+	return isClassKey && d.namesIndexes(rival, best)
+}
+
+// namesIndexes reports whether r has a class name for each class index of best.
+func (d *detector) namesIndexes(r, best *reading) bool {
+	isStatus := !r.varies() && every(r.labels(), isMetadataKey) // such as "success"
+	isClass := func(label string) bool { return slices.Contains(d.Card.Labels, label) }
+	if isStatus || !d.hasClassNames(r) || d.isScore(best) || d.hasClassNames(best) || every(best.labels(), isClass) {
+		return false
+	}
+	pairs := map[[2]string]bool{}
+	for i, a := range r.answers {
+		if b := best.answers[i]; a != nil && b != nil {
+			pairs[[2]string{a.Label, b.Label}] = true
+		}
+	}
+	return len(pairs) == len(r.distinct()) && len(pairs) == len(best.distinct())
+}
+
+// isPowerOf reports whether the numbers of logarithm are the logarithms of those of r.
+func isPowerOf(r, logarithm *reading) bool {
+	powers, exponents := r.numbers(), logarithm.numbers()
+	if powers == nil || every(exponents, isWhole) {
+		return false
+	}
+	return slices.EqualFunc(powers, exponents, func(y, x float64) bool {
+		isNear := func(power float64) bool { return math.Abs(power-y) <= 0.02*y }
+		return isNear(math.Exp(x)) || isNear(math.Expm1(x)) || isNear(math.Pow(10, x))
+	})
+}

@@ -1,0 +1,98 @@
+package sniff
+
+import (
+	"math"
+	"slices"
+
+	"caucus/ml"
+)
+
+// This file compares readings with the targets of training rows.
+
+// clearlyBeats reports whether the table rules out loser in favour of winner. A reading that is merely worse stays: on
+// its training rows, an app's weak model or its deliberate threshold would often lose.
+func (d *detector) clearlyBeats(winner, loser *reading) bool {
+	if d.shareInRange(loser) == 0 && d.shareInRange(winner) >= 0.5 {
+		return true
+	}
+	return d.winsSignTest(winner.votes, loser.votes) && !d.beatsChance(loser)
+}
+
+// shareInRange returns the share of votes within the range of a numeric target, or 0 if that is unknown.
+func (d *detector) shareInRange(r *reading) float64 {
+	target, votes := d.Card.Number, present(r.votes)
+	if target == nil || target.Min == target.Max || votes == nil {
+		return 0
+	}
+	inside := filter(votes, func(p ml.Prediction) bool { return p.Number >= target.Min && p.Number <= target.Max })
+	return float64(len(inside)) / float64(len(votes))
+}
+
+// winsSignTest reports whether a is closer to the targets more often than b, by three standard errors.
+func (d *detector) winsSignTest(a, b []*ml.Prediction) bool {
+	wins, losses := 0.0, 0.0
+	for i, s := range d.Samples {
+		if s.Target == nil || a[i] == nil || b[i] == nil {
+			continue
+		}
+		if gain := Loss(*b[i], s.Target) - Loss(*a[i], s.Target); gain > 0 {
+			wins++
+		} else if gain < 0 {
+			losses++
+		}
+	}
+	return wins-losses > 3*math.Sqrt(wins+losses)
+}
+
+// beatsChance reports whether r has a lower loss on the labelled samples than any constant prediction.
+func (d *detector) beatsChance(r *reading) bool {
+	labelled := filter(d.Samples, func(s Sample) bool { return s.Target != nil })
+	own := d.meanLoss(r.votes)
+	return len(labelled) > 0 && every(labelled, func(s Sample) bool {
+		return own < d.meanLoss(slices.Repeat([]*ml.Prediction{s.Target}, len(d.Samples)))
+	})
+}
+
+// meanLoss returns the error rate or the MAE on the labelled samples, or 0 without any.
+func (d *detector) meanLoss(votes []*ml.Prediction) float64 {
+	sum, n := 0.0, 0.0
+	for i, s := range d.Samples {
+		if s.Target != nil && votes[i] != nil {
+			sum += Loss(*votes[i], s.Target)
+			n++
+		}
+	}
+	return sum / max(n, 1)
+}
+
+// Loss returns the absolute error of a number, or 1 for a wrong class. Without a target it is 0.
+func Loss(p ml.Prediction, target *ml.Prediction) float64 {
+	switch {
+	case target == nil:
+		return 0
+	case p.Label != target.Label:
+		return 1
+	}
+	return math.Abs(p.Number - target.Number)
+}
+
+// MatchClasses gives each predicted class a different true class, the most frequent pairs first. It also returns how many
+// predictions that makes correct.
+func MatchClasses(predicted, truth []int, classes int) (order []int, correct int) {
+	counts := make([]int, classes*classes)
+	for i := range predicted {
+		counts[predicted[i]*classes+truth[i]]++
+	}
+	pairs := make([]int, len(counts))
+	for i := range pairs {
+		pairs[i] = i
+	}
+	slices.SortStableFunc(pairs, func(a, b int) int { return counts[b] - counts[a] })
+	order = slices.Repeat([]int{-1}, classes)
+	for _, pair := range pairs {
+		if from, to := pair/classes, pair%classes; order[from] < 0 && !slices.Contains(order, to) {
+			order[from], correct = to, correct+counts[pair]
+		}
+	}
+	return order, correct
+}
