@@ -17,7 +17,10 @@ var layers = [][]string{
 	{"node/team"},
 	{"node/consensus", "node/privacy"},
 	{"node/server"}, // the core ends here
-	{"node/addon/scoring"},
+	{"node/addon/upstream/curl"},
+	{"node/addon/upstream/wire"},
+	{"node/addon/upstream/contract"}, // the executor knows nothing of detection
+	{"node/addon/scoring", "node/addon/upstream/sniff"},
 	{"node/addon"},
 	{"node/addon/evaluate"},
 	{"node"},

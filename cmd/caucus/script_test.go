@@ -46,6 +46,7 @@ func TestScripts(t *testing.T) {
 	const dead = "http://127.0.0.1:1" // a port that was just freed could go to another test
 	env := map[string]string{"DEAD": dead, "ZERO": flask(t, 0), "ONE": flask(t, 1), "QUIET": quietAddress(t)}
 	env["IRIS"], env["SWAPPED"] = irisApp(t, "feature2"), irisApp(t, "feature0")
+	env["FORM"] = formApp(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata",
 		RequireExplicitExec: true,
@@ -127,6 +128,20 @@ func truncate(ts *testscript.TestScript, _ bool, args []string) {
 	size, err := strconv.ParseInt(args[1], 10, 64)
 	ts.Check(err)
 	ts.Check(os.Truncate(ts.MkAbs(args[0]), size))
+}
+
+// formApp needs a cookie, and shows the size of a petal on a web page.
+func formApp(t *testing.T) string {
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		length, err := strconv.ParseFloat(r.PostFormValue("petal_length"), 64)
+		if err != nil || len(r.Cookies()) == 0 {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
+		fmt.Fprintf(w, "<h1>Flowers</h1><p>Size: %s</p>", []string{"small", "medium", "large"}[min(int(length/2.5), 2)])
+	}))
+	t.Cleanup(srv.Close)
+	return srv.URL
 }
 
 // flask answers as the old apps do.

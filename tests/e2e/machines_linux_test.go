@@ -104,6 +104,9 @@ func newMachine(t *testing.T) *machine {
 	return m
 }
 
+// loopback is the address of a machine that shares the network of the tests, so that their servers are local to it.
+const loopback = "127.0.0.1"
+
 func sh(t *testing.T, script string, replace ...string) {
 	t.Helper()
 	script = strings.NewReplacer(replace...).Replace(script)
@@ -207,6 +210,9 @@ func (n *node) ready() {
 
 func (m *machine) command(program string, args ...string) *exec.Cmd {
 	cmd := exec.Command("ip", append([]string{"netns", "exec", m.name, program}, args...)...)
+	if m.address == loopback {
+		cmd = exec.Command(program, args...)
+	}
 	cmd.Env = append(append(os.Environ(), "CAUCUS_STATE_DIR="+m.home), m.env...)
 	return cmd
 }

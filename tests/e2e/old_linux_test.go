@@ -19,7 +19,7 @@ import (
 )
 
 // releases have these commits. Their nodes must work in a team with new ones.
-var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b", "0.6.0": "09c9ffa", "0.7.0": "b250d98f"}
+var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b", "0.6.0": "09c9ffa", "0.7.0": "b250d98f", "0.8.0": "c566573b"}
 
 // oldProgram is the path of a released program without its version. It is set inside the private network only.
 var oldProgram = os.Getenv("CAUCUS_E2E_OLD_PROGRAM")

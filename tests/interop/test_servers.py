@@ -2,7 +2,9 @@
 import csv
 import json
 import re
+import shlex
 import shutil
+import urllib.request
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -13,6 +15,7 @@ from harness import HERE, Node, Process, free_port, request
 
 READY_PATHS = {
     "flask": ["/numbers?feature0=1&feature1=1&feature2=1"],
+    "django": ["/"],
     "fastapi": ["/openapi.json"],
     "mlflow": ["/ping"],
     "gradio": ["/config"],
@@ -156,3 +159,32 @@ def test_mlserver_with_another_column_order_gets_advice_that_works(serve: Serve,
     assert "age,income,children" in node(*flags).log()
     rows, labels = server.expected("numbers")
     assert predict(node(*flags, "--feature-names", "age,income,children"), rows) == labels
+
+
+def serve_as_probed(server: Server, node: Start, binary: Path, folder: Path, upstream: str) -> str:
+    """Run the command that `caucus probe` prints, compare the node with the model, and return all output."""
+    probe = Process(folder, binary, "probe", upstream, *server.data_flags("mixed"))
+    assert probe.process.wait() == 0, probe.log()
+    app = node(*shlex.split(probe.log().splitlines()[-1])[2:])
+    rows, labels = server.expected("mixed")
+    assert predict(app, rows) == labels
+    assert predict_file(app, server.folder / "mixed-asked.csv") == labels
+    return probe.log() + app.log()
+
+
+def test_a_flask_form_votes_with_a_web_page(serve: Serve, node: Start, binary: Path, tmp_path: Path) -> None:
+    server = serve("flask")
+    assert "--reply-values percent" in serve_as_probed(server, node, binary, tmp_path, server.url + "/form")
+
+
+def test_a_django_form_votes_with_a_pasted_request(serve: Serve, node: Start, binary: Path, tmp_path: Path) -> None:
+    server = serve("django")
+    assert request(server.url + "/apply/", {})[0] == 403
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(server.url + "/login/") as page:
+        cookies = [line.split(";")[0] for line in page.headers.get_all("Set-Cookie")]
+        token = re.findall(r'value="(\w+)"', page.read().decode())[0]
+    form = f"csrfmiddlewaretoken={token}&age=40&income=50&owner=True&term=36+months&district=01067&doors=4&city=Oslo"
+    command = shlex.join(["curl", server.url + "/apply/", "-b", "; ".join(cookies), "--data-raw", form])
+    output = serve_as_probed(server, node, binary, tmp_path, command)
+    for secret in token, *(cookie.split("=")[1] for cookie in cookies):
+        assert secret not in output

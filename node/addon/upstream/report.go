@@ -138,6 +138,7 @@ func (s *Server) exchange(ctx context.Context, f *candidate, row ml.Row, others 
 	if err == nil {
 		r.Answer, r.Vote, err = s.interpret(f, reply)
 	}
+	r.Answer.Label = s.redact(r.Answer.Label)
 	if err != nil {
 		r.Err = errors.New(s.redact(err.Error()))
 	}

@@ -30,6 +30,12 @@ def predict_percent() -> dict[str, Any]:
     return {"prediction": mixed.predict(row)[0]}
 
 
+@app.post("/form")
+def predict_form() -> Any:
+    chance = mixed.predict_proba(loans.from_form(flask.request.form))[0, 1]
+    return flask.render_template_string("<h1>Loans</h1><p>Your chance: <b>{{ text }}</b></p>", text=f"{chance:.1%}")
+
+
 @app.get("/numbers")
 def predict_numbers() -> dict[str, Any]:
     row = [float(flask.request.args[f"feature{i}"] or "nan") for i in range(3)]

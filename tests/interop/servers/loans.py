@@ -38,6 +38,13 @@ def table() -> pd.DataFrame:
     return rows
 
 
+def from_form(form: Any) -> pd.DataFrame:
+    """Return the fields of an HTML form as a row for the model "mixed"."""
+    row = {name: form[name] or None for name in MIXED}
+    row.update(age=int(form["age"]), income=float(form["income"] or "nan"), owner=form["owner"] == "True")
+    return pd.DataFrame([row])
+
+
 def fit(name: str = "mixed") -> Any:
     """Fit the model "mixed", which takes a DataFrame, or "numbers", which takes an array.
 

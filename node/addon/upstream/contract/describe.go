@@ -12,7 +12,10 @@ func (s Shape) Describe(card ml.Card) string {
 	if s.Prediction.IsZero() {
 		return s.Probabilities.describe() + " as the probabilities of the classes"
 	}
-	text := s.Prediction.describe() + " as " + s.Meaning.describe(card)
+	text := s.Prediction.describe()
+	if meaning := s.Meaning.describe(card); meaning != "" {
+		text += " as " + meaning
+	}
 	switch {
 	case s.Probabilities.IsZero() || s.Scale != 0 || card.Number != nil:
 		return text
@@ -53,7 +56,7 @@ func (m Meaning) describe(card ml.Card) string {
 	case m.IsIndex:
 		return "the index of the class"
 	case !card.Predicts():
-		return "the prediction"
+		return ""
 	}
 	return "the class"
 }
