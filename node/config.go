@@ -16,6 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
+	"caucus/node/addon/export"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/scoring/heldout"
@@ -40,7 +41,7 @@ type Config struct {
 	RowIDs      *team.RowIDs                 // set to match rows with teammates by an id column; Table must then have IDs
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
 	LentCopy    []byte                       // the serialised Model (lend.Pack) or its predictions, for teammates; nil shares neither
-	Policy      privacy.ExportPolicy         // which copies may leave; LentCopy has passed it
+	Policy      export.Policy                // which copies may leave; LentCopy has passed it
 	Mailed      []*lend.Parcel               // other people's models, loaded from files (--with); they vote like members
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
 	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent

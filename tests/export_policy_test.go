@@ -13,7 +13,7 @@ import (
 )
 
 // copyMakers lists each step that makes a copy of a model, and the functions that may take it. These either ask
-// privacy.ExportPolicy, or get a copy that has passed it.
+// export.Policy, or get a copy that has passed it.
 var copyMakers = map[string][]string{
 	".WithoutFingerprints": {"lend.Pack"},
 	"lend.Pack":            {"host.copyModel", "pack.copyOf"},

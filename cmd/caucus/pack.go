@@ -40,6 +40,7 @@ The file has your model and those that teammates lend (--lend). Your node must b
 				if err == nil {
 					err = out.SaveBytes(packed.File)
 				}
+				showNotes(packed.Notes)
 				if a.json {
 					packed.File = nil
 				}

@@ -9,6 +9,7 @@ type Lending struct {
 
 // Export is the reply of GET /export.
 type Export struct {
-	Name string `json:"name" description:"name of the member in the file"`
-	File []byte `json:"file" description:"the exported model file, in base64"`
+	Name  string   `json:"name" description:"name of the member in the file"`
+	File  []byte   `json:"file" description:"the exported model file, in base64"`
+	Notes []string `json:"notes,omitempty" description:"warnings about the model (since 0.9.0)"`
 }

@@ -6,6 +6,7 @@ type Pack struct {
 	Members []PackedMember `json:"members" description:"the models in the pack"`
 	Missing []string       `json:"missing,omitempty" description:"members that were left out, each with the reason"`
 	Learnt  bool           `json:"learnt" description:"the pack has weights that were learned from labelled rows"`
+	Notes   []string       `json:"notes,omitempty" description:"warnings about this node's model (since 0.9.0)"`
 }
 
 // PackedMember describes one member's model in a packed team.

@@ -126,5 +126,7 @@ def save(node: Any, file: Any, is_unnamed: bool, not_lent: str, inputs: list[str
             raise
         raise RuntimeError(f"There is nothing to export: {not_lent or NOT_ASKED}") from None
     write_export(path, base64.b64decode(reply["file"]), inputs)
+    for note in reply.get("notes", []):
+        warnings.warn(note, stacklevel=3)
     print(f'Saved {reply["name"]} as {path}. Teammates pass it to share: with_=["{path.name}"]')
     print(f'To see what it contains: !caucus privacy "{path}"')

@@ -152,6 +152,15 @@ def test_hidden_rows_are_found_after_encoding(share: Share, handed_out: pandas.D
         save(patients().sample(frac=0.8, random_state=1))
 
 
+def test_scaled_rows_could_not_be_checked(share: Share, handed_out: pandas.DataFrame) -> None:
+    X = patients()[["weight", "pulse"]].to_numpy() / 7.3
+    y = patients().ill.to_numpy()  # an unnamed target may be that of the test
+    with pytest.warns(UserWarning, match="could not be checked against the hidden test of your node teacher"):
+        node = share(DecisionTreeClassifier(max_depth=2).fit(X, y), X, y, lend=X[:20])
+    with pytest.warns(UserWarning, match="could not be checked"):
+        node.save("ana.caucus")
+
+
 def test_dropped_categories_do_not_leave_as_feature_names(share: Share) -> None:
     X, y = pandas.get_dummies(patients()[["weight", "hiv"]]), patients().ill
     with pytest.warns(UserWarning, match="dropped column"):

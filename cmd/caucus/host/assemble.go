@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"caucus/cluster"
 	"caucus/cluster/session"
@@ -21,8 +22,6 @@ type draft struct {
 	parent  fromParent // what a notebook has sent, if the model comes from one
 	notes   []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
 	notLent error      // why the model cannot be lent, although the user asked for it
-
-	isFileStale bool // File has changed since the model was trained
 }
 
 // note adds notes to d, and prints them unless a notebook will.
@@ -102,7 +101,7 @@ func (d *draft) groups(minRows int) *groups.Set {
 func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
 	var kept []int
 	for j, c := range all {
-		if !d.isDropped(c.Name) {
+		if !slices.Contains(d.Policy.Dropped, c.Name) {
 			kept = append(kept, j)
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node"
+	"caucus/node/addon/export"
 	"caucus/node/addon/scoring/heldout"
 	"caucus/node/api"
 	"caucus/node/privacy"
@@ -96,7 +97,8 @@ func (h *Host) addParentTable(d *draft, drop []string) {
 		return
 	}
 	var err error
-	if d.Table, err = d.parent.table(d.Model.Card(), d.droppedFeatures(drop)); err != nil {
+	dropped := export.Model{Model: d.Model, Table: d.Table}.DroppedFeatures(drop)
+	if d.Table, err = d.parent.table(d.Model.Card(), dropped); err != nil {
 		h.Terminal.Say("Note: the team cannot be evaluated on your rows: %v", err)
 		return
 	}

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+
+	"caucus/node/addon/export"
 )
 
 // mailed returns the absolute paths of teammates' model files (--with), and a unique name for each to show on the web UI.
@@ -48,8 +50,8 @@ func (p *plan) switchTexts() map[string]string {
 	if p.model.ID != "" {
 		texts["lend"] += " Guessing its " + p.model.ID + " is enough."
 	}
-	if lacksConsent(p.config.Switches, p.model) {
-		texts["lend"] = "Nothing is lent: " + errNeedsConsent.Error()
+	if err := export.CheckGuessing(p.config.Switches, p.model.AllowGuessing); err != nil {
+		texts["lend"] = "Nothing is lent: " + err.Error()
 	}
 	return texts
 }

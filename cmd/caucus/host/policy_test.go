@@ -165,6 +165,62 @@ func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
 	})
 }
 
+const unchecked = "could not be checked against the hidden test of your node"
+
+func TestAnExportSaysThatItCouldNotBeChecked(t *testing.T) {
+	for name, c := range map[string]struct {
+		args     func(p *person, handedOut string) []string
+		isWarned bool
+	}{
+		"trained on the handed-out rows": {func(_ *person, out string) []string {
+			return []string{out, "--model=tree"}
+		}, false},
+		"a model file, whatever its --data": {func(p *person, out string) []string {
+			return []string{p.trainFile(out), "--data", out}
+		}, true},
+		"another table": {func(p *person, _ string) []string { return []string{p.garden(2), "--model=tree"} }, true},
+		"its predictions": {func(p *person, out string) []string {
+			return []string{p.garden(2), "--model=tree", "--answers", out}
+		}, true},
+		"another target": {func(p *person, _ string) []string {
+			return []string{p.garden(2), "--model=tree", "--label=water"}
+		}, false},
+		"hidden rows that were found and agreed to": {func(p *person, _ string) []string {
+			return []string{p.path("t.csv"), "--model=tree", "--yes=all"}
+		}, false},
+	} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			ana := newPerson(t, "ana")
+			ana.serve(ana.write("t.csv", plants(1)), "--model=tree", "--hand-out", "--lend")
+			handedOut := ana.path("out.csv")
+			ana.check(os.WriteFile(handedOut, []byte(ana.handsOut()), 0o600))
+			var screen strings.Builder
+			_, err := ana.ExportShowing(&screen, "x", c.args(ana, handedOut)...)
+			ana.check(err)
+			if shown := ana.Terminal() + screen.String(); strings.Contains(shown, unchecked) != c.isWarned {
+				t.Errorf("want a warning: %v, got:\n%s", c.isWarned, shown)
+			}
+		})
+	}
+}
+
+func TestEveryWayOutWarnsOfATestThatBeganLater(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		other := newPerson(t, "other")
+		teacher := newPerson(t, "teacher")
+		teacher.Home = other.Home // two nodes of one user
+		other.serve(other.garden(2), "--model=tree", "--lend")
+		if strings.Contains(other.Terminal()+other.send("GET /pack", ""), unchecked) {
+			t.Error("there is a warning, but no hidden test")
+		}
+		teacher.serve(teacher.write("t.csv", plants(1)), "--model=tree", "--hand-out")
+		other.want(200, unchecked, "GET /export", "")
+		other.want(200, unchecked, "GET /pack", "")
+		other.serve().shows(unchecked)
+		other.serve("--lend=false").want(200, unchecked, "GET /pack", "")
+	})
+}
+
 func TestAModelThatWasLentBeforeTheTestBeganStaysHome(t *testing.T) {
 	for name, rows := range map[string]int{"the whole table": 101, "a part": 61, "a deleted file": 101} {
 		simulation.RunCase(t, name, func(t *simulation.T) {

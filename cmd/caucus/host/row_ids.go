@@ -9,6 +9,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/ml/train"
+	"caucus/node/addon/export"
 	"caucus/node/privacy"
 	"caucus/node/team"
 )
@@ -32,7 +33,7 @@ func (h *Host) addRowIDs(d *draft, settings configs.Model) error {
 	if _, isBuiltIn := d.Model.(*train.Model); isBuiltIn && card.Find(column) >= 0 {
 		return fmt.Errorf("the model uses %s as a feature, so it cannot be the id. Retrain the model without it (--ignore), or omit --id", column)
 	}
-	if lacksConsent(d.Switches, settings) {
+	if export.CheckGuessing(d.Switches, settings.AllowGuessing) != nil {
 		h.note(d, idNeedsConsent)
 		return nil
 	}

@@ -21,8 +21,8 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/node/addon/export"
 	"caucus/node/addon/scoring/heldout"
-	"caucus/node/privacy"
 	"caucus/node/server"
 	"caucus/node/team"
 )
@@ -33,7 +33,7 @@ type Config struct {
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
 	HeldOut *heldout.Votes                    // this node's table and out-of-fold predictions; may be nil
 	Mailed  []*Parcel                         // the copies loaded from the files given with --with
-	Policy  privacy.ExportPolicy              // which copies of teammates may be passed on
+	Policy  export.Policy                     // which copies of teammates may be passed on
 }
 
 // retryDelay is the pause after a failed exchange with a member.

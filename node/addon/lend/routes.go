@@ -111,5 +111,5 @@ func (e *exchange) export(c *gin.Context) (any, error) {
 		return nil, api.NewProblem(http.StatusConflict, err.Error())
 	}
 	file, err := WriteFile(e.team.Folder.Key(), name, e.team.OwnCard(), e.own.File, e.own.HeldOut)
-	return api.Export{Name: name, File: file}, err
+	return api.Export{Name: name, File: file, Notes: e.own.Policy.Warnings()}, err
 }

@@ -5,14 +5,14 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/node/addon/export"
 	"caucus/node/api"
-	"caucus/node/privacy"
 	"caucus/node/server"
 )
 
 // Start serves /pack, which bundles the members' shared models into one file. ownCopy is this node's shared model file, or
 // nil.
-func Start(s *server.Server, ownCopy []byte, policy privacy.ExportPolicy) {
+func Start(s *server.Server, ownCopy []byte, policy export.Policy) {
 	get := func(*gin.Context) (any, error) {
 		packed, err := Write(s.Team.Now(), ownCopy, policy)
 		if err != nil {

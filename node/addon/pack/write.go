@@ -20,9 +20,9 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
+	"caucus/node/addon/export"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/privacy"
 	"caucus/node/team"
 )
 
@@ -57,7 +57,7 @@ func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
 
 // Write packs the copies of teammates' models that this node holds, and its own model if that can be exported. The
 // parameter own is the model file that this node already shares with teammates, or nil.
-func Write(v *team.View, own []byte, policy privacy.ExportPolicy) (*api.Pack, error) {
+func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
 	minVersion := 3
@@ -68,6 +68,9 @@ func Write(v *team.View, own []byte, policy privacy.ExportPolicy) (*api.Pack, er
 		if err != nil {
 			out.Missing = append(out.Missing, m.Name+": "+err.Error())
 			continue
+		}
+		if m == v.Self {
+			out.Notes = policy.Warnings()
 		}
 		if m.IsConverted() {
 			minVersion = 4 // release 0.3.0 would mix up the members' different units
@@ -138,7 +141,7 @@ func (f file) encode() ([]byte, error) {
 }
 
 // copyOf returns the model file to pack for m, or the reason why m is left out.
-func copyOf(v *team.View, m *team.Member, own []byte, policy privacy.ExportPolicy) (c *team.Copy, err error) {
+func copyOf(v *team.View, m *team.Member, own []byte, policy export.Policy) (c *team.Copy, err error) {
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)

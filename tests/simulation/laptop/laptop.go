@@ -119,6 +119,11 @@ func parse(declare func(*pflag.FlagSet), args []string) (*pflag.FlagSet, error) 
 
 // Export runs "caucus export --save NAME.caucus" with args, and returns the content of the file.
 func (l *Laptop) Export(name string, args ...string) ([]byte, error) {
+	return l.ExportShowing(io.Discard, name, args...)
+}
+
+// ExportShowing is like Export, and writes what the command prints to screen.
+func (l *Laptop) ExportShowing(screen io.Writer, name string, args ...string) ([]byte, error) {
 	var command host.Command
 	flags, err := parse(command.ExportFlags, args)
 	if err != nil {
@@ -126,7 +131,7 @@ func (l *Laptop) Export(name string, args ...string) ([]byte, error) {
 	}
 	program := l.Start()
 	defer program.Exit()
-	h := &host.Host{Machine: program.Machine, Terminal: terminal.New(io.Discard, io.Discard), Version: caucus.Version}
+	h := &host.Host{Machine: program.Machine, Terminal: terminal.New(screen, screen), Version: caucus.Version}
 	return h.Export(context.Background(), &command, flags, name)
 }
 

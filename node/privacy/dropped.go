@@ -1,0 +1,43 @@
+package privacy
+
+import (
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/question"
+)
+
+// DroppedFeatures returns the names of the features that drop names, in any spelling, or that are one-hot encodings of such
+// a column. Only a model that was trained elsewhere has any. kept lists the columns that are known not to be dropped.
+func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string) {
+	candidates := namesIn(drop)
+	for _, c := range features {
+		if !slices.Contains(kept, c.Name) && slices.ContainsFunc(candidates, question.NamesOf([]ml.Column{c}).Has) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// OneHotFeatures returns those results of DroppedFeatures that drop does not name directly.
+func OneHotFeatures(dropped, drop []string) []string {
+	candidates := namesIn(drop)
+	return slices.DeleteFunc(slices.Clone(dropped), func(name string) bool {
+		return slices.ContainsFunc(candidates, question.NewNames([]string{name}).Has)
+	})
+}
+
+// namesIn returns the column names that the values of --drop may mean.
+func namesIn(drop []string) (names []string) {
+	for i, name := range drop {
+		names = append(names, strings.Split(name, " and ")...) // as in a list that Caucus has printed
+		for end := i + 1; end <= min(len(drop), i+maxNameParts); end++ {
+			names = append(names, strings.Join(drop[i:end], ","))
+		}
+	}
+	return names
+}
+
+// maxNameParts is how many values of --drop may be one column name: the flag splits a name at its commas.
+const maxNameParts = 10
