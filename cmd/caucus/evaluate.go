@@ -118,13 +118,13 @@ func saveReport(e api.Evaluation, columns report.Columns, path string, inputs ..
 	} else if errors.Is(err, report.ErrNoBoard) {
 		return terminal.WithCode(terminal.ExitUsage, err)
 	}
-	kind := output.Report
-	if ending == ".csv" {
-		kind = output.Scores
+	if err == nil && ending == ".csv" {
+		checksums, _ := thisHost.Machine.Folder("checksums") // without a home folder, none are kept
+		err = outputFile(path, output.Scores, inputs...).SaveScores(page, checksums)
+	} else if err == nil {
+		err = outputFile(path, output.Report, inputs...).SaveBytes(page)
 	}
-	if err == nil {
-		err = refusalAsUsageError(outputFile(path, kind, inputs...).SaveBytes(page))
-	}
+	err = refusalAsUsageError(err)
 	if err == nil && ending == ".csv" {
 		say("Saved %s.", path)
 	} else if err == nil {

@@ -1,10 +1,11 @@
 // Package output writes every file that a user names, such as the value of --save.
 //
-// [File.Save] is atomic, and replaces only an earlier output of the same [Kind]. It never replaces an input of the command
-// or a node's table. tests/writes_test.go fails if other code writes a file by itself.
+// [File.Save] replaces only an earlier output of the same [Kind], atomically if it can. It never replaces an input of
+// the command or of a node. tests/writes_test.go fails if other code writes a file by itself.
 package output
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"syscall"
 
 	"caucus/cluster/state"
 )
@@ -81,7 +83,7 @@ func (f File) checkKind() error {
 // Save checks the file, and atomically replaces it with what write writes. After an error, the earlier file is unchanged.
 //
 // A symbolic link is followed, and a replaced file keeps its permissions. Standard output, pipes and devices are written
-// directly.
+// directly. A file that cannot be renamed over, such as a bind mount, is overwritten; write may then be called twice.
 func (f File) Save(write func(io.Writer) error) error {
 	if err := f.Check(); err != nil {
 		return err
@@ -100,10 +102,60 @@ func (f File) Save(write func(io.Writer) error) error {
 		}
 		return cmp.Or(write(stream), Close(stream))
 	}
-	return state.WriteAtomic(followLinks(f.Path), old.Mode().Perm(), func(temp *os.File) error {
+	err = state.WriteAtomic(followLinks(f.Path), old.Mode().Perm(), func(temp *os.File) error {
 		_ = temp.Chmod(old.Mode().Perm()) // undoes the umask; fails on file systems without permissions
 		return write(temp)
 	})
+	isMountPoint := errors.Is(err, syscall.EBUSY) || errors.Is(err, syscall.EXDEV)
+	isDirReadOnly := errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)
+	if !isMountPoint && !isDirReadOnly {
+		return err
+	}
+	var content bytes.Buffer
+	if err := write(&content); err != nil {
+		return err
+	}
+	return state.CannotWrite(f.Path, overwrite(f.Path, old.Size(), content.Bytes()))
+}
+
+// overwrite replaces a file's content in place. It grows the file first, so that a full disk leaves it unchanged.
+func overwrite(path string, oldSize int64, content []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	size := int64(len(content))
+	common := min(oldSize, size)
+	if _, err := file.WriteAt(content[common:], common); err != nil {
+		return cmp.Or(err, file.Truncate(oldSize))
+	}
+	if _, err := file.WriteAt(content[:common], 0); err != nil {
+		return err
+	}
+	return cmp.Or(file.Truncate(size), file.Sync())
+}
+
+// MoveContent saves the file's content in another, and then empties it. Unlike renaming, that keeps links and mounts.
+func (f File) MoveContent(to File) error {
+	info, err := os.Stat(f.Path)
+	if err != nil {
+		return err
+	}
+	to.Kind.Perm = info.Mode().Perm()
+	err = to.Save(func(w io.Writer) error {
+		from, err := os.Open(f.Path)
+		if err != nil {
+			return err
+		}
+		defer from.Close()
+		_, err = io.Copy(w, from)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return f.SaveBytes(nil)
 }
 
 // SaveBytes is Save for content that is in memory.

@@ -101,3 +101,38 @@ func TestWhatIsNeverReplaced(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEditedLeaderboardIsKept(t *testing.T) {
+	const saved = scores + "1,ana,tree,0.8,1,\n2,bo,knn,0.7,1,\n"
+	const later = scores + "1,bo,svm,0.9,2,\n2,ana,tree,0.8,1,\n3,cy,knn,0.6,1,\n"
+	for name, c := range map[string]struct {
+		old, next     string
+		isKept        bool
+		needsChecksum bool
+	}{
+		"new submissions replace it": {old: saved, next: later},
+		"another test replaces it":   {old: saved, next: scores, needsChecksum: true},
+		"an added row":               {old: saved + ",dee,on paper,0.5,1,\n", next: later, isKept: true},
+		"a second row of a member":   {old: saved + ",bo,on paper,0.5,1,\n", next: later, isKept: true},
+		"a comment":                  {old: saved + "dee was ill", next: later, isKept: true},
+		"a note":                     {old: strings.TrimSpace(saved) + "late\n", next: later, isKept: true},
+		"a score":                    {old: strings.Replace(saved, "0.8", "0.85", 1), next: later, isKept: true},
+		"an outdated score": {
+			old: strings.Replace(saved, "0.7", "0.75", 1), next: later, isKept: true, needsChecksum: true,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, checksums := range []string{t.TempDir(), ""} {
+				if checksums == "" && c.needsChecksum {
+					continue
+				}
+				out := output.File{Path: filepath.Join(t.TempDir(), "s.csv"), Kind: output.Scores}
+				check(t, out.SaveScores([]byte(saved), checksums), os.WriteFile(out.Path, []byte(c.old), 0o600))
+				if err := out.SaveScores([]byte(c.next), checksums); errors.Is(err, fs.ErrExist) != c.isKept {
+					t.Errorf("with checksums in %q: %v", checksums, err)
+				}
+				wantContent(t, out.Path, map[bool]string{true: c.old, false: c.next}[c.isKept])
+			}
+		})
+	}
+}
