@@ -149,7 +149,7 @@ func TestResumeLikeASample(t *testing.T) {
 		}
 		caucus(1, command+" other.csv --resume")
 		asked.Store(0)
-		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 511 || !state.Exists(save) || state.Exists(save+".part") {
+		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 510 || !state.Exists(save) || state.Exists(save+".part") {
 			t.Errorf("%s was not finished by asking only the rest", save)
 		}
 	}
@@ -160,6 +160,9 @@ func TestResumeLikeASample(t *testing.T) {
 		caucus(0, "consensus new.csv --like sample.csv --save out.csv --resume")
 		wantFile(t, "out.csv", want)
 	}
+	putFile(t, "out.csv", want[:27]+"\x00\x00") // as after a power cut
+	caucus(0, "consensus new.csv --like sample.csv --save out.csv --resume")
+	wantFile(t, "out.csv", want)
 }
 
 // All votes agree, so only the node knows which rows are to check.

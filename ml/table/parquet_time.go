@@ -62,3 +62,20 @@ func (t *Reader) isTimestamp(column int) bool {
 	rows, ok := t.source.(*parquetRows)
 	return ok && rows.timestamps[column]
 }
+
+// IsParquet reports whether the table is a Parquet file, or a folder of them.
+func (t *Reader) IsParquet() bool {
+	_, ok := t.source.(*parquetRows)
+	return ok
+}
+
+// NextInUTC is like Next, but has Parquet timestamps in UTC and whole seconds, as releases before 0.8.0 read them.
+func (t *Reader) NextInUTC() ([]string, error) {
+	cells, err := t.Next()
+	for i, cell := range cells {
+		if t.isTimestamp(i) {
+			cells[i] = utcSeconds(cell)
+		}
+	}
+	return cells, err
+}

@@ -59,6 +59,7 @@ type job struct {
 	journal *journal     // nil without --check, or when resuming a run that did not use --check
 	summary summary
 
+	resumeAt  resumePoint
 	waitShown time.Time // when showWaiting last printed
 
 	pictures []picture.File // one image per input row, if the team predicts from images
@@ -90,7 +91,11 @@ func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), 
 		j.sample.card = j.card.Card
 	}
 	j.summary = summary{File: &j.File, number: j.card.Number != nil, reasons: map[string]string{}, silent: map[string]int{}}
-	return j.run(ctx)
+	err = j.run(ctx)
+	if errors.Is(err, errRestart) {
+		return f.Predict(ctx, connect, o)
+	}
+	return err
 }
 
 func (j *job) run(ctx context.Context) error {
@@ -177,6 +182,18 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 	return err
 }
 
+// openOutput sets j.out, to which the caller will write these rows first.
+func (j *job) openOutput(rows string) (err error) {
+	if j.resumeAt.end == 0 {
+		return j.createOutput()
+	}
+	if !j.resumeAt.mayReplaceTail(rows) {
+		return j.editedTailError()
+	}
+	j.out, err = j.outputAt(j.csvPath(), output.Resumed).Append(j.resumeAt.end)
+	return err
+}
+
 // createOutput creates the output file. With --check it also creates the journal, which logs uncertain rows for --resume.
 func (j *job) createOutput() (err error) {
 	if j.Save == "" {
@@ -250,8 +267,8 @@ func (j *job) predictChunks(ctx context.Context) error {
 				return err
 			}
 		}
-		if rows == 0 && j.summary.rows == 0 {
-			return fmt.Errorf("%s has no rows below its header", j.Data)
+		if rows == 0 && j.summary.asked == 0 {
+			return j.finishWithoutReply()
 		}
 		if rows == 0 {
 			return nil
@@ -284,19 +301,19 @@ func (j *job) writeReply(result reply) (err error) {
 			return err
 		}
 	}
-	text, first := result.Rows, j.out == nil
-	if first {
-		if err := j.createOutput(); err != nil {
-			return err
-		}
-		text = result.Header + text
-	}
 	var rows [][]string
 	for cells, err := answered.Next(); err != io.EOF; cells, err = answered.Next() {
 		if err != nil {
 			return err
 		}
 		rows = append(rows, slices.Clone(cells))
+	}
+	text, err := j.formatReply(result.ScoredTable, rows)
+	if err == nil && j.out == nil {
+		err = j.openOutput(text)
+	}
+	if err != nil {
+		return err
 	}
 	if result.Doubts == nil { // an older node does not report uncertain rows, so there are none to log
 		j.removeJournal()
@@ -306,15 +323,25 @@ func (j *job) writeReply(result reply) (err error) {
 			return err
 		}
 	}
-	if j.sample != nil {
-		err = j.sample.write(j.Escaped(j.out), rows, first)
-	} else {
-		_, err = io.WriteString(j.Escaped(j.out), text)
-	}
+	_, err = io.WriteString(j.Escaped(j.out), text)
 	if err == nil { // count only rows that were written
 		j.summary.addReply(result.ScoredTable, rows)
 	}
 	return err
+}
+
+// formatReply returns the output for a reply with these rows. It starts with the header if the output is new.
+func (j *job) formatReply(result api.ScoredTable, rows [][]string) (string, error) {
+	needsHeader := j.out == nil && j.resumeAt.end == 0
+	switch {
+	case j.sample != nil:
+		var text strings.Builder
+		err := j.sample.write(&text, rows, needsHeader)
+		return text.String(), err
+	case needsHeader:
+		return result.Header + result.Rows, nil
+	}
+	return result.Rows, nil
 }
 
 // setColumns takes the output's columns from the first reply, and checks that the node supports the requested options.

@@ -3,6 +3,7 @@ package batch
 import (
 	"bufio"
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -28,7 +29,7 @@ func (j *job) outputAt(path string, kind output.Kind) output.File {
 	return output.File{Path: path, Kind: kind, Protected: j.Protected}
 }
 
-// prepareOutput refuses to overwrite an existing output file. With --resume, it reopens that file for appending.
+// prepareOutput refuses to overwrite an existing output file. With --resume, it finds where that file continues.
 func (j *job) prepareOutput() error {
 	path := j.csvPath()
 	if isWorkbook(j.Save) {
@@ -49,60 +50,110 @@ func (j *job) prepareOutput() error {
 	if j.Check && isJournal(j.journalPath()) { // there is no journal if the previous run lacked --check
 		j.journal, _ = openJournal(j.journalPath(), 0)
 	}
-	end, err := j.skipFinished(path)
+	at, err := j.skipFinished(j.in.Next)
+	if _, isMismatch := errors.AsType[mismatchError](err); isMismatch && j.matchesLegacyReading() {
+		return j.restartLegacyOutput()
+	}
 	if err != nil {
 		return err
 	}
 	if j.journal == nil {
 		j.removeJournal() // this run keeps no journal, so one from an earlier run would miss this run's uncertain rows
 	}
-	if j.Check && j.journal == nil && end > 0 {
+	if j.Check && j.journal == nil && at.end > 0 {
 		j.Say("Note: the last run did not record its rows to check, so they are chosen by their votes. To get all, delete %s and start again.", path)
 	}
-	file, err := resumed.Append(end)
+	j.resumeAt = at
+	if at.end > 0 {
+		return nil
+	}
+	file, err := resumed.Append(0) // the header is truncated, and the first reply writes it again
 	if err != nil {
 		return err
 	}
-	if end == 0 { // the first reply writes the header again
-		return output.Close(file)
-	}
-	j.out = file
-	return nil
+	return output.Close(file)
 }
 
-// skipFinished skips the input rows that the output at path already has, and returns the output offset to continue from.
-// The last output row may be truncated, so it is predicted again.
-func (j *job) skipFinished(path string) (end int64, err error) {
+// skipFinished calls nextInput for each complete row that the output already has, and returns where it continues.
+func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, err error) {
+	path := j.csvPath()
 	file, err := os.Open(path)
 	if err != nil {
-		return 0, err
+		return at, err
 	}
 	defer file.Close()
 	answered, start, err := j.readOutput(file)
 	if err != nil {
-		return 0, err
+		return at, err
 	}
 	header, _ := answered.Read() // restoreHeader rejects an unreadable header
 	copied, ok := j.restoreHeader(header)
 	if !ok {
-		return 0, fmt.Errorf("%s was not made from %s, or was made with another --like: choose another name", path, j.Data)
+		const text = "%s was not made from %s, or was made with another --like: choose another name"
+		return at, mismatchError{fmt.Errorf(text, path, j.Data)}
 	}
-	for cells, err := answered.Read(); err == nil; {
-		last, lastEnd := cells, start+answered.InputOffset()
-		if cells, err = answered.Read(); err != nil { // end of file, or a truncated row
-			break
-		}
-		asked, inputErr := j.in.Next()
-		for inputErr == nil && strings.Join(asked, "") == "" && !isCopy(last, asked, copied) { // 0.7.0 skipped empty rows
-			asked, inputErr = j.in.Next()
-		}
-		if inputErr != nil || !isCopy(last, asked, copied) {
-			return 0, fmt.Errorf("the rows of %s differ from those in %s: delete the predictions, and start again", j.Data, path)
-		}
-		end = lastEnd
-		j.countEarlier(last)
+	size, hasLineBreak, err := endOf(file)
+	at = resumePoint{end: start + answered.InputOffset(), copied: copied, separator: answered.Comma}
+	if isTruncated := at.end == size && !hasLineBreak; err != nil || isTruncated {
+		return resumePoint{}, err
 	}
-	return end, nil
+	for {
+		cells, err := answered.Read()
+		end := start + answered.InputOffset()
+		isUnterminated := !hasLineBreak || errors.Is(err, csv.ErrQuote)
+		switch {
+		case err == io.EOF:
+			return at, nil
+		case end == size && isUnterminated:
+			tail, err := io.ReadAll(io.NewSectionReader(file, at.end, size))
+			at.tail = strings.TrimRight(string(tail), "\x00") // a power cut can leave zeros
+			return at, err
+		case err != nil:
+			return at, fmt.Errorf("cannot resume %s: %w. Correct that line, or choose another name", path, err)
+		case !skipInput(nextInput, cells, copied):
+			const text = "the rows of %s differ from those in %s, at line %d: correct that line, or choose another name"
+			line, _ := answered.FieldPos(0)
+			return at, mismatchError{fmt.Errorf(text, j.Data, path, line)}
+		}
+		at.end = end
+		j.countEarlier(cells)
+	}
+}
+
+// endOf returns the size of a file that is not empty, and whether it ends with a line break.
+func endOf(file *os.File) (size int64, hasLineBreak bool, err error) {
+	info, err := file.Stat()
+	if err != nil {
+		return 0, false, err
+	}
+	var last [1]byte
+	_, err = file.ReadAt(last[:], info.Size()-1)
+	return info.Size(), last[0] == '\n', err
+}
+
+// skipInput reads the next input row, and reports whether an output row is a copy of it.
+func skipInput(next func() ([]string, error), answered []string, copied []int) bool {
+	asked, err := next()
+	for err == nil && strings.Join(asked, "") == "" && !isCopy(answered, asked, copied) { // 0.7.0 skipped empty rows
+		asked, err = next()
+	}
+	return err == nil && isCopy(answered, asked, copied)
+}
+
+// finishWithoutReply ends a run that had no row to predict, as when the earlier run had finished.
+func (j *job) finishWithoutReply() error {
+	switch {
+	case j.resumeAt.tail != "":
+		return j.editedTailError()
+	case j.summary.resumed+j.summary.rows == 0:
+		return fmt.Errorf("%s has no rows below its header", j.Data)
+	case j.sample == nil:
+		return nil
+	}
+	// A submission does not name the columns of the replies, which the final checks and a workbook need.
+	j.labels = j.card.Classes
+	j.header = slices.Concat(j.in.Header(), j.labels, []string{"prediction", "agreement"})
+	return j.sample.makePlan(j.in.Header(), j.labels)
 }
 
 // countEarlier adds an output row of the previous run to the summary.

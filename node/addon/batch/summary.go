@@ -98,6 +98,9 @@ func (s *summary) show() {
 	if s.resumed > 0 {
 		s.Say("The last run predicted %s.", ml.CountRows(s.resumed))
 	}
+	if s.rows == 0 {
+		return
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
 		if !slices.Contains(s.members, name) {
 			s.Say("Note: %s joined later. Its votes count, but have no column.", name)

@@ -1,0 +1,51 @@
+package batch
+
+import (
+	"encoding/csv"
+	"fmt"
+	"strings"
+)
+
+// A resumePoint is where the output of an earlier run continues. The zero value starts a new output.
+type resumePoint struct {
+	end       int64  // offset after the last complete row
+	tail      string // what follows it: a row that an interrupted write has truncated, or one that the user has edited
+	copied    []int  // see restoreHeader
+	separator rune
+}
+
+// mayReplaceTail reports whether the tail is a truncated form of the first of these newly predicted rows.
+func (p resumePoint) mayReplaceTail(rows string) bool {
+	if strings.HasPrefix(rows, p.tail) {
+		return true
+	}
+	// The votes may have changed since. Then the tail must lack cells, and have the same input.
+	old := p.firstRow(p.tail)
+	fresh := p.firstRow(rows)
+	if len(old) >= len(fresh) {
+		return false
+	}
+	inputLineBreaks := 0
+	for i, k := range p.copied[:min(len(old), len(p.copied))] {
+		if k >= 0 && old[i] != fresh[i] {
+			return false
+		}
+		inputLineBreaks += strings.Count(fresh[i], "\n")
+	}
+	return strings.Count(p.tail, "\n") == inputLineBreaks // an unclosed quote can span many rows
+}
+
+func (p resumePoint) firstRow(text string) []string {
+	r := csv.NewReader(strings.NewReader(text))
+	r.Comma = p.separator
+	r.LazyQuotes = true
+	cells, _ := r.Read() // with lazy quotes, only an empty text fails
+	return cells
+}
+
+// editedTailError refuses to delete a tail that may be the user's work.
+func (j *job) editedTailError() error {
+	const text = "%s ends with an incomplete row that may have been edited: %.60q. " +
+		"Delete that row, or complete it and end it with a line break. Then resume again"
+	return fmt.Errorf(text, j.csvPath(), j.resumeAt.tail)
+}
