@@ -43,6 +43,7 @@ type Config struct {
 	LentCopy    []byte                       // the serialised Model (lend.Pack) or its predictions, for teammates; nil shares neither
 	Policy      export.Policy                // which copies may leave; LentCopy has passed it
 	Mailed      []*lend.Parcel               // other people's models, loaded from files (--with); they vote like members
+	MailedFiles []string                     // the absolute paths of those files
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
 	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent
 	Tunnel      string                       // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none

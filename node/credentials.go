@@ -9,6 +9,10 @@ import (
 // register lists this node among the machine's running nodes, where commands find its address and password.
 func (n *Node) register() error {
 	running := api.Running{Name: n.Name(), URL: n.url, Password: n.folder.Password(), Started: n.started}
+	running.With = n.mailedFiles
+	for _, password := range n.folder.OldPasswords() {
+		running.OldFingerprints = append(running.OldFingerprints, api.Fingerprint(password))
+	}
 	forget, err := running.Save(n.machine)
 	if err == nil && n.port.unregister == nil {
 		n.port.unregister = forget

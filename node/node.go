@@ -40,6 +40,7 @@ type Node struct {
 
 	switches     privacy.Switches
 	drop         []string // the columns of --drop
+	mailedFiles  []string // the files of --with
 	privacyFlags string   // flags that the invitation passes on to teammates
 
 	started      time.Time
@@ -61,6 +62,7 @@ type Node struct {
 func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), links: c.Join, joined: make(chan error, 1)}
+	n.mailedFiles = c.MailedFiles
 	n.hasTokenFile = c.Token != nil
 	n.switches, n.drop, n.privacyFlags, n.addOns = c.Switches, c.Drop, c.privacyFlags(), noAddOns
 	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs

@@ -2,10 +2,12 @@ package main
 
 import (
 	"cmp"
+	"encoding/csv"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +16,7 @@ import (
 	"caucus/configs"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/output"
+	"caucus/node/api"
 )
 
 // outputFile returns the output at path, for a command that reads the given inputs.
@@ -21,8 +24,8 @@ func outputFile(path string, kind output.Kind, inputs ...string) output.File {
 	return output.File{Path: path, Kind: kind, Protected: protectedFiles(inputs)}
 }
 
-// protectedFiles returns the inputs, and the tables of the user's nodes, running or not. It leaves out the nodes' model files,
-// so that a model can be trained again.
+// protectedFiles returns the inputs, and the tables and teammates' files of the user's nodes, running or not. It leaves
+// out the nodes' own model files, so that a model can be trained again.
 func protectedFiles(inputs []string) (files []output.Protected) {
 	for _, path := range inputs {
 		files = append(files, output.Protected{Path: path, Role: "an input"})
@@ -36,6 +39,19 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 		for _, setting := range []string{"data", "test", "answers"} {
 			files = append(files, output.Protected{Path: node.Effective[setting], Role: role})
 		}
+		with, _ := csv.NewReader(strings.NewReader(node.Effective["with"])).Read() // fails if there are none
+		files = append(files, teammateFiles(cmp.Or(node.Name, node.Folder), with)...)
+	}
+	running, _ := api.SavedRunning(thisHost.Machine) // fails only without a home folder
+	for _, node := range running {                   // settings from a notebook or the environment are not saved
+		files = append(files, teammateFiles(node.Name, node.With)...)
+	}
+	return files
+}
+
+func teammateFiles(node string, paths []string) (files []output.Protected) {
+	for _, path := range paths {
+		files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
 	}
 	return files
 }
@@ -61,10 +77,11 @@ func saveExportCommand() *cobra.Command {
 				return err
 			}
 			path, inputs := args[0], args[1:]
-			if len(inputs) > 0 && hasSameOwner(path, exported) { // with_=glob("*.caucus") includes the notebook's earlier output
-				inputs = nil
-			}
 			out := outputFile(path, output.Export, inputs...)
+			isRefused := out.Check() != nil
+			if isRefused && hasSameOwner(path, exported) { // with_=glob("*.caucus") includes its own earlier output
+				out.Protected = nil
+			}
 			out.Kind.Perm = 0o666 // like any file of a notebook: teammates may read it in a shared folder
 			return refusalAsUsageError(out.SaveBytes(exported))
 		},

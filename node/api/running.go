@@ -1,6 +1,7 @@
 package api
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -20,8 +21,15 @@ type Running struct {
 	Password string    `json:"password"`
 	Started  time.Time `json:"started"`
 
+	With            []string `json:"with,omitempty"`             // teammates' files, which no output may replace
+	OldFingerprints []string `json:"old_fingerprints,omitempty"` // of the passwords that rotation has replaced
+
 	path string // the file that this record was read from
 }
+
+// Fingerprint identifies a node by its password, which derives from its key, without revealing either. Python's pickles
+// store it, so it must not change.
+func Fingerprint(password string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(password))) }
 
 // Save writes r to a file that only this user can read. Call remove before the node gives up
 // its port: a later node on the same port uses the same file.

@@ -161,6 +161,16 @@ def test_scaled_rows_could_not_be_checked(share: Share, handed_out: pandas.DataF
         node.save("ana.caucus")
 
 
+def test_an_export_does_not_replace_a_file_that_a_notebook_uses(share: Share) -> None:
+    table = patients()[["weight", "ill"]]
+    table.to_csv("t.csv", index=False)
+    export = [program(), "export", "t.csv", "--model=tree", "--save=bo.caucus"]
+    subprocess.run(export, check=True, capture_output=True)
+    X = table[["weight"]]
+    share(DecisionTreeClassifier(max_depth=2).fit(X, table.ill), X, table.ill, name="ana", with_="bo.caucus")
+    assert "is an input of your node ana" in subprocess.run(export, capture_output=True, text=True).stderr
+
+
 def test_dropped_categories_do_not_leave_as_feature_names(share: Share) -> None:
     X, y = pandas.get_dummies(patients()[["weight", "hiv"]]), patients().ill
     with pytest.warns(UserWarning, match="dropped column"):

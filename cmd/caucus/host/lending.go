@@ -24,6 +24,8 @@ func (h *Host) openMailed(ctx context.Context, d *draft, settings configs.Model)
 		if err := file.checkTarget(d.Model.Card()); err != nil {
 			return err
 		}
+		absolute, _ := filepath.Abs(path) // fails only without a working directory
+		d.MailedFiles = append(d.MailedFiles, absolute)
 		d.Mailed = append(d.Mailed, file.Members...)
 		if err := lend.CheckRoom(d.Mailed); err != nil {
 			return fmt.Errorf("%w. Omit %s", err, filepath.Base(path))
