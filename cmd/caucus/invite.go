@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -57,6 +58,29 @@ func printPassword(a *asker, asLink bool) error {
 		fmt.Println(c.Password)
 	}
 	return nil
+}
+
+// findNodeCommand gives an unpickled Python estimator the current address and password of its node.
+func findNodeCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "find-node FINGERPRINT",
+		Short:  "Print the link to the web UI of a node on this machine",
+		Hidden: true,
+		Args:   cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			running, err := api.FindRunning(thisHost.Machine)
+			if err != nil {
+				return err
+			}
+			for _, r := range running {
+				if api.Fingerprint(r.Password) == args[0] || slices.Contains(r.OldFingerprints, args[0]) {
+					fmt.Println(r.URL + "/#password=" + r.Password)
+					return nil
+				}
+			}
+			return fmt.Errorf("no node with the fingerprint %s is running on this machine: start it", args[0])
+		},
+	}
 }
 
 func showRotated(c api.Credentials) {

@@ -151,7 +151,7 @@ votes into one prediction.`,
 		hintsCommand(), asking(membersCommand), asking(roundsCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand),
 		probeCommand())
 	add("more", "Other:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
-	root.AddCommand(saveExportCommand())
+	root.AddCommand(saveExportCommand(), findNodeCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())

@@ -7,6 +7,7 @@ from typing import Any
 
 from ._advice import CONTROL
 from ._child import program, sentence
+from ._secrets import Secret
 
 
 def table(link: str) -> Any:
@@ -22,6 +23,7 @@ def table(link: str) -> Any:
     pandas.DataFrame
         The table, parsed as the nodes parse it: `4,9%` is 4.9, `?` is NaN, and a class such as `01` stays a string.
     """
+    link = Secret(link)
     done = subprocess.run(
         [program(), "table", "--plain", "--child", "--", link],
         stdin=subprocess.DEVNULL,

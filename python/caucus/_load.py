@@ -50,6 +50,9 @@ class FileNode(Node):
         self._end()
         forget(self.url)
 
+    def __copy__(self) -> "FileNode":
+        return FileNode(self.path)
+
     def __deepcopy__(self, memo: Any) -> "FileNode":  # scikit-learn's clones keep it running
         return self
 

@@ -26,6 +26,7 @@ from ._model import Model
 from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed
 from ._scoreboard import Scoreboard, question_of
+from ._secrets import Secret, is_pickling_for_worker, look_up, withhold
 from ._thread import copy_settings, doubt_in_thread
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
@@ -92,6 +93,7 @@ def share(
     Node
         The running node. It replaces an earlier node of this process with the same name.
     """
+    join = join and Secret(join)
     if isinstance(lend, (str, os.PathLike)) and os.path.splitext(lend)[1]:
         raise ValueError(f'lend takes rows, not a file name: lend=pandas.read_csv("{lend}")')
     if are_pictures(X) and is_table(lend):
@@ -131,6 +133,7 @@ def share(
     with_ = paths_of(with_)
     settings.update(with_=with_flag(with_), child_lent_rows=lent_rows and lent_rows.count)
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
+    flags = [Secret(flag) if flag.startswith("--join=") else flag for flag in flags]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
     child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
     node = Node("", "", name, voter.values, child, server)
@@ -140,7 +143,7 @@ def share(
     except BaseException:
         node.close()
         raise
-    node.url, _, node.password = started["page"].partition("/#password=")
+    node.url, _, node.password = started.pop("page").partition("/#password=")
     node.name, node._unnamed = started["name"], unnamed
     node._inputs = with_
     if folds:
@@ -209,6 +212,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 class Node(contextlib.AbstractContextManager):
     """A running node, as returned by `share`. As a context manager, it closes the node on exit.
 
+    Pickles omit the password. It is looked up if the node runs on this machine; otherwise assign `password`, or set
+    `CAUCUS_PASSWORD`. Copies and `n_jobs` workers keep it.
+
     Attributes
     ----------
     name : str
@@ -220,13 +226,54 @@ class Node(contextlib.AbstractContextManager):
     """
 
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
+        password = password or url.partition("#password=")[2]
+        url = url.partition("#")[0]  # messages and pickles show the URL
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels
+        self._fingerprint = ""  # set from unpickling until the node has accepted a password
         self._child, self._server, self._folder, self._unnamed = child, server, name, False
         self._inputs: list[str] = []
         self._not_lent = ""
 
-    def __reduce__(self):  # a copy asks the same node, but cannot close it
-        return Node, (self.url, self.password, self.name, self.labels)
+    def _state(self) -> dict[str, Any]:
+        """Return what a copy needs to ask the same node. It cannot close it."""
+        of_original = "_child", "_server", "_folder", "_unnamed", "_inputs", "_not_lent"
+        return {name: value for name, value in vars(self).items() if name not in of_original}
+
+    def __getstate__(self) -> dict[str, Any]:
+        if is_pickling_for_worker():
+            with contextlib.suppress(RuntimeError):  # the worker reports that when it needs the password
+                self._find_password()
+            return self._state()
+        state = self._state()
+        if state.get("password"):
+            state["_fingerprint"] = withhold(state.pop("password"))
+        return state
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        Node.__init__(self, state["url"])
+        del self.password
+        vars(self).update(state)
+
+    def __copy__(self) -> "Node":
+        node = object.__new__(type(self))
+        node.__setstate__(self._state())
+        return node
+
+    def __deepcopy__(self, memo: Any) -> "Node":
+        node = self.__copy__()
+        node.labels = dict(self.labels)
+        return node
+
+    def __getattr__(self, name: str) -> str:
+        if name != "password":
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
+        self._find_password()
+        return self.password
+
+    def _find_password(self) -> None:
+        """Look up the password of an unpickled node. That waits for its first use, so that the user can assign one."""
+        if "password" not in vars(self):
+            self.url, self.password = look_up(self._fingerprint, self.url)
 
     @property
     def join_link(self):
@@ -236,6 +283,7 @@ class Node(contextlib.AbstractContextManager):
     @property
     def page(self) -> str:
         """The URL of the web UI. It contains the password."""
+        self._find_password()
         return f"{self.url}/#password={self.password}"
 
     @property
@@ -305,7 +353,17 @@ class Node(contextlib.AbstractContextManager):
         dict or list
             The decoded reply. An error reply raises `RuntimeError`.
         """
-        headers = {"Authorization": "Bearer " + self.password, "ngrok-skip-browser-warning": "1"}
+        if self._fingerprint:
+            self._find_password()
+            self._request("/members")  # a public route would take a wrong password for that of a guest
+            self._fingerprint = ""
+        return self._request(path, question)
+
+    def _request(self, path: str, question: Any = None) -> Any:
+        bearer = Secret("Bearer " + self.password.strip())
+        if not (bearer.isascii() and bearer.isprintable()):  # the error of http.client would quote it
+            raise ValueError('the password has an invalid character: copy it again from "caucus invite --password"')
+        headers = {"Authorization": bearer, "ngrok-skip-browser-warning": "1"}
         request = urllib.request.Request(self.url + path, question and json.dumps(question).encode(), headers)
         opener = _DIRECT if self.url.startswith(LOCAL) else urllib.request.build_opener()
         try:

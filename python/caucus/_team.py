@@ -18,6 +18,7 @@ from ._ids import ids_in_index
 from ._node import Node, shared
 from ._pictures import questions_of
 from ._progress import Progress
+from ._secrets import redact
 
 SETTINGS = ["node", "for_", "here", "timeout"]
 TOO_GOOD = (
@@ -139,7 +140,13 @@ class Team:
 
     def __repr__(self) -> str:
         params = ", ".join(f"{name}={value!r}" for name, value in self.get_params().items() if value)
-        return f"caucus.{type(self).__name__}({params})"
+        return redact(f"caucus.{type(self).__name__}({params})")
+
+    def __getstate__(self) -> dict[str, Any]:
+        state = dict(vars(self))
+        if isinstance(state.get("node"), str) and "#" in self.node:  # a link with a secret, which a Node withholds
+            state["node"] = Node(self.node)
+        return state
 
 
 def _questions_of_table(X: Any, card: dict[str, Any]) -> list[list[Any]]:
