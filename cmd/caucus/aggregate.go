@@ -29,7 +29,7 @@ func aggregateCommand() *cobra.Command {
 		Short: "Take a majority vote of model servers, without a node",
 		Long: `Send one row to model servers, such as Flask apps, and print the majority vote,
 or the median in regression. Each URL may also be a curl command or @FILE. The
-flags apply to all of them.
+flags apply to all of them. Each server first gets some test rows.
 
 Four numbers are an Iris flower. Without arguments, it prompts for three URLs
 and those numbers. To enter the numbers first, type one at the first prompt.`,

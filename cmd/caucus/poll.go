@@ -72,6 +72,7 @@ func namedPoll(o upstream.Options, settings configs.Model, pairs []string) (poll
 type serverVote struct {
 	ml.Prediction
 	class       string // "" in regression
+	reading     string // how its reply was read, as the end of a sentence
 	err         error
 	warnings    []string
 	isLocalNode bool // the server is a Caucus node with a model on this machine
@@ -93,11 +94,11 @@ func (p poll) run(ctx context.Context, names, urls []string) error {
 			say("%s does not vote: %v", names[i], v.err)
 			continue
 		case v.class == "":
-			say("%s says %s", names[i], ml.Number(v.Number).String())
+			say("%s says %s%s", names[i], ml.Number(v.Number).String(), v.reading)
 		case p.isClassic:
 			say("%s says %d (%s)", names[i], v.Label, v.class)
 		default:
-			say("%s says %s", names[i], v.class)
+			say("%s says %s%s", names[i], v.class, v.reading)
 		}
 		counted = append(counted, v)
 	}
@@ -183,6 +184,9 @@ func (p poll) ask(ctx context.Context, url string) serverVote {
 	}
 	if v.err == nil {
 		v.warnings = server.Notes()
+	}
+	if reads := server.Reads(); reads != "" {
+		v.reading = ", reading " + reads
 	}
 	if missing != nil {
 		v.warnings = append(v.warnings, "it gets no value for "+question.ListNames(missing))

@@ -23,7 +23,6 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/upstream"
 	"caucus/node/addon/upstream/sniff"
-	"caucus/node/addon/upstream/wire"
 )
 
 func probeCommand() *cobra.Command {
@@ -67,6 +66,7 @@ func appOptions(m configs.Model) (upstream.Options, error) {
 	if m.Data.File == "" {
 		return thisHost.ServerOptions(m, nil), nil
 	}
+	m.IsQuiet = m.Label != "" // apart from the choice of the target, the notes are about training
 	t, err := thisHost.OpenTable(m.Data)
 	if err != nil {
 		return upstream.Options{}, err
@@ -130,11 +130,15 @@ func probe(ctx context.Context, m configs.Model, flags *pflag.FlagSet) error {
 // probeError adds the likely cause to the reason why an app does not vote.
 func probeError(r upstream.Report, card ml.Card, m configs.Model) error {
 	fmt.Println()
+	showNotes(r.Warnings)
 	switch {
 	case r.IsConstant && r.Redirect != "":
 		return errors.New("every test row is redirected to the same page. If that is a login page, log in, and copy the request again")
-	case r.IsConstant && r.IsPage:
-		return errors.New("every test row gets the same page, so the app may not read them. Check the names and values that are sent. " + wire.PasteAdvice)
+	case r.IsConstant && m.Data.File == "":
+		return fmt.Errorf("%w\nAll made-up rows get the same reply. Add the app's training table with --data, or state --reply", r.Err)
+	case r.IsConstant:
+		return fmt.Errorf("%w\nAll test rows get the same reply, so check the names and values that are sent. "+
+			"If the result needs a second request, use a function in caucus.share", r.Err)
 	case r.IsPage && r.Status == http.StatusOK && m.Reply.Prediction == "":
 		return errors.New(`no text of the page looks like a prediction. Select it with a regular expression, as in --reply 'Result: (\w+)'`)
 	case r.Status != 0 && m.Data.File == "" && card.IsIris():
@@ -212,10 +216,17 @@ func printReading(server *upstream.Server, r upstream.Report) {
 	}
 	lines := []string{cmp.Or(card.Target, "prediction") + ": " + prediction}
 	if r.Losses != nil {
-		lines = append(lines, fmt.Sprintf("On %d rows of your table: %s", len(r.Losses), lossText(stat.Mean(r.Losses, nil), card)))
+		rows := "class-balanced rows"
+		if card.Number != nil {
+			rows = "rows"
+		}
+		lines = append(lines, fmt.Sprintf("On %d %s of your table: %s", len(r.Losses), rows, lossText(stat.Mean(r.Losses, nil), card)))
 	}
 	printSection("Caucus reads "+cmp.Or(server.Reads(), "its vote"), lines...)
 	showNotes(server.Notes())
+	if r.Refused > 0 {
+		say("Note: %d of %d test rows were refused", r.Refused, r.Refused+r.Tried)
+	}
 	if r.Unread != nil {
 		say("Note: %d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0])
 	}

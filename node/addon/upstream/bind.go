@@ -19,6 +19,7 @@ type binding struct {
 	columns  []ml.Column // one for each of the template's features
 	examples []ml.Column // like columns, with the pasted values, which stay out of the card; nil if there is a table
 	unsent   []string    // the user's other columns
+	fixed    []string    // the constant fields, except for tokens
 	warnings []string
 }
 
@@ -45,13 +46,24 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	constants := slices.DeleteFunc(b.constants(), isTokenName)
 	switch {
 	case isPasted && len(constants) > 0 && len(b.unsent) > 0:
-		const text = "the curl command's fields %.500s match no column, and the columns %.500s match no field. %s"
+		const text = "the curl command's fields %.500s match no column, and the columns %.500s match no field. " +
+			"%s. That includes the fields that do match"
 		return nil, fmt.Errorf(text, strings.Join(constants, ", "), strings.Join(b.unsent, ", "), placeholderAdvice)
 	case b.columns == nil:
 		return nil, errors.New("the curl command sends no features. " + placeholderAdvice)
 	}
-	if forgotten := slices.DeleteFunc(constants, func(name string) bool { return ml.FindName(b.unsent, name) < 0 }); len(forgotten) > 0 {
-		b.warnings = append(b.warnings, fmt.Sprintf("the request has the same %s for every row. %s", question.WithAnd(forgotten), placeholderAdvice))
+	var forgotten []string
+	for _, name := range constants {
+		if j := ml.FindName(b.unsent, name); j >= 0 {
+			forgotten = append(forgotten, name)
+			b.unsent = slices.Delete(b.unsent, j, j+1)
+		} else {
+			b.fixed = append(b.fixed, name)
+		}
+	}
+	if forgotten != nil {
+		const text = "the request has the same %s for every row, since names are matched only in a command without placeholders. %s"
+		b.warnings = append(b.warnings, fmt.Sprintf(text, question.WithAnd(forgotten), placeholderAdvice))
 	}
 	return b, nil
 }
@@ -142,8 +154,8 @@ func (b *binding) note() string {
 	if len(b.unsent) > 0 {
 		notes = append(notes, "does not send "+question.ListNames(b.unsent))
 	}
-	if constants := slices.DeleteFunc(b.constants(), isTokenName); len(constants) > 0 {
-		notes = append(notes, "always has the same "+question.ListNames(constants))
+	if b.fixed != nil {
+		notes = append(notes, "always has the same "+question.ListNames(b.fixed))
 	}
 	if notes == nil {
 		return ""

@@ -156,7 +156,9 @@ func (s *Server) collect(ctx context.Context, f *candidate, t trial) bool {
 		if t.answers != nil && t.answers[i].Label >= 0 {
 			sample.Target = &t.answers[i]
 		}
-		if err == nil && !f.addSample(sample) {
+		if err != nil {
+			f.refusals++
+		} else if !f.addSample(sample) {
 			break
 		}
 	}

@@ -22,12 +22,15 @@ type Report struct {
 	IsPage   bool
 	Reply    []string // its lines; of a page, the visible texts that differ between rows, if any do
 
+	Warnings []string // about a stated request
+
 	Answer contract.Answer
 	Vote   ml.Prediction
 	Err    error // why the app does not vote
 
 	Suggestions []sniff.Suggestion // if it does not
 	Tried       int                // test rows that got a reply
+	Refused     int                // test rows that got an error
 	Unread      []string           // why some of these are no votes
 	Losses      []float64          // for each vote on a training row: its absolute error, or 1 for a wrong class
 	IsConstant  bool               // they all got the same answer
@@ -80,12 +83,16 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	}
 	more := *f
 	more.setSamples(nil)
+	more.refusals = 0
 	if failure == nil || f.samples() != nil || is[*wire.Stated](f) {
 		limited, cancel := context.WithTimeout(ctx, 2*verifyTimeout)
 		defer cancel()
 		s.collect(limited, &more, t)
 	}
-	report := Report{Tried: len(more.samples())}
+	report := Report{Tried: len(more.samples()), Refused: more.refusals}
+	if s.stated.request != nil {
+		report.Warnings = s.stated.request.warnings
+	}
 	row := t.rows[0]
 	if failure != nil && !is[*wire.Stated](f) {
 		row = s.testRows(f, samples(card.Columns))[0] // the error is about this one

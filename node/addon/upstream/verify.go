@@ -27,6 +27,7 @@ const (
 // A verification holds what the trial of a request format has shown.
 type verification struct {
 	replies     *sampleSet    // to the rows of detection and verification
+	refusals    int           // rows of verification that got an error
 	latency     time.Duration // of the fastest request
 	ignoresRow  bool
 	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""

@@ -8,6 +8,7 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/upstream/wire"
 	"caucus/node/api/shell"
+	"caucus/node/question"
 )
 
 // warnings describes what verify has found: the cause, and the flag that fixes it.
@@ -43,6 +44,10 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 	}
 	if s.stated.request != nil {
 		notes = append(notes, s.stated.request.warnings...)
+	}
+	if unmapped := s.unmappedClasses(); len(unmapped) > 0 {
+		const text = "--reply-values gives no reply the class %s. If the app never predicts it, check the codes and units that it expects"
+		notes = append(notes, fmt.Sprintf(text, question.ListNames(unmapped)))
 	}
 	if s.isConstantNumber(f) {
 		notes = append(notes, `every test row gets the same number. Check the field names and --reply with "caucus probe"`)
@@ -111,4 +116,13 @@ func (s *Server) isConstantNumber(f *candidate) bool {
 	}
 	answers := s.answers(f)
 	return len(answers) > 2 && allEqual(answers)
+}
+
+// unmappedClasses returns the classes of the table that a stated map of values leaves out.
+func (s *Server) unmappedClasses() []string {
+	mapped := s.stated.reply.Values.Classes()
+	if s.table == nil || mapped == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.given.Labels), func(class string) bool { return ml.MatchLabel(mapped, class) >= 0 })
 }

@@ -59,7 +59,7 @@ func (m Meaning) number(a Answer) (float64, error) {
 	}
 	x, err := m.Decimal.Parse(a.Label)
 	if errors.Is(err, errNoNumber) {
-		return 0, fmt.Errorf("the server returned %.100q, but the team predicts a number", a.Label)
+		return 0, fmt.Errorf("the server returned %.100q, but the target is a number", a.Label)
 	}
 	return x, err
 }

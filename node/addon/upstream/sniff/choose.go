@@ -19,7 +19,7 @@ func (d *detector) choose(usable, all []*reading) (*reading, Result) {
 		return r.fits() && r.disagreesWith(best) && (r == usable[0] || d.isRival(r, best))
 	})
 	for _, r := range rivals {
-		hidesThreshold := d.isScore(r) && !d.isScore(best)
+		hidesThreshold := d.isScore(r) && !d.isScore(best) && best.varies()
 		if !hidesThreshold && d.clearlyBeats(r, best) {
 			best = r
 		}
@@ -54,9 +54,12 @@ func (d *detector) isUnreadOutput(r *reading) bool {
 
 // outranks reports whether the replies speak for r, although the names speak for best.
 func (d *detector) outranks(r, best *reading) bool {
+	isPayload := r.rank == onlyField && r.nesting > best.nesting // as in {"result":0,"data":{"y":1}}
 	switch {
-	case r.rank > likely:
+	case r.rank > likely && !isPayload:
 		return false
+	case best.rank == vague && d.hasClassNames(r) && !d.hasClassNames(best):
+		return true
 	case r.varies() && !r.disagreesWith(best) && len(present(r.votes)) > len(present(best.votes)):
 		return !d.isScore(r)
 	case isPowerOf(r, best):

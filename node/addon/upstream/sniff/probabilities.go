@@ -77,7 +77,7 @@ func (d *detector) classListIn(p place, keys []string) (best classList) {
 	return best
 }
 
-// namesIn returns the items of a list of two or more distinct scalars, or nil.
+// namesIn returns the items of a list of two or more distinct scalars other than probabilities, or nil.
 func namesIn(value any) (names []string) {
 	list, _ := value.([]any)
 	if len(list) == 1 {
@@ -86,7 +86,7 @@ func namesIn(value any) (names []string) {
 	seen := map[string]bool{"": true}
 	for _, item := range list {
 		name := contract.Scalar(item)
-		if seen[name] || len(list) < 2 {
+		if seen[name] || len(list) < 2 || (contract.Answer{Label: name}).IsFraction() {
 			return nil
 		}
 		seen[name] = true
@@ -107,6 +107,9 @@ func (d *detector) nameProbabilities(r *reading, list classList) {
 	answers, classes := present(r.answers), d.Card.Labels
 	if list.names == nil || answers == nil || len(answers[0].Scores) != len(list.names) {
 		return
+	}
+	if strings.HasPrefix(r.Probabilities.String()+"[", list.path+"[") {
+		return // a list cannot name itself
 	}
 	isKnown := d.areClasses(list.names) || d.Stated.Values != nil
 	if !isKnown && !r.Prediction.IsZero() {

@@ -109,7 +109,7 @@ func (d *detector) newReading(p place, shape contract.Shape) *reading {
 	shape.Meaning = d.Stated.Meaning
 	shape.Order = d.Stated.Values.Order()
 	shape.Errors = p.errors
-	return d.evaluate(&reading{Shape: shape, key: p.key, rank: p.rank})
+	return d.evaluate(&reading{Shape: shape, key: p.key, rank: p.rank, nesting: len(p.errors)})
 }
 
 func (d *detector) proposeObject(p place, first map[string]any) []*reading {
@@ -161,10 +161,10 @@ type member struct {
 }
 
 // arrange returns the readings of an object's members in the order of their keys. Among the keys that say little, a
-// class name comes first, and a value that is no vote last. Once a named field has values that are no votes, the later
+// value that is no vote comes last. Once a named field has values that are no votes, the later
 // ones lose their name: its unknown class may mean that their indexes are of another task.
 func (d *detector) arrange(members []member) (all []*reading) {
-	const className, otherVote, noVote = 1, 2, 3
+	const vote, noVote = 1, 2
 	position := func(m member) int {
 		switch best := m.readings[0]; {
 		case m.rank == explicit:
@@ -173,10 +173,8 @@ func (d *detector) arrange(members []member) (all []*reading) {
 			return noVote + int(m.rank)
 		case !best.isUsable():
 			return noVote
-		case d.hasClassNames(best):
-			return className
 		}
-		return otherVote
+		return vote
 	}
 	slices.SortStableFunc(members, func(a, b member) int { return position(a) - position(b) })
 	var misfit *reading
@@ -200,10 +198,13 @@ func (d *detector) arrange(members []member) (all []*reading) {
 func (d *detector) mayReplace(r, misfit *reading) bool {
 	isForDisplay := every(present(misfit.answers), func(a contract.Answer) bool { return a.IsText })
 	isStatus := r.rank != explicit && misfit.varies() && !r.varies()
+	if misfit.rank == vague && d.Card.Number == nil && !misfit.varies() && r.varies() && !d.isScore(r) {
+		return true // the misfit is a status
+	}
 	if !isForDisplay || isStatus {
 		return false
 	}
-	return d.Card.Number != nil || every(r.labels(), func(label string) bool { return slices.Contains(d.Card.Labels, label) })
+	return d.Card.Number != nil || r.isTwoSided || every(r.labels(), func(label string) bool { return slices.Contains(d.Card.Labels, label) })
 }
 
 func (d *detector) proposeList(p place) []*reading {

@@ -95,7 +95,7 @@ func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 	case len(named) > 0:
 		err = named[0].err
 	case first.IsPage():
-		return result, fmt.Errorf(`%w: it returns a web page. "caucus probe" proposes a --reply for it`, contract.ErrNoMatch)
+		return result, fmt.Errorf(`%w: it returns a web page, which needs --reply (see "caucus probe")`, contract.ErrNoMatch)
 	default:
 		_, err = result.Reply.Read(first, d.Card)
 	}
