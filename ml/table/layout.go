@@ -57,6 +57,8 @@ type Reader struct {
 	firstRow  []string // of a file without a header
 	notes     []string
 	advice    []advice.Advice // the advice in notes
+
+	legacyHeader []string // see LegacyNames
 }
 
 // A RowError says what is wrong with one row. The rows below it can still be read.

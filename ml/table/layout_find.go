@@ -39,7 +39,10 @@ func (t *Reader) readHeader() error {
 	names := t.readExtraHeaders(above, first.cells)
 	isAbsent := func(name string) bool { return !slices.Contains(names, name) }
 	isExpected := len(t.layout.Names) > 0 && !slices.ContainsFunc(t.layout.Names, isAbsent)
-	if !isExpected && !areNames(names, sampleColumns(t.ahead, names)) {
+	below := sampleColumns(t.ahead, names)
+	isHeader := isExpected || areNames(names, below, areNumericNames)
+	t.legacyHeader = legacyHeader(names, below, isHeader)
+	if !isHeader {
 		t.ahead = slices.Insert(t.ahead, 0, first)
 		t.firstRow, names = slices.Clone(first.cells), make([]string, len(first.cells))
 		for i := range names {
@@ -241,7 +244,8 @@ func isSurveySubheader(cells []string, columns []columnSample) bool {
 var usualNames = []string{"id", "text", "label", "class", "target", "message"}
 
 // areNames reports whether the first line is a header, that is, whether its cells are unlike the data below.
-func areNames(names []string, columns []columnSample) bool {
+// numericRule decides for a line that has mostly numbers.
+func areNames(names []string, columns []columnSample, numericRule func(names []string, hasNewWord bool) bool) bool {
 	numbers, words, others := 0, 0, 0
 	for i, name := range names[:min(len(names), len(columns))] {
 		name = strings.TrimSpace(name)
@@ -259,7 +263,14 @@ func areNames(names []string, columns []columnSample) bool {
 			others++
 		}
 	}
-	return words <= others && (numbers <= others || areCounting(names) || others > 0 && areWavelengths(names))
+	return words <= others && (numbers <= others || numericRule(names, others > 0))
+}
+
+// areNumericNames reports whether a first line of mostly numbers is a header. hasNewWord says that it also has a word
+// that is not in the column below.
+func areNumericNames(names []string, hasNewWord bool) bool {
+	isSpectrum := hasNewWord && areWavelengths(names)
+	return isSpectrum || areCounting(names)
 }
 
 // areWavelengths reports whether names has at least eight numbers that only rise or only fall, like the header of a spectrum.

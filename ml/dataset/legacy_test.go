@@ -1,0 +1,38 @@
+package dataset_test
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+)
+
+func TestLegacyNames(t *testing.T) {
+	type names = map[string]string
+	for _, c := range []struct {
+		name, first string
+		want        names
+	}{
+		{"a lone 1 made a header", "5.1,3.5,1", names{"5.1": "column1", "3.5": "column2", "1": "column3"}},
+		{"equal cells were numbered", "0.5,0.5,1", names{"0.5": "column1", "0.5_2": "column2", "1": "column3"}},
+		{"an empty cell was named by position", "-2,,1", names{"-2": "column1", "column2": "column2", "1": "column3"}},
+		{"a lone 0 was always data", "5.1,3.5,0", nil},
+		{"column numbers are still a header", "0,1,2", nil},
+		{"words are still a header", "a,b,c", nil},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "table.csv")
+			text := c.first + "\n" + strings.Repeat("4.9,3.1,0\n6.2,2.2,1\n", 10)
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			if got := dataset.LegacyNames(path, table.Layout{}); !maps.Equal(got, c.want) {
+				t.Errorf("got %v, want %v", got, c.want)
+			}
+		})
+	}
+}
