@@ -41,6 +41,15 @@ func (f *Folder) Remove(file string) error {
 	return os.Remove(f.Path(file))
 }
 
+// Move renames a file in the folder, replacing the file to. Neither may be one of WriteOrRetry.
+func (f *Folder) Move(from, to string) error {
+	if err := Rename(f.Path(from), f.Path(to)); err != nil {
+		return CannotWrite(f.Path(to), err)
+	}
+	SyncParent(f.Path(to))
+	return nil
+}
+
 // Close retries failed writes once more, and unlocks the folder.
 func (f *Folder) Close() error {
 	f.writing.Lock()

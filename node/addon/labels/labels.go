@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -146,45 +145,7 @@ func (s *Store) Add(rows []Packed) (left int, err error) {
 	if left > 0 && len(rows) == 0 {
 		return left, ErrFull
 	}
-	lastUndo, noUndo := os.ReadFile(s.folder.Path(undoFile))
-	if err := writeRows(s.folder, undoFile, s.own); err != nil {
-		return 0, err
-	}
-	err = s.replace(distinct(slices.Concat(own, rows), s.id))
-	if err != nil { // restore the previous undo file; failing that, remove it so that Undo reports an error
-		if noUndo != nil || s.folder.Write(undoFile, lastUndo) != nil {
-			os.Remove(s.folder.Path(undoFile))
-		}
-	}
-	return left, err
-}
-
-// Undo restores the rows as they were before the last Add, even after a restart.
-func (s *Store) Undo() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !state.Exists(s.folder.Path(undoFile)) {
-		return ErrNoUndo
-	}
-	rows, err := readRows(s.folder, undoFile, s.log)
-	if err != nil {
-		return err
-	}
-	return s.replaceWithoutUndo(rows)
-}
-
-// Clear deletes all labelled rows of this node.
-func (s *Store) Clear() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.replaceWithoutUndo([]Packed{})
-}
-
-func (s *Store) replaceWithoutUndo(own []Packed) error {
-	if err := s.replace(own); err != nil {
-		return err
-	}
-	return os.RemoveAll(s.folder.Path(undoFile))
+	return left, s.replaceWithUndo(distinct(slices.Concat(own, rows), s.id))
 }
 
 // replace overwrites this node's labelled rows, and announces the change. The caller must hold s.mu.

@@ -27,7 +27,6 @@ const (
 	maxStored  = 20_000 // limit on the labelled rows that a node stores
 	MaxRows    = 1000   // size of the sample that a node uses and shares
 	labelsFile = "labels.jsonl"
-	undoFile   = "labels-before.jsonl" // the content of labelsFile before the last Add
 )
 
 // Key identifies a row by its features. These include apartColumn, which separates rows that became equal through --drop.
@@ -147,17 +146,29 @@ func writeRows(folder *state.Folder, file string, rows []Packed) error {
 		}
 		lines.WriteString("}\n")
 	}
-	if err := folder.Write(file, lines.Bytes()); err != nil {
+	return writeFile(folder, file, lines.Bytes())
+}
+
+func writeFile(folder *state.Folder, file string, data []byte) error {
+	if err := folder.Write(file, data); err != nil {
 		return fmt.Errorf("saving the labelled rows failed, so nothing has changed: %w", err)
 	}
 	return nil
 }
 
-func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, error) {
-	path := folder.Path(file)
-	data, err := os.ReadFile(path)
+// readFile treats a missing file as an empty one.
+func readFile(folder *state.Folder, file string) ([]byte, error) {
+	data, err := os.ReadFile(folder.Path(file))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot read this node's labelled rows: %w", err)
+	}
+	return data, nil
+}
+
+func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, error) {
+	data, err := readFile(folder, file)
+	if err != nil {
+		return nil, err
 	}
 	var rows []Packed
 	line := 0
@@ -165,7 +176,7 @@ func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, er
 		line++
 		var row rowJSON
 		if err := json.Unmarshal(text, &row); err != nil || row.Label == "" {
-			log.Warn("skipping a damaged labelled row", "file", path, "line", line)
+			log.Warn("skipping a damaged labelled row", "file", folder.Path(file), "line", line)
 			continue
 		}
 		rows = append(rows, row.row().Pack())

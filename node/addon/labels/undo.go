@@ -1,0 +1,89 @@
+package labels
+
+import (
+	"bytes"
+	"os"
+
+	"caucus/cluster/state"
+)
+
+// An addition changes two files, and a kill must change both or neither. So it copies labelsFile to stagedFile, writes
+// labelsFile, which commits the addition, and only then moves stagedFile over undoFile.
+const (
+	undoFile   = "labels-before.jsonl" // the content of labelsFile before the last Add
+	stagedFile = "labels-staged.jsonl"
+)
+
+// replaceWithUndo replaces this node's rows, and makes the old ones the undo point. The caller must hold s.mu.
+func (s *Store) replaceWithUndo(own []Packed) error {
+	if err := s.recoverUndo(); err != nil {
+		return err
+	}
+	before, err := readFile(s.folder, labelsFile)
+	if err != nil {
+		return err
+	}
+	if err := writeFile(s.folder, stagedFile, before); err != nil {
+		return err
+	}
+	// If the staged file cannot be removed or moved, recoverUndo does that before the next change.
+	if err := s.replace(own); err != nil {
+		_ = s.folder.Remove(stagedFile)
+		return err
+	}
+	_ = s.folder.Move(stagedFile, undoFile)
+	return nil
+}
+
+// recoverUndo completes or rolls back an interrupted addition. Call it before changing labelsFile or using undoFile.
+func (s *Store) recoverUndo() error {
+	if !state.Exists(s.folder.Path(stagedFile)) {
+		return nil
+	}
+	staged, err := readFile(s.folder, stagedFile)
+	if err != nil {
+		return err
+	}
+	current, err := readFile(s.folder, labelsFile)
+	if err != nil {
+		return err
+	}
+	if bytes.Equal(staged, current) { // the addition was not committed
+		return s.folder.Remove(stagedFile)
+	}
+	return s.folder.Move(stagedFile, undoFile)
+}
+
+// Undo restores the rows as they were before the last Add, even after a restart.
+func (s *Store) Undo() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.recoverUndo(); err != nil {
+		return err
+	}
+	if !state.Exists(s.folder.Path(undoFile)) {
+		return ErrNoUndo
+	}
+	rows, err := readRows(s.folder, undoFile, s.log)
+	if err != nil {
+		return err
+	}
+	return s.replaceWithoutUndo(rows)
+}
+
+// Clear deletes all labelled rows of this node.
+func (s *Store) Clear() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.recoverUndo(); err != nil {
+		return err
+	}
+	return s.replaceWithoutUndo([]Packed{})
+}
+
+func (s *Store) replaceWithoutUndo(own []Packed) error {
+	if err := s.replace(own); err != nil {
+		return err
+	}
+	return os.RemoveAll(s.folder.Path(undoFile))
+}
