@@ -39,7 +39,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	if err := lend.Start(s, c.lendConfig(heldOut)); err != nil {
 		return err
 	}
-	labelled, err := labels.Start(s, labels.Config{From: c.LabelsFrom, Drop: c.Drop, KeepsTest: c.keepsTest()})
+	labelled, err := labels.Start(s, c.labelsConfig())
 	if err != nil {
 		return err
 	}
@@ -75,6 +75,10 @@ func (c Config) isRemoteStudent() bool {
 		urls = append(urls, link.URL)
 	}
 	return c.HiddenTest.Taken != nil && slices.ContainsFunc(urls, reach.IsTunnel)
+}
+
+func (c Config) labelsConfig() labels.Config {
+	return labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, WasHere: c.WasHere, KeepsTest: c.keepsTest()}
 }
 
 func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {

@@ -71,6 +71,8 @@ type Config struct {
 	// none).
 	RestartCommand func(setting, value string) string
 
+	WasHere bool // the node last ran with Here, so labelled rows of releases before 0.9.0 stay local
+
 	privacy.Switches
 }
 

@@ -127,7 +127,9 @@ func (n *Node) countSentRows(model ml.Model) {
 func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	v := n.team.Now()
 	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card()
-	f.Public, f.Labelled = cmp.Or(n.public.URL(), f.Public), n.addOns.labels().Given[n.Name()]
+	f.Public = cmp.Or(n.public.URL(), f.Public)
+	labelled := n.addOns.labels()
+	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
 	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.Knows(m.ID) })
@@ -137,5 +139,12 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 		}
 	}
 	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
-	return f.Sheet()
+	sheet := f.Sheet()
+	if labelled.Withheld > 0 {
+		const text = "Which labelled rows stay? Those that you added while predicting locally (now %d). " +
+			"Members get them only if you agree, in the web UI or in a terminal: %s"
+		line := api.SheetLine{Text: fmt.Sprintf(text, labelled.Withheld, f.Ask("label --share"))}
+		sheet.Sections[0].Lines = append(sheet.Sections[0].Lines, line)
+	}
+	return sheet
 }

@@ -103,6 +103,9 @@ func (c Config) privacyFlags() (flags string) {
 	return flags
 }
 
+// WithheldLabels returns how many labelled rows await the user's consent to be sent.
+func (n *Node) WithheldLabels() int { return n.addOns.labels().Withheld }
+
 // HandsOut reports whether this node gives a training table to its teammates (--hand-out).
 func (n *Node) HandsOut() bool { return n.addOns.handsOut }
 

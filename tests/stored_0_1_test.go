@@ -69,7 +69,7 @@ func TestStoredFolder(t *testing.T) {
 	if id := folder.Key().ID(); id != "dx4x52qni7svxtfrizue564cgjdc73zs" {
 		t.Errorf("the node is %s now", id)
 	}
-	store, err := labels.Open(folder, nil, nil)
+	store, err := labels.Open(folder, labels.Config{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

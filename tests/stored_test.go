@@ -245,7 +245,7 @@ func TestFolderOfALaterRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	secret, _ := os.ReadFile(folder.Path("secret.json"))
-	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":2`), []byte(`"format":9`), 1)); err != nil {
+	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":2`), []byte(`"format":10`), 1)); err != nil {
 		t.Fatal(err)
 	}
 	folder.Close()

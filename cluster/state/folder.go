@@ -52,8 +52,11 @@ type secret struct {
 const (
 	secretFile   = "secret.json"
 	folderFormat = 2 // the default format; needFormat raises it
-	newestFormat = 8
+	newestFormat = 9 // began with 0.9.0
 )
+
+// PrivacyFormat is the format that Protect sets.
+const PrivacyFormat = 4
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
 // the first start it makes a key and a token.
@@ -221,7 +224,7 @@ func (f *Folder) SetToken(token identity.Token, number uint64) error {
 func (f *Folder) Upgrade() error { return f.needFormat(3) }
 
 // Protect makes releases before 0.4.0 refuse the folder. They would ignore --here and --members-only.
-func (f *Folder) Protect() error { return f.needFormat(4) }
+func (f *Folder) Protect() error { return f.needFormat(PrivacyFormat) }
 
 // ProtectPictures makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
 func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
@@ -233,14 +236,30 @@ func (f *Folder) ProtectTest() error { return f.needFormat(7) }
 // model itself instead of only its predictions.
 func (f *Folder) ProtectAnswers() error { return f.needFormat(7) }
 
+// ProtectLocalLabels makes releases before 0.9.0 refuse the folder. They would send rows labelled under --here.
+func (f *Folder) ProtectLocalLabels() error { return f.needFormat(9) }
+
+// Format returns the format version of the folder.
+func (f *Folder) Format() int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.secret.Format
+}
+
+// needFormat raises the folder's format. It returns nil only if that format is on disk.
 func (f *Folder) needFormat(format int) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.secret.Format >= format {
 		return nil
 	}
+	before := f.secret.Format
 	f.secret.Format = format
-	return f.save()
+	err := f.save()
+	if err != nil {
+		f.secret.Format = before
+	}
+	return err
 }
 
 // IsOld reports whether a release before 0.3.0 has made the folder.

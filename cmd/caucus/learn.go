@@ -42,7 +42,7 @@ func (a *labelledFile) table(ctx context.Context, c *api.Client) (test api.TestT
 func labelCommand(a *asker) *cobra.Command {
 	data := labelledFile{persisted: true}
 	var answer string
-	var undo, all bool
+	var undo, all, share bool
 	cmd := &cobra.Command{
 		Use:     "label [FILE.csv | VALUES...]",
 		Aliases: []string{"feedback"},
@@ -53,8 +53,15 @@ For a row that it was trained on, a model gives its out-of-fold prediction.`,
   caucus label 5.1 3.5 1.4 0.2 --answer setosa
   caucus label --undo`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			hasRows := len(args) > 0 || data.file+answer != ""
+			if share {
+				if undo || all || hasRows {
+					return usageError("use --share alone, without rows")
+				}
+				return shareLabels(cmd, a)
+			}
 			if undo || all {
-				if undo == all || len(args) > 0 || data.file+answer != "" {
+				if undo == all || hasRows {
 					return usageError("use --undo or --clear alone, without rows")
 				}
 				return deleteLabels(cmd, a, all)
@@ -92,6 +99,7 @@ For a row that it was trained on, a model gives its out-of-fold prediction.`,
 					leaves := cmp.Or(l.Leaves, "Members can read these rows.")
 					fmt.Printf("%s To undo: %s label --undo%s\n", clean(leaves), programName(), describe.NodeFlag(url))
 				}
+				showWithheld(l, url)
 				if l.Note != "" {
 					say("Note: %s", l.Note)
 				}
@@ -102,7 +110,24 @@ For a row that it was trained on, a model gives its out-of-fold prediction.`,
 	cmd.Flags().StringVar(&answer, "answer", "", "True `LABEL` or target value of the row that you type")
 	cmd.Flags().BoolVar(&undo, "undo", false, "Undo the last addition of labelled rows")
 	cmd.Flags().BoolVar(&all, "clear", false, "Delete all labelled rows, after a confirmation")
+	cmd.Flags().BoolVar(&share, "share", false, "Send members the rows that you labelled under --here")
 	return cmd
+}
+
+// shareLabels gives the user's consent to send the rows that were labelled under --here.
+func shareLabels(cmd *cobra.Command, a *asker) error {
+	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
+		return c.ShareLabels(ctx)
+	}, func(l api.Labels) {
+		fmt.Printf("%s now shares its %s. %s\n", clean(l.Node), countLabelled(l.Given[l.Node]), clean(l.Leaves))
+	})
+}
+
+// showWithheld says how to share the labelled rows that the node at url withholds, if any.
+func showWithheld(l api.Labels, url string) {
+	if l.Withheld > 0 {
+		say("Note: %s", describe.Withheld(l.Withheld, programName(), url))
+	}
 }
 
 // countLabelled returns a phrase such as "3 labelled rows".

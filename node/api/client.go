@@ -145,6 +145,11 @@ func (c *Client) UndoLabels(ctx context.Context) (Labels, error) {
 	return call[Labels](ctx, c, http.MethodPost, "/labels/undo", nil)
 }
 
+// ShareLabels lets the node send the rows that were labelled under --here.
+func (c *Client) ShareLabels(ctx context.Context) (Labels, error) {
+	return call[Labels](ctx, c, http.MethodPost, "/labels/share", nil)
+}
+
 // ClearLabels deletes all labelled rows of the node.
 func (c *Client) ClearLabels(ctx context.Context) (Labels, error) {
 	return call[Labels](ctx, c, http.MethodPost, "/labels/clear", nil)

@@ -19,6 +19,8 @@ type Labels struct {
 	Here  bool           `json:"here,omitempty" description:"this node's labelled rows and images stay on its machine"`
 
 	Leaves string `json:"leaves,omitempty" description:"what teammates get of these rows, if here is false (since 0.6.0)"`
+
+	Withheld int `json:"withheld,omitempty" description:"number of rows that were labelled while here was true, and stay on this machine until POST /labels/share; 0 while here is true (since 0.9.0)"`
 }
 
 // Weights is the reply of GET /weights: the members' vote weights, as learned from labelled rows.

@@ -285,6 +285,9 @@ func (h *Host) runChild(ctx context.Context, config node.Config, own draft, left
 		started.Notes = append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
 	}
 	started.Notes = append(started.Notes, own.notes...)
+	if rows := n.WithheldLabels(); rows > 0 {
+		started.Notes = append(started.Notes, describe.Withheld(rows, "caucus", n.URL()))
+	}
 	if note := n.TunnelNote(); note != "" {
 		started.Notes = append(started.Notes, note)
 	}

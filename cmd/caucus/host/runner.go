@@ -179,6 +179,13 @@ func (h *runner) announce() {
 	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {
 		h.Terminal.Say("Note: the leaderboard lists you as %s. You can set your name in the web UI", n.Name())
 	}
+	if rows := n.WithheldLabels(); rows > 0 {
+		note := describe.Withheld(rows, terminal.Program(), n.URL())
+		h.Terminal.Say("Note: %s", note)
+		if h.service.LogFormat != "" {
+			h.logEvent(slog.LevelWarn, note)
+		}
+	}
 	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
 	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
 	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {

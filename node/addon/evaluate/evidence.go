@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml/table"
+	"caucus/node/addon/labels"
 	"caucus/node/addon/scoring/collect"
 	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/scoring/validation"
@@ -55,11 +57,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
 	labelled := slices.Concat(others, mine)
-	q := collect.Questions{Name: "labelled"}
-	q.Answerers = func(m *team.Member) []*team.Member {
-		answerers, _ := collect.Answerers(v, m, e.Here || v.IsShutOut(m))
-		return answerers
-	}
+	var q collect.Questions
 	features, answers := make([]api.Features, len(labelled)), make([]string, len(labelled))
 	for k, row := range labelled {
 		features[k].ByName, answers[k] = row.Features, row.Label
@@ -76,7 +74,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	if q.Rows, err = v.Rows(features); err != nil { // this node's model has no labels yet
 		return
 	}
-	votes := e.votes.Ask(team.WithContentKind(ctx, api.SentLabelled), v, q)
+	votes := e.askLabelled(ctx, v, q, labelled)
 	ev.LabelledCount = len(labelled)
 	for k, row := range e.sentRows(ev, e.HeldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
@@ -87,6 +85,33 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 			ev.Labelled = append(ev.Labelled, row)
 		}
 	}
+}
+
+// askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are
+// asked about a local row.
+func (e *Evaluator) askLabelled(ctx context.Context, v *team.View, all collect.Questions, rows []labels.Row) [][]vote.Ballot {
+	ctx = team.WithContentKind(ctx, api.SentLabelled)
+	votes := make([][]vote.Ballot, len(rows))
+	ask := func(name string, isLocal bool) {
+		var indexes []int
+		for k, row := range rows {
+			if row.IsLocal() == isLocal {
+				indexes = append(indexes, k)
+			}
+		}
+		q := collect.Questions{Name: name, Rows: all.Rows, Keys: table.Pick(all.Keys, indexes)}
+		q.Values = table.Pick(all.Values, indexes)
+		q.Answerers = func(m *team.Member) []*team.Member {
+			answerers, _ := collect.Answerers(v, m, isLocal || e.Here || v.IsShutOut(m))
+			return answerers
+		}
+		for i, ballots := range e.votes.Ask(ctx, v, q) {
+			votes[indexes[i]] = ballots
+		}
+	}
+	ask("labelled", false)
+	ask("labelled locally", true)
+	return votes
 }
 
 // sentRows prepares for scoring the votes on rows that were sent to members: labelled rows, a hidden test or a test file.

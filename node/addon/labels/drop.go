@@ -25,7 +25,7 @@ func (s *Store) id(row Packed) string {
 // forSaving removes the --drop columns from newly labelled rows, and adds an id so that rows that differed only there stay
 // distinct. Equal rows within one call are separate observations, so they get different ids too.
 func (s *Store) forSaving(rows []Packed) []Packed {
-	kept, seen := without(rows, s.drop), map[string]int{}
+	kept, seen := without(rows, s.config.Drop), map[string]int{}
 	for i, row := range rows {
 		seen[row.content]++
 		if seen[row.content] > 1 || kept[i].key != row.key {
@@ -49,7 +49,7 @@ func (s *Store) withCopiesApart(stored []Packed) []Packed {
 // forSharing prepares labelled rows for teammates. It removes the private row ids, and the --drop columns from rows that were
 // saved before these were dropped. Rows that are then equal get a counter in apartColumn.
 func (s *Store) forSharing(rows []Packed) []Packed {
-	shared, seen := without(rows, s.drop), map[string]int{}
+	shared, seen := without(rows, s.config.Drop), map[string]int{}
 	for i, row := range shared {
 		seen[row.key]++
 		if n := seen[row.key]; n > 1 {

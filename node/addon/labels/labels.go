@@ -2,7 +2,7 @@
 // --labels-from (its "teachers").
 //
 // Each node announces changes to its rows by gossip, as cluster.News. Nodes that use them then fetch the rows. Only
-// the owner of the rows saves them to disk.
+// the owner of the rows saves them to disk. Rows labelled under --here are neither announced nor sent until Store.Share.
 package labels
 
 import (
@@ -24,36 +24,34 @@ import (
 
 // A Store has the labelled rows of one node.
 type Store struct {
+	config   Config
 	folder   *state.Folder
 	log      *slog.Logger
 	from     []string           // whose labels this node uses: "me", "members", names or ids
 	announce func(cluster.News) // announces this node's labels to the team
 	changed  func()             // called when the result of TrainingRows changes
-	drop     []string           // columns removed from this node's rows before they are saved or sent
 	idKey    []byte             // secret HMAC key for row ids
 	canAsk   func([]Row) bool   // reports whether rows fit into one prediction request
 
-	keepsTest bool // this node owns a hidden test, so it shares no labelled rows: they may be rows of that test
-
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
-	sample   []Row // up to MaxRows of this node's rows, without the columns in s.drop
+	sample   []Row // up to MaxRows of this node's rows, without the columns in s.config.Drop
+	shared   []Row // like sample, but drawn as if the local rows did not exist
 	others   map[identity.ID]*owner
 	teachers map[string]identity.ID // the node that each name in s.from stands for; see pinTeacher
 }
 
-// Open loads the labelled rows from a state directory. labelsFrom says whose labels the node uses; "me" is always added.
-func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
+// Open loads the labelled rows from a state directory. The node always uses its own, whatever c.From says.
+func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	s := &Store{
-		folder: folder, log: log, from: labelsFrom, announce: func(cluster.News) {}, changed: func() {},
+		config: c, folder: folder, log: log, from: c.From, announce: func(cluster.News) {}, changed: func() {},
 		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().HashKey()),
 		others: map[identity.ID]*owner{}, teachers: map[string]identity.ID{},
 	}
 	if !slices.Contains(s.from, "me") {
 		s.from = append([]string{"me"}, s.from...)
 	}
-	var err error
-	if s.own, err = readRows(folder, labelsFile, log); err != nil {
+	if err := s.load(); err != nil {
 		return nil, err
 	}
 	s.takeSample()
@@ -66,6 +64,8 @@ type Config struct {
 	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
 
+	Here      bool // the node runs with --here, so new rows are local
+	WasHere   bool // it last ran with --here, so the rows of releases before 0.9.0 are local
 	KeepsTest bool // this node owns a hidden test, so it shares no labelled rows: they may be rows of that test
 }
 
@@ -73,14 +73,12 @@ type Config struct {
 // members named in c.From, if they predict the same target.
 func Start(srv *server.Server, c Config) (*Store, error) {
 	t := srv.Team
-	s, err := Open(t.Folder, c.From, t.Log)
+	s, err := Open(t.Folder, c, t.Log)
 	if err != nil {
 		return nil, err
 	}
-	s.drop, s.canAsk = c.Drop, func(rows []Row) bool { return canAsk(t.Now(), rows) }
-	s.keepsTest = c.KeepsTest
-	s.takeSample()
-	if !srv.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
+	s.canAsk = func(rows []Row) bool { return canAsk(t.Now(), rows) }
+	if !c.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
 		s.announce = t.Cluster.SetNews
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
@@ -105,15 +103,15 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 	return s, nil
 }
 
-// Rows returns the labelled rows that this node shares with members, or a sample if there are many. Images are never
-// shared, and a node that owns a hidden test shares nothing.
+// Rows returns the labelled rows that this node shares with members, or a sample if there are many. Images and local
+// rows are never shared, and a node that owns a hidden test shares nothing.
 func (s *Store) Rows() []Row {
-	if s.keepsTest {
+	if s.config.KeepsTest {
 		return []Row{}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(s.sample), Row.isPicture)
+	return slices.DeleteFunc(slices.Clone(s.shared), Row.isPicture)
 }
 
 // Errors of Add and Undo. The store is unchanged after either.
@@ -127,6 +125,9 @@ func (s *Store) Add(rows []Packed) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	rows = s.forSaving(rows)
+	for i := range rows {
+		rows[i].scope = scopeUnder(s.config.Here)
+	}
 	own, had := s.withCopiesApart(s.own), map[string]bool{}
 	for _, row := range own {
 		had[s.id(row)] = true
@@ -170,11 +171,20 @@ func (s *Store) replace(own []Packed) error {
 	return nil
 }
 
-// takeSample recomputes s.sample. The caller must hold s.mu.
+// takeSample recomputes s.sample and s.shared. The caller must hold s.mu.
 func (s *Store) takeSample() {
-	chosen := stableSample(s.forSharing(s.own), MaxRows)
-	s.sample = make([]Row, len(chosen))
-	for i, row := range chosen {
-		s.sample[i] = row.unpack()
+	s.sample = s.sampleOf(s.own)
+	s.shared = s.sample
+	if slices.ContainsFunc(s.own, Packed.isLocal) {
+		s.shared = s.sampleOf(s.shareable())
 	}
+}
+
+func (s *Store) sampleOf(rows []Packed) []Row {
+	chosen := stableSample(s.forSharing(rows), MaxRows)
+	sample := make([]Row, len(chosen))
+	for i, row := range chosen {
+		sample[i] = row.unpack()
+	}
+	return sample
 }

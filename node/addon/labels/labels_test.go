@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -25,7 +26,7 @@ func open(t *testing.T, root string, from ...string) (*labels.Store, *state.Fold
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { folder.Close() })
-	l, err := labels.Open(folder, from, slog.New(slog.DiscardHandler))
+	l, err := labels.Open(folder, labels.Config{From: from}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,6 +42,12 @@ func rows(from, to int) (rows []labels.Row) {
 		rows = append(rows, row(x, "yes"))
 	}
 	return rows
+}
+
+func areEqual(a, b []labels.Row) bool {
+	return slices.EqualFunc(a, b, func(a, b labels.Row) bool {
+		return a.Label == b.Label && reflect.DeepEqual(a.Features, b.Features)
+	})
 }
 
 func TestLabelsAreKept(t *testing.T) {
@@ -62,7 +69,7 @@ func TestLabelsAreKept(t *testing.T) {
 	l, _ = open(t, root)
 	got := l.Rows()
 	// Only the damaged row of the 1,001 is gone. Row 5 was labelled again.
-	if len(got) != 1000 || !reflect.DeepEqual(got[0], row(0, "yes")) || !reflect.DeepEqual(got[997:], []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")}) {
+	if len(got) != 1000 || !areEqual(got[:1], rows(0, 1)) || !areEqual(got[997:], []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")}) {
 		t.Errorf("%d rows, the first is %v, the last are %v", len(got), got[0], got[len(got)-3:])
 	}
 }

@@ -36,6 +36,8 @@ func (s routes) add() {
 		"Undo the last addition of labelled rows.")
 	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(nil, api.Labels{},
 		"Delete all labelled rows of this node.")
+	s.Route("POST /labels/share", server.Owner, s.changeLabels(s.store.Share)).Doc(nil, api.Labels{},
+		"Agree to send members the rows that were labelled while the node predicted locally.")
 }
 
 func (s routes) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
@@ -54,16 +56,16 @@ func (s routes) whatLeaves() string {
 	switch {
 	case s.Team.Now().Schema.IsPictures():
 		return "These images are sent to members, to score their models. Notebooks and apps get the pixels, even if they join later."
-	case s.store.keepsTest:
+	case s.store.config.KeepsTest:
 		return "Members get these rows without their labels, since this node runs or has run a hidden test."
 	}
 	return "Members can read these rows."
 }
 
-// changeLabels returns a handler that calls change (undo or clear), and replies with the new counts.
+// changeLabels returns a handler that calls change (undo, clear or share), and replies with the new counts.
 func (s routes) changeLabels(change func() error) server.Handler {
 	return func(*gin.Context) (any, error) {
-		if err := change(); errors.Is(err, ErrNoUndo) {
+		if err := change(); errors.Is(err, ErrNoUndo) || errors.Is(err, ErrHere) {
 			return nil, api.NewProblem(http.StatusConflict, err.Error(), advice.In(err)...)
 		} else if err != nil {
 			return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
@@ -74,7 +76,7 @@ func (s routes) changeLabels(change func() error) server.Handler {
 }
 
 // checkHere returns an error if a request asks to keep its labelled rows on this machine (here=true), but the node was
-// started without --here. Members can fetch all rows that such a node stores.
+// started without --here. Members can fetch all rows that are added to such a node.
 func (s routes) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
 	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {

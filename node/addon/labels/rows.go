@@ -21,6 +21,8 @@ import (
 type Row struct {
 	Features map[string]ml.Value // every column that was given, by name
 	Label    string
+
+	scope scope // stored, but never sent
 }
 
 const (
@@ -44,10 +46,12 @@ type Packed struct {
 	originals string // Row.Originals as JSON, or ""
 	apart     string // id that distinguishes rows with equal features (see apartColumn), or ""
 	isPicture bool
+	scope     scope
 }
 
 func (r Row) Pack() Packed {
 	p := Packed{Label: r.Label, key: r.Key(), apart: r.Features[apartColumn].String(), isPicture: r.isPicture()}
+	p.scope = r.scope
 	if p.content = p.key; p.isPicture {
 		embedding := r.known()
 		delete(embedding, ml.PictureColumn().Name)
@@ -66,7 +70,19 @@ func (p Packed) unpack() Row {
 	if p.originals != "" {
 		_ = json.Unmarshal([]byte(p.originals), &row.Originals)
 	}
-	return row.row()
+	return storedRow{row, p.scope}.row()
+}
+
+// A storedRow is a line of labelsFile.
+type storedRow struct {
+	rowJSON
+	Scope scope `json:"scope"`
+}
+
+func (stored storedRow) row() Row {
+	row := stored.rowJSON.row()
+	row.scope = stored.Scope
+	return row
 }
 
 // Key returns the same key as Row.Key.
@@ -133,9 +149,14 @@ func stableSample[R labelled](rows []R, n int) []R {
 
 // writeRows writes one line of JSON for each row.
 func writeRows(folder *state.Folder, file string, rows []Packed) error {
+	if slices.ContainsFunc(rows, Packed.isLocal) {
+		if err := folder.ProtectLocalLabels(); err != nil {
+			return err
+		}
+	}
 	size := 0
 	for _, row := range rows {
-		size += len(row.key) + len(row.Label) + len(`{"features":,"label":""} `)
+		size += len(row.key) + len(row.Label) + len(`{"features":,"label":"","scope":"local"} `)
 	}
 	lines := bytes.NewBuffer(make([]byte, 0, size))
 	for _, row := range rows {
@@ -144,7 +165,7 @@ func writeRows(folder *state.Folder, file string, rows []Packed) error {
 		if row.originals != "" {
 			lines.WriteString(`,"originals":` + row.originals)
 		}
-		lines.WriteString("}\n")
+		fmt.Fprintf(lines, ",\"scope\":%q}\n", row.scope)
 	}
 	return writeFile(folder, file, lines.Bytes())
 }
@@ -174,7 +195,7 @@ func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, er
 	line := 0
 	for text := range bytes.Lines(data) {
 		line++
-		var row rowJSON
+		var row storedRow
 		if err := json.Unmarshal(text, &row); err != nil || row.Label == "" {
 			log.Warn("skipping a damaged labelled row", "file", folder.Path(file), "line", line)
 			continue

@@ -32,8 +32,8 @@ const (
 
 // news returns the count and checksum that announce this node's labels. The caller must hold s.mu.
 func (s *Store) news() cluster.News {
-	text, _ := json.Marshal(s.sample)
-	return cluster.News{Labels: len(s.own), Version: crc32.ChecksumIEEE(text)}
+	text, _ := json.Marshal(s.shared)
+	return cluster.News{Labels: len(s.shareable()), Version: crc32.ChecksumIEEE(text)}
 }
 
 // Hear records the count and checksum that another node announces for its labelled rows. It returns true if the rows have
@@ -113,7 +113,8 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 }
 
 // TrainingRows returns the labelled rows to fit weights on: this node's, and those of the nodes in --labels-from, with an equal
-// quota per node. Rows that cannot be part of one prediction request with the rest are left out.
+// quota per node. Rows that cannot be part of one prediction request with the rest are left out. The caller
+// must not send a row that IsLocal.
 func (s *Store) TrainingRows() (own, others []Row) {
 	s.mu.Lock()
 	own, others = s.sampleByOwner()
@@ -150,6 +151,9 @@ func (s *Store) Labels() api.Labels {
 	out.Used = len(own) + len(others)
 	if len(s.own) > 0 {
 		out.Given[s.folder.Name()] = len(s.own)
+	}
+	if !s.config.Here {
+		out.Withheld = len(s.own) - len(s.shareable())
 	}
 	maxLabels := 0
 	for _, id := range slices.Sorted(maps.Keys(s.others)) {

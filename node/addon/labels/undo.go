@@ -68,7 +68,7 @@ func (s *Store) Undo() error {
 	if err != nil {
 		return err
 	}
-	return s.replaceWithoutUndo(rows)
+	return s.replaceWithoutUndo(s.migrate(rows))
 }
 
 // Clear deletes all labelled rows of this node.

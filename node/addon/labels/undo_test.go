@@ -30,7 +30,7 @@ func TestAKillDuringAnAdditionKeepsAnUndoPoint(t *testing.T) {
 		return errors.Join(state.Replace(path, data), os.CopyFS(snapshot, os.DirFS(root)))
 	}).OpenFolder(root, "bo")
 	check(t, err, folder.Close()) // Windows cannot copy a locked file
-	l, err = labels.Open(folder, nil, slog.New(slog.DiscardHandler))
+	l, err = labels.Open(folder, labels.Config{}, slog.New(slog.DiscardHandler))
 	check(t, err)
 	check(t, add(l, rows(5, 9)))
 

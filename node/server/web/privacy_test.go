@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
@@ -65,6 +66,29 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p.eval("window.confirm = () => true")
 	p.click("#clear-labels")
 	p.see("#labels-changed", "0 rows")
+	p.clean()
+}
+
+func TestSharingWithheldLabels(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	config := member(t, dataset.Iris(), 0)
+	config.Here = true
+	n := startNode(t, config, nil)
+	p := open(t, n.PageLink())
+	p.ready()
+	p.click("#truth button")
+	p.wait(`document.querySelector('#truth button[aria-pressed="true"]')`)
+	n.Close()
+
+	config.Here = false
+	p = open(t, startNode(t, config, nil).PageLink())
+	p.ready()
+	p.click("#to-privacy")
+	p.see("#labels-changed", "withholds 1 row")
+	p.eval("window.confirm = () => true")
+	p.click("#share-labels")
+	p.wait(`!document.getElementById("share-labels").checkVisibility()`)
+	p.see("#in-short", "labelled rows (now 1)")
 	p.clean()
 }
 

@@ -15,6 +15,8 @@ export function makePrivacy(card, ask) {
   };
   if (hasPassword() && card.columns.some((column) => column.hidden)) offerRareWords().catch(console.error);
   whenShown("privacy-tab", showSheet);
+  byId("share-labels").onclick = () =>
+    confirm("Send the withheld rows to all members? They may keep them.") && change("/labels/share");
   byId("undo-labels").onclick = () => change("/labels/undo");
   byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be undone.") && change("/labels/clear");
 }
@@ -55,15 +57,17 @@ async function change(path) {
 }
 
 /**
- * showLabelled offers to take labelled rows back, if there are some.
- * @param {{node: string, given: Record<string, number>}} labels the reply of GET /labels
- * @param {boolean} hasChanged people have just taken some back
+ * showLabelled offers to take labelled rows back, and to share withheld ones.
+ * @param {{node: string, given: Record<string, number>, withheld?: number}} labels the reply of GET /labels
+ * @param {boolean} hasChanged people have just done either
  */
-function showLabelled({ node, given }, hasChanged) {
+function showLabelled({ node, given, withheld = 0 }, hasChanged) {
   const rows = given[node] ?? 0;
   byId("labelled").hidden = rows === 0 && !hasChanged;
   byId("undo-labels").hidden = byId("clear-labels").hidden = rows === 0;
-  fill("labels-changed", hasChanged && "Done. ", `You have labelled ${rowCount(rows)}.`);
+  byId("share-labels").hidden = withheld === 0;
+  fill("labels-changed", hasChanged && "Done. ", `You have labelled ${rowCount(rows)}.`,
+    withheld > 0 && ` Your node withholds ${rowCount(withheld)} that you labelled under “Predict locally”.`);
 }
 
 async function showSheet(hasChanged = false) {
