@@ -7,6 +7,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
+	"caucus/ml"
 	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/hiddentest"
@@ -78,7 +79,22 @@ func (c Config) isRemoteStudent() bool {
 }
 
 func (c Config) labelsConfig() labels.Config {
-	return labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, WasHere: c.WasHere, KeepsTest: c.keepsTest()}
+	config := labels.Config{From: c.LabelsFrom, Here: c.Here, WasHere: c.WasHere, KeepsTest: c.keepsTest()}
+	config.Drop = slices.Clone(c.Drop)
+	if c.Table == nil {
+		return config
+	}
+	config.LegacyNames = c.Table.LegacyNames
+	features := ml.Names(c.Model.Card().Columns)
+	for legacy, name := range c.Table.LegacyNames {
+		if slices.Contains(c.Drop, name) {
+			config.Drop = append(config.Drop, legacy)
+		}
+		if legacy != name && slices.Contains(features, legacy) { // a model file keeps the names that it was trained on
+			config.LegacyNames = nil
+		}
+	}
+	return config
 }
 
 func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {

@@ -236,6 +236,10 @@ func (f *Folder) ProtectTest() error { return f.needFormat(7) }
 // model itself instead of only its predictions.
 func (f *Folder) ProtectAnswers() error { return f.needFormat(7) }
 
+// ProtectColumnNames makes releases before 0.8.0 refuse the folder. They would give the table's columns other names
+// than its labelled rows have, and so not apply --drop to those.
+func (f *Folder) ProtectColumnNames() error { return f.needFormat(8) }
+
 // ProtectLocalLabels makes releases before 0.9.0 refuse the folder. They would send rows labelled under --here.
 func (f *Folder) ProtectLocalLabels() error { return f.needFormat(9) }
 

@@ -4,6 +4,7 @@ package dataset
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -34,6 +35,8 @@ type Dataset struct {
 	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
 	Unused []UnusedColumn // the named columns that were left out without the user's asking
+
+	LegacyNames map[string]string // see the function LegacyNames
 
 	// Where the target and the rows are in the source file. Both fields are empty for images.
 	AnswerName string // the file's spelling of Target
@@ -128,6 +131,7 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	isIndex := func(c *table.Column) bool { return c.IsRangeIndex && c != label }
 	all, kept = slices.DeleteFunc(all, isIndex), slices.DeleteFunc(kept, isIndex)
 	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: rowmatch.FileHashes(f.Rows, kept, label)}
+	t.LegacyNames = f.LegacyNames
 	for i := 0; len(t.InFile) < f.Rows; i++ {
 		if f.Totals == nil || !f.Totals[i] {
 			t.InFile = append(t.InFile, i)
@@ -203,14 +207,24 @@ func (f *file) noteDates(t *Dataset) {
 // that contains commas are joined again. "a and b" counts as two names, since users may copy a list that Caucus printed.
 func (f *file) drop() error {
 	unwanted := map[*table.Column]bool{}
+	known := append(f.names(), slices.Sorted(maps.Keys(f.LegacyNames))...)
 	for names := f.options.Drop; len(names) > 0; {
-		c, err := f.find(names[0])
+		name := names[0]
 		pieces := 1
-		for _, other := range f.Columns {
-			if n := 1 + strings.Count(other.Name, ","); n > pieces && n <= len(names) && ml.ColumnKey(other.Name) == ml.ColumnKey(strings.Join(names[:n], "")) {
-				c, err, pieces = other, nil, n
+		for _, other := range known {
+			n := 1 + strings.Count(other, ",")
+			if n <= pieces || n > len(names) {
+				continue
+			}
+			if ml.ColumnKey(other) == ml.ColumnKey(strings.Join(names[:n], "")) {
+				name = other
+				pieces = n
 			}
 		}
+		if joined := strings.Join(names[:pieces], ","); slices.Contains(known, joined) { // tells 0,5 from -0,5
+			name = joined
+		}
+		c, err := f.find(name)
 		switch two := strings.SplitN(names[0], " and ", 2); {
 		case err == nil || names[0] == "":
 			unwanted[c], names = true, names[pieces:]
@@ -237,6 +251,10 @@ var listSeparator = regexp.MustCompile(`\s*[,;+]\s*| and | `)
 func (f *file) find(name string) (*table.Column, error) {
 	names := f.names()
 	if i := ml.FindName(names, name); i >= 0 {
+		return f.Columns[i], nil
+	}
+	if i := slices.Index(names, f.presentName(name)); i >= 0 {
+		f.note("%q is taken to mean %s, which had that name up to Caucus 0.7.0.", name, names[i])
 		return f.Columns[i], nil
 	}
 	if i := slices.Index(names, f.FormerName(name)); i >= 0 {

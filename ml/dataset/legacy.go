@@ -1,8 +1,11 @@
 package dataset
 
 import (
+	"maps"
 	"os"
+	"slices"
 
+	"caucus/ml"
 	"caucus/ml/table"
 )
 
@@ -23,4 +26,13 @@ func LegacyNames(path string, layout table.Layout) map[string]string {
 		return nil
 	}
 	return reader.LegacyNames()
+}
+
+// presentName returns the column that releases up to 0.7.0 found under a name in any spelling, or "".
+func (f *file) presentName(name string) string {
+	legacy := slices.Collect(maps.Keys(f.LegacyNames))
+	if i := ml.FindName(legacy, name); i >= 0 {
+		return f.LegacyNames[legacy[i]]
+	}
+	return ""
 }

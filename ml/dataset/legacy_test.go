@@ -36,3 +36,22 @@ func TestLegacyNames(t *testing.T) {
 		})
 	}
 }
+
+func TestSettingsMayHaveLegacyNames(t *testing.T) {
+	for _, c := range []struct {
+		name, first string
+		options     dataset.Options
+	}{
+		{"equal cells", "0.5;0.5;1;2.5", dataset.Options{Label: "1", Drop: []string{"0.5_2"}, Ignore: []string{"0.5"}}},
+		{"decimal commas", "0,5;7,1;1;2,5", dataset.Options{Label: "1", Drop: []string{"7", "1", "0_5"}}},
+		{"the team's target", "0.5;7.1;1;2.5", dataset.Options{TeamLabels: []string{"1"}, Drop: []string{"0.5", "7.1"}}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			text := c.first + "\n" + strings.Repeat("4;3;0;8\n6;2;1;9\n", 20)
+			d, err := dataset.Read(strings.NewReader(text), c.options)
+			if err != nil || d.Target != "column3" || strings.Join(d.FeatureNames(), ",") != "column4" {
+				t.Errorf("got %+v, %v", d, err)
+			}
+		})
+	}
+}

@@ -1,6 +1,7 @@
 package dataset
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -24,7 +25,7 @@ func (f *file) labelColumn() (*table.Column, error) {
 	}
 	names := f.names()
 	for _, name := range f.options.TeamLabels {
-		if i := ml.FindName(names, name); i >= 0 {
+		if i := ml.FindName(names, cmp.Or(f.LegacyNames[name], name)); i >= 0 {
 			f.note("The target is %s, as in your team. %s", names[i], advice.ChooseTarget)
 			return f.Columns[i], nil
 		}

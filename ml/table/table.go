@@ -27,6 +27,8 @@ type Table struct {
 	Advice  []advice.Advice // the advice in Notes
 	Totals  []bool          // marks the input rows that were dropped as totals of other rows; nil if there are none
 
+	LegacyNames map[string]string // see Reader.LegacyNames
+
 	skipped  []string // first cell of each line skipped between the header and the data
 	firstRow []string // of a file without a header
 }
@@ -49,7 +51,7 @@ func (t *Table) HasRow(name string) bool {
 
 // Read reads all rows. The error lists up to maxProblems problems, one per line.
 func Read(r *Reader) (*Table, error) {
-	t := &Table{skipped: r.skipped, firstRow: r.firstRow}
+	t := &Table{skipped: r.skipped, firstRow: r.firstRow, LegacyNames: r.LegacyNames()}
 	problems, err := t.read(r, true)
 	if err != nil {
 		problems = append(problems, err.Error())

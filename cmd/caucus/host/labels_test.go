@@ -133,3 +133,23 @@ func TestHereStaysOnUntilOldRowsAreMarked(t *testing.T) {
 		ana.serve("--here=false").wantSent("planted", false)
 	})
 }
+
+// Release 0.7.0 took the first row of this table for its header.
+func TestAHeaderlessTableKeepsItsLabelledRows(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "node")
+		rows := slices.Repeat([]string{"0.1,3.5,0.2,0", "1.6,4.5,0.9,1"}, 20)
+		table := ana.write("plain.csv", append([]string{"1.5,1.5,0.25,1"}, rows...))
+		ana.start(table, "--model", "tree", "--label", "1", "--drop", "1.5_2").Stop()
+		ana.write("nodes/node/found.json", []string{`{"target":"1","columns":["1.5","0.25"]}`})
+		const row = `{"features":{"0.25":0.8,"1.5":1.7,"1.5_2":4},"label":"1"}`
+		ana.storeOldLabels(row+"\n"+strings.Replace(row, "1.7", "1.8", 1), row)
+
+		ana.start(table, "--label", "column4").eventually("GET /weights", `"labels":2,.*"correct":2`)
+		ana.want(200, "", "POST /labels/undo", "")
+		ana.eventually("GET /weights", `"labels":1,.*"correct":1`)
+		if !ana.hasFormat(8) {
+			t.Error("0.7.0 would open the folder, and not drop column2 from the rows")
+		}
+	})
+}

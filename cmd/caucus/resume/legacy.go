@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"os"
+	"regexp"
+	"slices"
 	"strconv"
 
 	"caucus/cluster/state"
 	"caucus/configs"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
 )
 
 // WasHere reports whether a node last ran with --here. isHere is the setting of this start, which must not be saved
@@ -36,4 +40,21 @@ func backup(folder *state.Folder) configs.Settings {
 	text, _ := os.ReadFile(folder.Path("found.json")) // a missing or damaged file has no backup
 	_ = json.Unmarshal(text, &found)
 	return found.Backup
+}
+
+// legacyName matches the column names that can change with the decision on a header: a number, or a position.
+var legacyName = regexp.MustCompile(`^([-+.,]*|column)\d`)
+
+// migrateTask renames the target and features that a release up to 0.7.0 has saved; see dataset.LegacyNames. Otherwise
+// the node would seem to predict something else from the same table.
+func migrateTask(l *configs.Last) {
+	hasOwnNames := l.Effective["model-file"] != "" || l.Effective["feature-names"] != ""
+	if hasOwnNames || !slices.ContainsFunc(l.Task.Columns, legacyName.MatchString) { // saves reading the table
+		return
+	}
+	names := dataset.LegacyNames(l.Effective["data"], table.Layout{Sheet: l.Effective["sheet"]})
+	l.Task.Target = cmp.Or(names[l.Task.Target], l.Task.Target)
+	for i, name := range l.Task.Columns {
+		l.Task.Columns[i] = cmp.Or(names[name], name)
+	}
 }

@@ -46,6 +46,9 @@ type Selection struct {
 // tries as few locks as possible, since a script may be starting the other nodes at the same time.
 func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs.Request, typed configs.Settings) (*Selection, error) {
 	s := &Selection{machine: m, terminal: t, root: root, others: configs.ReadAll(root)}
+	for _, l := range s.others {
+		migrateTask(l)
+	}
 	request.InScript = !t.Interactive
 	if request.OnlyPrivacy = request.OnlyPrivacy && !request.AsksForNew(); request.OnlyPrivacy {
 		if err := s.checkNoneRuns(request, typed); err != nil {
@@ -76,6 +79,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs
 		}
 	}
 	s.Last, s.isNew = configs.ReadLast(s.Folder.Path("")), !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
+	migrateTask(s.Last)
 	s.others = slices.DeleteFunc(s.others, inFolder(s.Folder.Name()))
 	if s.isNew && request.OnlyPrivacy && s.beside { // the user wants to change a node that is running, but has saved no settings yet
 		s.Folder.Close()

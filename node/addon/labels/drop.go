@@ -26,10 +26,11 @@ func (s *Store) id(row Packed) string {
 // distinct. Equal rows within one call are separate observations, so they get different ids too.
 func (s *Store) forSaving(rows []Packed) []Packed {
 	kept, seen := without(rows, s.config.Drop), map[string]int{}
+	idOf := s.idFinder()
 	for i, row := range rows {
 		seen[row.content]++
 		if seen[row.content] > 1 || kept[i].key != row.key {
-			kept[i] = kept[i].withApart(ml.Text(rowmatch.SecretID(s.idKey, row.content, seen[row.content])))
+			kept[i] = kept[i].withApart(ml.Text(idOf(row, seen[row.content])))
 		}
 	}
 	return kept

@@ -64,6 +64,8 @@ type Config struct {
 	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
 
+	LegacyNames map[string]string // renames the columns of stored rows; see dataset.LegacyNames
+
 	Here      bool // the node runs with --here, so new rows are local
 	WasHere   bool // it last ran with --here, so the rows of releases before 0.9.0 are local
 	KeepsTest bool // this node owns a hidden test, so it shares no labelled rows: they may be rows of that test
@@ -161,7 +163,7 @@ func (s *Store) replace(own []Packed) error {
 			return err
 		}
 	}
-	if err := writeRows(s.folder, labelsFile, own); err != nil {
+	if err := s.writeRows(labelsFile, own); err != nil {
 		return err
 	}
 	s.own = own

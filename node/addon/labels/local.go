@@ -60,7 +60,7 @@ func (s *Store) Share() error {
 			before[i].scope = teamScope
 		}
 	}
-	_ = writeRows(s.folder, undoFile, before) // ignore the error: at worst, Undo withholds the rows again
+	_ = s.writeRows(undoFile, before) // ignore the error: at worst, Undo withholds the rows again
 	return nil
 }
 

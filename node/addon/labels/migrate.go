@@ -35,14 +35,14 @@ func (s *Store) saveMigration(stored []Packed) error {
 		return err
 	}
 	if migrated := s.migrate(before); !slices.Equal(migrated, before) {
-		if err := writeRows(s.folder, undoFile, migrated); err != nil {
+		if err := s.writeRows(undoFile, migrated); err != nil {
 			return err
 		}
 	}
 	if slices.Equal(s.own, stored) {
 		return nil
 	}
-	return writeRows(s.folder, labelsFile, s.own)
+	return s.writeRows(labelsFile, s.own)
 }
 
 // migrate returns stored rows as this release would have stored them.
@@ -53,5 +53,5 @@ func (s *Store) migrate(stored []Packed) []Packed {
 			rows[i].scope = scopeUnder(s.config.WasHere)
 		}
 	}
-	return rows
+	return s.withPresentNames(rows)
 }

@@ -147,10 +147,15 @@ func stableSample[R labelled](rows []R, n int) []R {
 	return all[:min(n, len(all))]
 }
 
-// writeRows writes one line of JSON for each row.
-func writeRows(folder *state.Folder, file string, rows []Packed) error {
+// writeRows writes one line of JSON for each row. It first locks out the releases that would misread them.
+func (s *Store) writeRows(file string, rows []Packed) error {
 	if slices.ContainsFunc(rows, Packed.isLocal) {
-		if err := folder.ProtectLocalLabels(); err != nil {
+		if err := s.folder.ProtectLocalLabels(); err != nil {
+			return err
+		}
+	}
+	if s.config.LegacyNames != nil && len(rows) > 0 {
+		if err := s.folder.ProtectColumnNames(); err != nil {
 			return err
 		}
 	}
@@ -167,7 +172,7 @@ func writeRows(folder *state.Folder, file string, rows []Packed) error {
 		}
 		fmt.Fprintf(lines, ",\"scope\":%q}\n", row.scope)
 	}
-	return writeFile(folder, file, lines.Bytes())
+	return writeFile(s.folder, file, lines.Bytes())
 }
 
 func writeFile(folder *state.Folder, file string, data []byte) error {
