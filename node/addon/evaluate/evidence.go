@@ -89,7 +89,9 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 
 // askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are
 // asked about a local row.
-func (e *Evaluator) askLabelled(ctx context.Context, v *team.View, all collect.Questions, rows []labels.Row) [][]vote.Ballot {
+func (e *Evaluator) askLabelled(
+	ctx context.Context, v *team.View, all collect.Questions, rows []labels.Row,
+) [][]vote.Ballot {
 	ctx = team.WithContentKind(ctx, api.SentLabelled)
 	votes := make([][]vote.Ballot, len(rows))
 	ask := func(name string, isLocal bool) {

@@ -2,7 +2,7 @@
 // --labels-from (its "teachers").
 //
 // Each node announces changes to its rows by gossip, as cluster.News. Nodes that use them then fetch the rows. Only
-// the owner of the rows saves them to disk. Rows labelled under --here are neither announced nor sent until Store.Share.
+// the owner of the rows saves them to disk. Rows labelled under --here stay local until Store.Share.
 package labels
 
 import (
