@@ -32,6 +32,7 @@
 //	Index.Search, Find   missing columns, fewer digits    heldout: find asked rows in the training table
 //	Index.FindRounded    also the way of rounding         hiddentest: withhold the rows of a test file
 //	Matching             sorting, renumbering, edits      hiddentest: follow rows from one version of a file to the next
+//	Unaccounted          ids that other cells contradict  hiddentest: ask before unrecognised rows leave
 //	FindSubset           names, transformed columns       hiddentest: find hidden rows in a notebook's X
 //	JoinByID             edits, if there is an id column  hiddentest: undo edits in a test file
 package rowmatch

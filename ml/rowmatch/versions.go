@@ -45,6 +45,7 @@ func SharesNames(names, others []string) bool {
 }
 
 // A Matching pairs the rows of two versions of a table, which may have been sorted, edited, extended or cut.
+// Its passes and thresholds are frozen: an edit that they cannot follow leads to a question, not to another pass.
 type Matching struct {
 	old, now Version
 	InNew    []int   // for each old column, its index in the new table, or -1
@@ -293,7 +294,7 @@ func (m *Matching) Missing() (rows []int) {
 }
 
 // MayBeEdited reports for each new row whether it is unpaired, and may be an edited version of a vanished old row. Only old
-// rows that pass filter are considered.
+// rows that pass filter are considered. It is a guess, so it must not decide what leaves: see Unaccounted.
 //
 // With an id column, a new row may be an edit of an old row that has the same id. If the column's name does not match idName,
 // it may also be an edit of an old row from which it differs in at most one feature. Without an id column, every unpaired

@@ -296,7 +296,7 @@ func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings,
 
 // isAgreed reports whether the value of --yes confirms the question.
 func isAgreed(q *hiddentest.Question, yes string) bool {
-	return yes == q.Code || yes == configs.YesToAll
+	return q.Accepts(yes) || yes == configs.YesToAll
 }
 
 // openTest returns the prepared test of a node, or nil if it has none.

@@ -375,3 +375,18 @@ func testTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *simulation.T) {
 		}
 	}
 }
+
+func TestRespeltAndEditedRowsWaitForConsent(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, _ := lesson(t)
+		first := teacher.handsOut()
+		edited := replaced(plants(1), `^(\d*[0-2],grower \d+,\d+)`, "900${1}0")
+		teacher.want(200, "", "PUT /files/edited.csv", edited[0])
+		const change = `{"data":"edited.csv","drop":["grower"],"hand-out":true}`
+		teacher.want(409, "30 rows that Caucus does not recognise", "PATCH /settings", change)
+		if teacher.handsOut() != first {
+			t.Error("the table has changed before the answer")
+		}
+		teacher.want(200, "", "PATCH /settings?confirm=true", change)
+	})
+}

@@ -56,7 +56,9 @@ func Change(old State, w Settings) (Outcome, error) {
 	}
 	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isOf060: old.terms060 == w.Source.terms()}
 	s.File, s.Sheet = w.Source.absPath, w.Source.sheetName
+	known := slices.Clone(s.Tables)
 	c.matching = s.takeTable(w.Source.cells)
+	c.isOtherTable = len(known) > 0 && c.old != known[len(known)-1]
 	c.FindRows(c.answer, w.Source.unused())
 	c.table = c.merged()
 	c.findExposures()
@@ -117,6 +119,8 @@ type change struct {
 	answer  string // name of the target column
 	isOf060 bool   // the state is from release 0.6.0, and neither the file nor the use of --test has changed
 
+	isOtherTable bool // the file is not a version of the table that was last handed out
+
 	table     *record    // the saved history of the table's rows, merged with the current file
 	exposures []exposure // what members may know of each row of the file
 	keptBack  []reason   // for each row, why members were not given it before this change
@@ -137,7 +141,7 @@ const (
 func (c *change) findExposures() {
 	s, rows := c.State, len(c.From)
 	mayBeOut := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.wasSent(c.old.Rows[i]) }, false)
-	mayBeKept := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.isKeptBack(c.old.Rows[i]) }, true)
+	mayBeKept := c.needConsent()
 	inEarlierTest, isLent := c.inEarlierTests(), rowmatch.SharesNames(c.HasLent, c.now.Names)
 	c.exposures, c.keptBack = slices.Repeat([]exposure{isNew}, rows), make([]reason, rows)
 	for i, r := range c.table.Rows[:rows] {

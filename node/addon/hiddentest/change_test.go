@@ -95,6 +95,16 @@ func TestSeededEdits(t *testing.T) {
 	}
 }
 
+// replacesHiddenRows reports whether rows has a new row and lacks a hidden one, which always needs consent.
+func replacesHiddenRows(rows []loan, isOut map[int]bool) bool {
+	missing := maps.Clone(isOut)
+	for _, l := range rows {
+		delete(missing, l.id)
+	}
+	hasNewRow := len(rows) > len(isOut)-len(missing)
+	return hasNewRow && slices.Contains(slices.Collect(maps.Values(missing)), false)
+}
+
 func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 	k, random := &keeper{t: t}, rand.New(rand.NewPCG(seed, 7))
 	rows, next := loans(int(seed)*1000, 100), int(seed)*1000+100
@@ -108,7 +118,9 @@ func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 			t.Fatalf("seed %d, %v: the old state has changed", seed, steps)
 		}
 		if outcome.News.Question() != nil {
-			asked[steps[len(steps)-1]]++
+			if !replacesHiddenRows(now, isOut) {
+				asked[steps[len(steps)-1]]++
+			}
 		} else {
 			out := map[int]bool{}
 			for _, line := range strings.Split(strings.TrimSpace(string(outcome.Offered.CSV)), "\n")[1:] {

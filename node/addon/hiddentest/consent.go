@@ -27,6 +27,19 @@ func (c *change) checkAgreed() error {
 	return fmt.Errorf("%s has changed since you handed it out, and members would get the new version. %w", source.path, advice.ConfirmHandOut)
 }
 
+// needConsent reports for each row whether it may be a withheld row in an edited form. The rule is: while any withheld
+// row is unaccounted for, no unrecognised row leaves without consent.
+func (c *change) needConsent() []bool {
+	unaccounted := c.Unaccounted(c.old.indexes(c.State.isKeptBack))
+	// What looks like another table may be an earlier one with other column names.
+	hasWithheldRows := func(r *record) bool { return slices.ContainsFunc(r.Rows, c.State.isKeptBack) }
+	mayBeRenamed := c.isOtherTable && slices.ContainsFunc(c.State.Tables, hasWithheldRows)
+	if len(unaccounted) == 0 && !mayBeRenamed {
+		return make([]bool, len(c.From))
+	}
+	return c.Unrecognised(unaccounted)
+}
+
 // listRows counts the rows that were withheld so far but would now go to members, so that c.News can warn the user.
 func (c *change) listRows() {
 	if c.isOf060 && !c.NewContest {
@@ -36,6 +49,7 @@ func (c *change) listRows() {
 	c.News.HiddenRows, c.News.TestRows, c.News.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
 	if c.News.HiddenRows+c.News.TestRows+c.News.UnsureRows > 0 {
 		c.News.content = c.Source.content
+		c.News.unsureRows080 = c.unsureRows080()
 	}
 }
 

@@ -37,6 +37,8 @@ type News struct {
 	// Hashed into Question.Code, so that a confirmation is valid for only one change.
 	tests   int    // number of tests so far, so that each new competition needs a different confirmation code
 	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
+
+	unsureRows080 int // see News.code080
 }
 
 // A Question is the error returned for a change that the test's owner must confirm first.
@@ -44,7 +46,13 @@ type Question struct {
 	Text string
 	Code string // the value for --yes that confirms exactly this question
 
-	advice string // how to avoid the question; may be empty
+	advice  string // how to avoid the question; may be empty
+	code080 string // see News.code080; may be empty
+}
+
+// Accepts reports whether code confirms q.
+func (q *Question) Accepts(code string) bool {
+	return code != "" && slices.Contains([]string{q.Code, q.code080}, code)
 }
 
 func (q *Question) Error() string {
@@ -53,22 +61,32 @@ func (q *Question) Error() string {
 
 // Question returns the warning that the test's owner must confirm before the change applies, or nil.
 func (n News) Question() *Question {
-	var w warning
-	n.warnOfNewContest(&w)
-	n.warnOfLeaving(&w)
+	w := n.warning()
 	if w.shown == nil {
 		return nil
 	}
-	hashed := fmt.Sprint(n.tests, n.content, strings.Join(w.hashed, " "))
-	q := &Question{Text: strings.Join(w.shown, " "), Code: digest([]byte(hashed))[:6]}
+	q := &Question{Text: strings.Join(w.shown, " "), Code: n.code(), code080: n.code080()}
 	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
 		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+shell.Columns(columns))
 	}
 	return q
 }
 
+func (n News) warning() (w warning) {
+	n.warnOfNewContest(&w)
+	n.warnOfLeaving(&w)
+	return w
+}
+
+func (n News) code() string {
+	hashed := fmt.Sprint(n.tests, n.content, strings.Join(n.warning().hashed, " "))
+	return digest([]byte(hashed))[:6]
+}
+
+func (n News) asksForNewContest() bool { return n.EndsContest || n.Known > 0 }
+
 func (n News) warnOfNewContest(w *warning) {
-	if !n.EndsContest && n.Known == 0 {
+	if !n.asksForNewContest() {
 		return
 	}
 	if n.IsLost {

@@ -1,0 +1,103 @@
+package rowmatch
+
+import (
+	"slices"
+
+	"caucus/ml/table"
+)
+
+// This file checks the result of FindRows, and changes no pair. An id can pair two different rows, as when ids shift
+// after a deletion. So a pair counts only if the other cells support it: they differ in at most one place, or no rival
+// row fits better.
+
+// Unaccounted returns those of the given old rows that have no supported pair.
+func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
+	cells := m.otherCells()
+	partners := make([]int, m.old.Len)
+	var unsettled []int
+	for i, from := range m.From {
+		if from >= 0 {
+			partners[from] = i
+		}
+		if from < 0 || cells.differences(from, i, 1) > 1 {
+			unsettled = append(unsettled, i)
+		}
+	}
+	rivals := newRivals(cells.reversed(), unsettled)
+	keys, _ := m.keys(cells)
+	missingKeys := Count(table.Pick(keys, m.Missing()))
+	for _, i := range oldRows {
+		// If one of several equal rows is missing, only an id can tell which.
+		hasSameID := m.isFound[i] && m.id != nil && m.id.old[i] == m.id.now[partners[i]]
+		mayBeMissing := missingKeys[keys[i]] > 0 && !hasSameID
+		if mayBeMissing || rivals.fitBetter(partners[i], i) {
+			rows = append(rows, i)
+		}
+	}
+	return rows
+}
+
+// Unrecognised reports for each new row whether it is unpaired, or fits one of the given old rows better than its pair.
+func (m *Matching) Unrecognised(oldRows []int) []bool {
+	rivals := newRivals(m.otherCells(), oldRows)
+	result := make([]bool, len(m.From))
+	for i, from := range m.From {
+		result[i] = from < 0 || rivals.fitBetter(from, i)
+	}
+	return result
+}
+
+// otherCells returns the common columns except the id and row numbers.
+func (m *Matching) otherCells() columns {
+	if m.id == nil {
+		return m.features("")
+	}
+	return m.features(m.id.name)
+}
+
+// reversed returns c with the old and the new table swapped.
+func (c columns) reversed() (swapped columns) {
+	for _, column := range c {
+		swapped = append(swapped, commonColumn{name: column.name, old: column.now, now: column.old})
+	}
+	return swapped
+}
+
+// rivals are old rows that a paired new row might be instead.
+type rivals struct {
+	cells  columns
+	rows   []int
+	byCell []map[uint32][]int // for each column, an index of rows that is built on first use
+}
+
+func newRivals(cells columns, rows []int) rivals {
+	return rivals{cells: cells, rows: rows, byCell: make([]map[uint32][]int, len(cells))}
+}
+
+// fitBetter reports whether a pair differs in several cells, and its new row differs from a rival in fewer.
+func (r rivals) fitBetter(old, now int) bool {
+	distance := r.cells.differences(old, now, len(r.cells))
+	if distance <= 1 {
+		return false
+	}
+	isCloser := func(rival int) bool { return r.cells.differences(rival, now, distance-1) < distance }
+	for j, c := range r.cells {
+		// A closer row must match in a column in which the pair differs.
+		if c.old[old] != c.now[now] && slices.ContainsFunc(r.withCell(j, c.now[now]), isCloser) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r rivals) withCell(column int, cell uint32) []int {
+	if r.byCell[column] == nil {
+		index := map[uint32][]int{}
+		for _, i := range r.rows {
+			key := r.cells[column].old[i]
+			index[key] = append(index[key], i)
+		}
+		r.byCell[column] = index
+	}
+	return r.byCell[column][cell]
+}

@@ -1,0 +1,93 @@
+package hiddentest_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/ml/dataset"
+)
+
+func withTextID(l loan) string { return "C" + usual(l) }
+
+func respeltAndMerged(l loan) string { return "K-" + strings.Replace(usual(l), "nurse", "cook", 1) }
+
+func TestUnrecognisedRowsNeedConsentWhileHiddenOnesAreUnaccountedFor(t *testing.T) {
+	const renamed = "key,years,sum,work,Status"
+	rows := loans(0, 200)
+	first := text(header, rows, withTextID)
+	someRespelt := func(l loan) string {
+		if l.id%10 >= 3 {
+			return withTextID(l)
+		}
+		l.age++
+		return "K-" + usual(l)
+	}
+	sameJob := func(l loan) string {
+		l.job = "cook"
+		return withTextID(l)
+	}
+	shifted := func(l loan) string {
+		if l.id >= 160 {
+			l.id = 160 + (l.id+1)%40
+		}
+		l.age *= 12
+		return sameJob(l)
+	}
+	for name, files := range map[string][]string{
+		"respelt ids and merged categories": {first, text(header, rows, respeltAndMerged)},
+		"some ids and their cells":          {first, text(header, rows, someRespelt)},
+		"shifted ids and a rescaled column": {text(header, rows, sameJob), text(header, rows, shifted)},
+		"all columns renamed":               {first, text(renamed, rows[1:], withTextID)},
+		"and renamed back": {
+			first, text(renamed, loans(0, 300), withTextID), text(header, loans(1, 299), withTextID),
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := &keeper{t: t}
+			for _, file := range files[:len(files)-1] {
+				k.handOut(file, byStatus)
+			}
+			if q := k.question(files[len(files)-1]); !strings.Contains(q.Text, "does not recognise") {
+				t.Errorf("the question is %q", q.Text)
+			}
+		})
+	}
+}
+
+func TestAnEqualRowDoesNotAccountForAHiddenOne(t *testing.T) {
+	k, hidden, out := handOutWithoutID(t)
+	twin := hidden[0]
+	twin.amount++
+	out = append(out, twin)
+	k.handOut(text(headerWithoutID, slices.Concat(hidden, out), withoutID), byStatus)
+	hidden[0].age = 99
+	withoutAmount := func(l loan) string { return fmt.Sprint(l.age, ",", l.job, ",", l.status) }
+	if q := k.question(text("age,job,Status", slices.Concat(hidden, out), withoutAmount)); q.Text == "" {
+		t.Error("there is no question")
+	}
+}
+
+func TestCodesOf080ConfirmWhatItAskedAbout(t *testing.T) {
+	rows := loans(0, 200)
+	edited := text(header, rows, respeltAndMerged)
+	for name, c := range map[string]struct {
+		dropped    []string
+		file, code string
+		isAccepted bool
+	}{
+		"a new competition": {nil, text(header, loans(900, 100), withTextID), "ccbf37", true},
+		"unrecognised rows": {nil, strings.Replace(edited, "id", "key", 1), "346af3", true},
+		"a column":          {[]string{"age"}, text(header, rows, withTextID), "bde36c", true},
+		"but not rows too":  {[]string{"age"}, edited, "bde36c", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := &keeper{t: t}
+			k.handOut(text(header, rows, withTextID), dataset.Options{Label: "Status", Drop: c.dropped})
+			if q := k.question(c.file); q.Accepts(c.code) != c.isAccepted || q.Accepts("") {
+				t.Errorf("got %+v", q)
+			}
+		})
+	}
+}
