@@ -1,6 +1,7 @@
 package hiddentest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -56,6 +57,7 @@ func Change(old State, w Settings) (Outcome, error) {
 	}
 	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isOf060: old.terms060 == w.Source.terms()}
 	s.File, s.Sheet = w.Source.absPath, w.Source.sheetName
+	c.legacyTarget = s.migrateNames(w.Source)
 	known := slices.Clone(s.Tables)
 	c.matching = s.takeTable(w.Source.cells)
 	c.isOtherTable = len(known) > 0 && c.old != known[len(known)-1]
@@ -119,7 +121,8 @@ type change struct {
 	answer  string // name of the target column
 	isOf060 bool   // the state is from release 0.6.0, and neither the file nor the use of --test has changed
 
-	isOtherTable bool // the file is not a version of the table that was last handed out
+	isOtherTable bool   // the file is not a version of the table that was last handed out
+	legacyTarget string // see State.migrateNames
 
 	table     *record    // the saved history of the table's rows, merged with the current file
 	exposures []exposure // what members may know of each row of the file
@@ -307,7 +310,7 @@ func (c *change) makeOffer() {
 	}
 	for _, name := range c.old.Targets {
 		if c.NewName(name) == c.answer {
-			c.Hidden.formerTarget = name
+			c.Hidden.formerTarget = cmp.Or(c.legacyTarget, name)
 		}
 	}
 	for _, r := range table.Pick(c.table.Rows, hiddenRows) {

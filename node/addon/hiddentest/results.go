@@ -199,6 +199,9 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 	r.Version, r.Order, r.Card = k.test.version, k.test.order, hashCard(0, m)
 	r.Table, r.IsMailed = k.test.table, m.IsMailed()
 	r.Latest = scoringRun{table.Hash(r.Version+r.Order, r.Table), m.Version, r.Answers}
+	if old.Card != r.Card && k.hasSavedCard(m, old) {
+		old.Card = r.Card
+	}
 	if old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy) {
 		old.NotNow = r.Reason
 		r = old

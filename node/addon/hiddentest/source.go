@@ -22,6 +22,7 @@ type Source struct {
 	absPath, sheetName string
 
 	content string // a digest of the file
+	legacy  legacyReading
 
 	testPath string
 	test     *textTable // the test file; if nil, the test is drawn from the table
@@ -40,6 +41,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // the file may leave the target column unnamed
 	s.cells = recordOf(s.all, file.counters())
 	s.sheetName = sheetName
+	s.legacy = newLegacyReading(dataset.LegacyNames(path, table.Layout{Sheet: sheetName}), file)
 	s.absPath, _ = filepath.Abs(path) // fails only without a working directory
 	if testPath == "" {
 		return s, nil
