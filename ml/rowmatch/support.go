@@ -23,7 +23,7 @@ func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
 			unsettled = append(unsettled, i)
 		}
 	}
-	rivals := newRivals(cells.reversed(), unsettled)
+	rivals := newRivals(cells.reversed(), m.recoded(cells), unsettled)
 	keys, _ := m.keys(cells)
 	missingKeys := Count(table.Pick(keys, m.Missing()))
 	for _, i := range oldRows {
@@ -39,7 +39,8 @@ func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
 
 // Unrecognised reports for each new row whether it is unpaired, or fits one of the given old rows better than its pair.
 func (m *Matching) Unrecognised(oldRows []int) []bool {
-	rivals := newRivals(m.otherCells(), oldRows)
+	cells := m.otherCells()
+	rivals := newRivals(cells, m.recoded(cells), oldRows)
 	result := make([]bool, len(m.From))
 	for i, from := range m.From {
 		result[i] = from < 0 || rivals.fitBetter(from, i)
@@ -55,6 +56,35 @@ func (m *Matching) otherCells() columns {
 	return m.features(m.id.name)
 }
 
+// recoded reports for each column whether its values were consistently replaced, as when 1 to 5 becomes 0 to 4. An old
+// and a new cell are then equal only by coincidence.
+func (m *Matching) recoded(cells columns) (result []bool) {
+	for _, c := range cells {
+		result = append(result, m.isRecoded(c))
+	}
+	return result
+}
+
+func (m *Matching) isRecoded(c commonColumn) bool {
+	replacements := map[uint32]uint32{}
+	var changed, unchanged int
+	for i, from := range m.From {
+		if from < 0 {
+			continue
+		}
+		if earlier, ok := replacements[c.old[from]]; ok && earlier != c.now[i] {
+			return false
+		}
+		replacements[c.old[from]] = c.now[i]
+		if c.old[from] == c.now[i] {
+			unchanged++
+		} else {
+			changed++
+		}
+	}
+	return changed > unchanged && OftenRepeat(RowKeys(m.old.Len, c.old)) // unique values are always consistent
+}
+
 // reversed returns c with the old and the new table swapped.
 func (c columns) reversed() (swapped columns) {
 	for _, column := range c {
@@ -65,13 +95,14 @@ func (c columns) reversed() (swapped columns) {
 
 // rivals are old rows that a paired new row might be instead.
 type rivals struct {
-	cells  columns
-	rows   []int
-	byCell []map[uint32][]int // for each column, an index of rows that is built on first use
+	cells     columns
+	isRecoded []bool // by column
+	rows      []int
+	byCell    []map[uint32][]int // for each column, an index of rows that is built on first use
 }
 
-func newRivals(cells columns, rows []int) rivals {
-	return rivals{cells: cells, rows: rows, byCell: make([]map[uint32][]int, len(cells))}
+func newRivals(cells columns, isRecoded []bool, rows []int) rivals {
+	return rivals{cells: cells, isRecoded: isRecoded, rows: rows, byCell: make([]map[uint32][]int, len(cells))}
 }
 
 // fitBetter reports whether a pair differs in several cells, and its new row differs from a rival in fewer.
@@ -83,7 +114,8 @@ func (r rivals) fitBetter(old, now int) bool {
 	isCloser := func(rival int) bool { return r.cells.differences(rival, now, distance-1) < distance }
 	for j, c := range r.cells {
 		// A closer row must match in a column in which the pair differs.
-		if c.old[old] != c.now[now] && slices.ContainsFunc(r.withCell(j, c.now[now]), isCloser) {
+		isEvidence := c.old[old] != c.now[now] && !r.isRecoded[j]
+		if isEvidence && slices.ContainsFunc(r.withCell(j, c.now[now]), isCloser) {
 			return true
 		}
 	}

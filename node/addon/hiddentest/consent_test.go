@@ -56,6 +56,19 @@ func TestUnrecognisedRowsNeedConsentWhileHiddenOnesAreUnaccountedFor(t *testing.
 	}
 }
 
+func TestRecodedColumnsWithStableIDsNeedNoConsent(t *testing.T) {
+	k := &keeper{t: t}
+	rows := loans(0, 500)
+	k.handOut(text(header, rows, withTextID), byStatus)
+	for i := range rows {
+		rows[i].age++
+		rows[i].amount += 1e4
+	}
+	if q := k.question(text(header, rows[20:], withTextID)); q.Text != "" {
+		t.Error(q.Text)
+	}
+}
+
 func TestAnEqualRowDoesNotAccountForAHiddenOne(t *testing.T) {
 	k, hidden, out := handOutWithoutID(t)
 	twin := hidden[0]
