@@ -26,6 +26,7 @@ type Last struct {
 	Name      string   // the name that teammates saw; empty before 0.5.0
 	KeepsName bool     // Name stays the same when the model changes
 	Effective Settings // all settings in effect, including the --config file and the default kind of model
+	Privacy   Settings // the privacy settings of that start, without later edits of its --config file
 	Task      Task
 	Labelled  bool // the node has stored labelled rows
 	Token     identity.Token
@@ -128,6 +129,7 @@ func ReadLast(folder string) *Last {
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // ignore the error: the port is only used to match join links
 	l.Effective, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
 	l.ended = f.Ended
+	l.Privacy = f.Backup
 	l.KeepsName = f.KeepsName && state.CheckName(f.Name) == nil
 	if !l.Effective.hasAny(sources) {
 		l.kind = cmp.Or(f.Kind, defaultModel)

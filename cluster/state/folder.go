@@ -243,6 +243,9 @@ func (f *Folder) ProtectColumnNames() error { return f.needFormat(8) }
 // ProtectLocalLabels makes releases before 0.9.0 refuse the folder. They would send rows labelled under --here.
 func (f *Folder) ProtectLocalLabels() error { return f.needFormat(9) }
 
+// ProtectContract makes releases before 0.9.0 refuse the folder. They would ignore --reply, and print a curl command.
+func (f *Folder) ProtectContract() error { return f.needFormat(9) }
+
 // Format returns the format version of the folder.
 func (f *Folder) Format() int {
 	f.mu.Lock()

@@ -62,6 +62,9 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 		return draft{}, err
 	}
 	d, err := h.openModelAndTest(ctx, draft{Config: config, parent: parent}, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	if err == nil && model.StatesContract() {
+		err = config.Folder.ProtectContract()
+	}
 	if err != nil {
 		return d, err
 	}

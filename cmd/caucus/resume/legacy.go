@@ -2,8 +2,6 @@ package resume
 
 import (
 	"cmp"
-	"encoding/json"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -19,7 +17,7 @@ import (
 // always raised, and returns true in doubt.
 func WasHere(folder *state.Folder, isHere bool) bool {
 	last := configs.ReadLast(folder.Path(""))
-	if saved, err := strconv.ParseBool(cmp.Or(backup(folder)["here"], last.Effective["here"])); err == nil {
+	if saved, err := strconv.ParseBool(cmp.Or(last.Privacy["here"], last.Effective["here"])); err == nil {
 		return saved
 	}
 	switch format := folder.Format(); {
@@ -30,16 +28,6 @@ func WasHere(folder *state.Folder, isHere bool) bool {
 	default:
 		return format == state.PrivacyFormat && last.Effective["members-only"] == ""
 	}
-}
-
-// backup returns the privacy settings of the last start. Unlike configs.Last, it ignores later edits of a config file.
-func backup(folder *state.Folder) configs.Settings {
-	var found struct {
-		Backup configs.Settings `json:"spare"`
-	}
-	text, _ := os.ReadFile(folder.Path("found.json")) // a missing or damaged file has no backup
-	_ = json.Unmarshal(text, &found)
-	return found.Backup
 }
 
 // legacyName matches the column names that can change with the decision on a header: a number, or a position.
