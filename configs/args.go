@@ -2,6 +2,7 @@ package configs
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node/addon/lend"
+	"caucus/node/addon/upstream/curl"
 )
 
 // Example names the built-in folder of three example tables, as in "caucus up --data flowers".
@@ -41,13 +43,15 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 			name = cmp.Or(name, "data")
 		}
 		switch {
+		case !isInvitation && curl.IsTemplate(word) && !state.Exists(word):
+			return errors.New("a curl command goes after --upstream")
 		case name == "":
 			rest = append(rest, word)
 		case name == "model-file" && fs.Changed("with") && lend.IsFile(StartOf(word, 1024)):
 			// The shell expands "--with *.caucus" so that all files but the first are positional arguments.
 			_ = fs.Lookup("with").Value.(pflag.SliceValue).Append(word) // fails only for lists of numbers
 		case strings.Contains(word, "://"):
-			return fmt.Errorf("%s is a URL, not a local file. Download it first", word)
+			return fmt.Errorf("%s is a URL, not a local file. Download it first", curl.Identity(word))
 		case fs.Lookup(name) == nil:
 			return fmt.Errorf("this command takes a table, and %s is not one. Try: caucus serve --%s %[1]q", word, name)
 		case name == "data" && fs.Changed(name) && state.Exists(Given(fs)[name]) && state.Exists(word):
@@ -86,7 +90,7 @@ const twoTables = `%s is a second table, but a model is trained on one. Combine 
 If the second is a test set, run: caucus serve FIRST --test SECOND`
 
 func unexpectedArgument(word string) error {
-	return fmt.Errorf(`unexpected argument %s. Quote names with spaces, as in "my data.csv" or --name "Ana Lee". Name the target column with --label`, word)
+	return fmt.Errorf(`unexpected argument %s. Quote names with spaces, as in "my data.csv" or --name "Ana Lee". Name the target column with --label`, curl.Identity(word))
 }
 
 // settingFor returns the flag that a positional argument stands for, such as "data" for iris.csv, or "". If the word is

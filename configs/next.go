@@ -142,6 +142,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	// with a --config file, where an old default or the file would bring the setting back.
 	all := given.over(earlier)
 	next.ended = l.endedBy(all, file)
+	notes = append(notes, endedReplyNotes(earlier, all)...)
 	maps.DeleteFunc(next.Settings, func(name, value string) bool {
 		return value == "" && name != "for" && name != "tunnel" && all["config"] == ""
 	})

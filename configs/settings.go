@@ -42,8 +42,10 @@ func (s Settings) over(earlier Settings) Settings {
 			}
 		}
 		// A different model invalidates the settings for the old model's server. Keep them if no old model was saved: it
-		// may have come from a --config file, and be the same as now.
-		if name, _ := earlier.Model(); earlier[name] != "" && earlier.value(name) != s.value(source) {
+		// may have come from a --config file, and be the same as now. So may an app whose @FILE is gone.
+		name, _ := earlier.Model()
+		isKnown := earlier[name] != "" && (source != name || !earlier.hasLostRequest())
+		if isKnown && earlier.value(name) != s.value(source) {
 			end(namesWith(perServer)...)
 		}
 	}

@@ -1,10 +1,13 @@
 package configs
 
 import (
+	"fmt"
 	"strings"
 
+	"caucus/cluster/state"
 	"caucus/node/addon/upstream/contract"
 	"caucus/node/addon/upstream/curl"
+	"caucus/node/api/shell"
 )
 
 // requestFile returns the path in --upstream @FILE.
@@ -30,4 +33,22 @@ func (s Settings) Printable(name string) string {
 func (m Model) StatesContract() bool {
 	isRequest := strings.HasPrefix(m.Upstream, "@") || curl.IsTemplate(m.Upstream)
 	return isRequest || m.Reply != contract.Settings{}
+}
+
+// hasLostRequest reports whether --upstream names a file that no longer exists.
+func (s Settings) hasLostRequest() bool {
+	path, ok := requestFile("upstream", s["upstream"])
+	return ok && !state.Exists(path)
+}
+
+// endedReplyNotes names the settings for replies that a new app has ended. The node would otherwise detect them silently.
+func endedReplyNotes(earlier, now Settings) (notes []string) {
+	for _, name := range namesWith(perServer) {
+		_, stays := now[name]
+		if strings.HasPrefix(name, "reply") && earlier[name] != "" && now["upstream"] != "" && !stays {
+			const text = "this is another app, so --%s %s no longer applies. Give it again if it should"
+			notes = append(notes, fmt.Sprintf(text, name, shell.Quote(earlier[name])))
+		}
+	}
+	return notes
 }

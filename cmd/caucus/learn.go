@@ -97,6 +97,9 @@ For a row that it was trained on, a model gives its out-of-fold prediction.`,
 				}
 				if fmt.Println(); !l.Here {
 					leaves := cmp.Or(l.Leaves, "Members can read these rows.")
+					if l.Withheld > 0 {
+						leaves += fmt.Sprintf(" That excludes %d withheld ones.", l.Withheld)
+					}
 					fmt.Printf("%s To undo: %s label --undo%s\n", clean(leaves), programName(), describe.NodeFlag(url))
 				}
 				showWithheld(l, url)

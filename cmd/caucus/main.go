@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -163,6 +164,9 @@ votes into one prediction.`,
 
 // withAdvice adds a hint to the error for an unknown flag that users often try, such as --port.
 func withAdvice(cmd *cobra.Command, err error) error {
+	if app, _ := cmd.Flags().GetString("upstream"); app == "curl" || slices.Contains(cmd.Flags().Args(), "curl") {
+		return errors.New("put the curl command between quotes, or save it in a file, and pass @FILE") // err may quote a key
+	}
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok {
 		return err

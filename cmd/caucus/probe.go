@@ -52,12 +52,6 @@ URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
 	}
 	cmd.Flags().StringVar(&settings.Upstream, "upstream", "", "The `URL`, in place of the argument")
 	settings.ProbeFlags(cmd.Flags())
-	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		if cmd.Flags().Arg(0) == "curl" {
-			return errors.New("put the curl command between quotes, or save it in a file, and pass @FILE")
-		}
-		return withAdvice(cmd, err)
-	})
 	return cmd
 }
 

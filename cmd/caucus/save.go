@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -51,6 +52,9 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 
 func teammateFiles(node string, paths []string) (files []output.Protected) {
 	for _, path := range paths {
+		if filepath.Base(path) == node+".caucus" { // --with *.caucus includes the user's own export
+			continue
+		}
 		files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
 	}
 	return files

@@ -67,7 +67,7 @@ def look_up(fingerprint: str, url: str) -> tuple[str, str]:
         f"pickles do not contain the password of the node at {url}, and that node is not running on this machine. "
         + ("CAUCUS_PASSWORD is not the password that it had then. " if given else "")
         + 'Start the node, or run "caucus invite --password" on its machine, and assign the result to '
-        "estimator.node.password or to the environment variable CAUCUS_PASSWORD"
+        + ("estimator.node.password" if given else "estimator.node.password or to the variable CAUCUS_PASSWORD")
     )
 
 

@@ -1,8 +1,8 @@
 package upstream
 
 import (
+	"cmp"
 	"context"
-	"errors"
 
 	"caucus/ml"
 	"caucus/node/addon/upstream/contract"
@@ -11,7 +11,10 @@ import (
 
 // Predict asks the server about each row.
 func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.Prediction, err error) {
-	defer func() { s.recordError(ctx, err) }()
+	defer func() {
+		err = s.redactError(err)
+		s.recordError(ctx, err)
+	}()
 	if len(rows) == 0 {
 		return nil, nil
 	}
@@ -29,7 +32,14 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 		OnNoRoute: func() { s.refused.Store(f) },
 		OnNoVote:  func(reply wire.Reply) contract.Reply { return s.detected(f, reply).Reply },
 	}
-	return executor.Predict(ctx, rows)
+	predictions, err = executor.Predict(ctx, rows)
+	problem := s.detected(f).Reply.Problem // one of these replies may have disproved the contract
+	for i, p := range predictions {
+		if reason := cmp.Or(problem, p.Abstain); reason != "" {
+			predictions[i] = ml.Prediction{Abstain: s.redact(reason)}
+		}
+	}
+	return predictions, err
 }
 
 // contract returns all that has been stated or detected about the format f.
@@ -43,15 +53,12 @@ func (s *Server) contract(f *candidate) contract.Contract {
 func (s *Server) Answer(ctx context.Context, row ml.Row) (contract.Answer, error) {
 	f, err := s.detectFormat(ctx, row)
 	if err != nil {
-		return contract.Answer{}, err
+		return contract.Answer{}, s.redactError(err)
 	}
 	reply, err := s.askOne(ctx, f, row)
 	if err != nil {
-		return contract.Answer{}, err
+		return contract.Answer{}, s.redactError(err)
 	}
 	a, err := s.answer(f, reply)
-	if err != nil {
-		return a, errors.New(s.redact(err.Error()))
-	}
-	return a, nil
+	return a, s.redactError(err)
 }

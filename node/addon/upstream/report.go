@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -116,7 +115,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	report.IsConstant = len(answers) > 1 && allEqual(answers) || report.Tried > 1 && !more.repliesDiffer()
 	s.exchange(ctx, f, row, more.samples(), &report)
 	if failure != nil && (report.Err == nil || !is[*wire.Stated](f)) {
-		report.Err = failure
+		report.Err = s.redactError(failure)
 	}
 	if report.Err != nil || report.Unread != nil {
 		report.Suggestions = slices.DeleteFunc(sniff.Suggest(s.evidence(&more), s.stated.settings), func(x sniff.Suggestion) bool {
@@ -146,9 +145,7 @@ func (s *Server) exchange(ctx context.Context, f *candidate, row ml.Row, others 
 		r.Answer, r.Vote, err = s.interpret(f, reply)
 	}
 	r.Answer.Label = s.redact(r.Answer.Label)
-	if err != nil {
-		r.Err = errors.New(s.redact(err.Error()))
-	}
+	r.Err = s.redactError(err)
 	r.Request = trace.Request
 	if s.stated.request == nil {
 		r.Request.URL = s.redact(strings.Replace(r.Request.URL, s.base.RawQuery, maskQuery(s.base.RawQuery), 1))
@@ -184,5 +181,3 @@ func maskQuery(query string) string {
 	}
 	return strings.Join(pairs, "&")
 }
-
-func (s *Server) redact(text string) string { return string(s.stated.secrets.Redact([]byte(text))) }

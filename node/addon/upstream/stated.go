@@ -21,7 +21,7 @@ type statement struct {
 	request  *binding // nil if only a URL is known
 	settings contract.Settings
 	reply    contract.Shape // the parsed settings
-	secrets  wire.Secrets   // hidden from what the owner is shown
+	secrets  wire.Secrets   // hidden in errors, notes and reports
 }
 
 // parseStatement parses a value of --upstream, and the settings for replies. It also returns the server's URL.
@@ -39,7 +39,8 @@ func parseStatement(source string, o Options) (st statement, base *url.URL, err 
 	}
 	if !curl.IsTemplate(text) {
 		if base, err = wire.ParseURL(text); err == nil {
-			st.secrets = wire.SecretsIn(base)
+			password, _ := base.User.Password()
+			st.secrets = append(wire.SecretsIn(base), wire.NewSecrets([]string{password})...)
 		}
 		return st, base, err
 	}
@@ -150,4 +151,14 @@ func (s *Server) tryRealRow(ctx context.Context, row ml.Row) error {
 		return wire.Refuse("%v", contract.WithoutQuote(err, reply))
 	}
 	return nil
+}
+
+// redact hides the credentials that an app has quoted.
+func (s *Server) redact(text string) string { return string(s.stated.secrets.Redact([]byte(text))) }
+
+func (s *Server) redactError(err error) error {
+	if err == nil || s.redact(err.Error()) == err.Error() {
+		return err
+	}
+	return wire.Refuse("%s", s.redact(err.Error()))
 }

@@ -171,7 +171,11 @@ func (s *Server) Notes() []string {
 	if f.warning != "" {
 		return []string{f.warning}
 	}
-	return s.warnings(f)
+	notes := s.warnings(f)
+	for i := range notes {
+		notes[i] = s.redact(notes[i])
+	}
+	return notes
 }
 
 func (s *Server) recordError(ctx context.Context, err error) {
@@ -179,7 +183,7 @@ func (s *Server) recordError(ctx context.Context, err error) {
 	case err == nil:
 		s.problem.Store("")
 	case !errors.Is(ctx.Err(), context.Canceled): // a cancelled request does not count as a server failure
-		s.problem.Store(err.Error())
+		s.problem.Store(s.redact(err.Error()))
 	}
 }
 

@@ -28,7 +28,7 @@ type Meaning struct {
 // Single says what it means if Shape.Probabilities selects a single number.
 type Single struct {
 	Scale float64 // 1 or 100; with 0, such a number is ignored
-	Class string  // whose probability it is; "" means the predicted class, to which the larger part goes if there are two
+	Class string  // whose probability it is; "" means the predicted class
 }
 
 // Vote converts an answer to a class or a number, whichever the card predicts. Its error may quote the answer.
@@ -194,8 +194,8 @@ func (s Single) probabilities(x float64, class int, classes []string) []float64 
 	x /= s.Scale
 	if s.Class != "" {
 		class = ml.MatchLabel(classes, s.Class)
-	} else if len(classes) == 2 {
-		x = max(x, 1-x)
+	} else if len(classes) == 2 && x < 0.5 {
+		return nil // it is no confidence after all
 	}
 	if class < 0 {
 		return nil

@@ -77,10 +77,13 @@ func MayHaveSecrets(source string) bool {
 	return err != nil || len(t.Secrets()) > 0
 }
 
-var userInfo = regexp.MustCompile(`^(\s*\w+://)?[^/]*@`)
+var userInfo = regexp.MustCompile(`^(\s*\w+://)?(?:[^/]*|[^/:]*:\d*[^\d/].*)@`) // a password may have a slash
 
 // withoutCredentials removes user:password@ and query parameters such as api_key. The rest keeps its spelling.
 func withoutCredentials(address string) string {
+	if strings.Contains(address, " -") { // a mistyped command
+		return "curl"
+	}
 	address = userInfo.ReplaceAllString(address, "$1")
 	path, query, hasQuery := strings.Cut(address, "?")
 	kept := slices.DeleteFunc(strings.Split(query, "&"), func(pair string) bool {

@@ -15,8 +15,11 @@ func (d *detector) choose(usable, all []*reading) (*reading, Result) {
 			best = r
 		}
 	}
+	mayDiffer := func(r *reading) bool { // two constant fields may agree only by chance
+		return r.disagreesWith(best) || r != best && r == usable[0] && !best.varies() && !d.hasClassNames(best)
+	}
 	rivals := filter(all, func(r *reading) bool {
-		return r.fits() && r.disagreesWith(best) && (r == usable[0] || d.isRival(r, best))
+		return r.fits() && mayDiffer(r) && (r == usable[0] || d.isRival(r, best))
 	})
 	for _, r := range rivals {
 		hidesThreshold := d.isScore(r) && !d.isScore(best) && best.varies()
@@ -24,11 +27,20 @@ func (d *detector) choose(usable, all []*reading) (*reading, Result) {
 			best = r
 		}
 	}
-	rivals = filter(rivals, func(r *reading) bool { return r.disagreesWith(best) && !d.clearlyBeats(best, r) })
+	rivals = filter(rivals, func(r *reading) bool { return mayDiffer(r) && !d.clearlyBeats(best, r) })
 
+	return best, d.doubts(best, rivals, all)
+}
+
+// doubts returns what the owner is told about a choice, and what could settle it.
+func (d *detector) doubts(best *reading, rivals, all []*reading) Result {
 	result := Result{NeedsTargets: len(rivals) > 0}
-	mayBeStatus := best.rank != explicit && !best.varies() && len(all) > 1
-	result.NeedsSamples = len(usable) > 1 || mayBeStatus || d.mayChangeMeaning(best) || best.warning != ""
+	if len(rivals) == 0 && d.shareInRange(best) == 0 { // only a doubt: the app may predict in another unit
+		rivals = filter(all, func(r *reading) bool { return r.varies() && !d.isEcho(r) && d.shareInRange(r) >= 0.5 })
+	}
+	hasChoice := len(rivals) > 0 || len(filter(all, (*reading).isUsable)) > 1
+	isSuspect := best.rank != explicit && !best.varies() && len(all) > 1
+	result.NeedsSamples = hasChoice || isSuspect || d.mayChangeMeaning(best) || best.warning != ""
 	if best.warning != "" && !d.beatsChance(best) {
 		result.Warnings = []string{best.warning}
 		result.NeedsTargets = true
@@ -40,11 +52,11 @@ func (d *detector) choose(usable, all []*reading) (*reading, Result) {
 	case len(rivals) > 0:
 		result.Warnings = append(result.Warnings, "the server's replies are ambiguous. They are read as with "+
 			d.listFlags(best)+". Add that to confirm it, or else "+d.listFlags(rivals...))
-	case mayBeStatus && !d.hasClassNames(best) && slices.ContainsFunc(all, d.isUnreadOutput):
+	case isSuspect && !d.hasClassNames(best) && slices.ContainsFunc(all, d.isUnreadOutput):
 		result.Warnings = append(result.Warnings, "the field that is read is the same in all test replies, unlike others. "+
 			"Confirm it with "+d.listFlags(best)+", or select another")
 	}
-	return best, result
+	return result
 }
 
 // isUnreadOutput reports whether a field may be the model's output, although its values are no votes.
@@ -54,9 +66,12 @@ func (d *detector) isUnreadOutput(r *reading) bool {
 
 // outranks reports whether the replies speak for r, although the names speak for best.
 func (d *detector) outranks(r, best *reading) bool {
-	isPayload := r.rank == onlyField && r.nesting > best.nesting // as in {"result":0,"data":{"y":1}}
 	switch {
-	case r.rank > likely && !isPayload:
+	case r.isAside && !best.isAside:
+		return false
+	case d.mayBeStatus(best) && best.IsIndex: // its only value is not even a class
+		return r.varies()
+	case r.rank > likely:
 		return false
 	case best.rank == vague && d.hasClassNames(r) && !d.hasClassNames(best):
 		return true
@@ -64,13 +79,20 @@ func (d *detector) outranks(r, best *reading) bool {
 		return !d.isScore(r)
 	case isPowerOf(r, best):
 		return ml.ColumnKey(r.key) == ml.ColumnKey(d.Card.Target)
-	case best.rank != vague || best.varies() || d.hasClassNames(best):
+	case !d.mayBeStatus(best):
 		return false
-	case d.isScore(r): // best may be a rare class, and not a status
+	case d.isScore(r): // best may also be a rare class
 		return r.rank == explicit && r.disagreesWith(best)
 	}
-	mayBeStatus := d.Card.Number == nil || within(best.numbers(), 0, 1)
-	return r.varies() || r.rank != vague && mayBeStatus
+	return r.varies() || r.rank != vague
+}
+
+// mayBeStatus reports whether a field with a vague name has one value in all samples, such as a status would have.
+func (d *detector) mayBeStatus(r *reading) bool {
+	if r.rank != vague || r.varies() || d.hasClassNames(r) {
+		return false
+	}
+	return !d.Card.Predicts() || slices.Contains(statusValues, r.labels()[0])
 }
 
 // isRival reports whether r, which gives other votes than best, could as well be the prediction.
@@ -82,7 +104,7 @@ func (d *detector) isRival(r, best *reading) bool {
 		return false
 	case isPowerOf(r, best), d.namesIndexes(r, best):
 		return true
-	case r.rank == unnamed:
+	case r.rank == unnamed || r.isAside && !best.isAside:
 		return best.rank != explicit && !best.varies() && r.varies() && !isMetadataKey(r.key)
 	case d.isScore(r) && !d.isScore(best):
 		return best.rank != explicit && !best.varies()

@@ -29,6 +29,8 @@ var classNameKeys = []string{"result", "output", "answer", "outcome", "predictio
 // isMetadataKey reports whether a JSON key usually holds something other than the prediction, such as a status or version.
 var isMetadataKey = regexp.MustCompile(`(?i)prob|confiden|version|^(status|success|ok|code|message|msg|detail|error|trace|trained|id|model|time|count)$`).MatchString
 
+var statusValues = []string{"0", "1", "200", "True", "False"}
+
 // itemScoreKeys are the keys of a score in a list such as [{"label":"cat","score":0.9}].
 var itemScoreKeys = []string{"score", "probability", "confidence", "prob"}
 

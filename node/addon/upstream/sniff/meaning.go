@@ -46,7 +46,7 @@ func (d *detector) interpret(r *reading) []*reading {
 func isWhole(x float64) bool { return x == math.Trunc(x) }
 
 // isOnlyPercent reports whether x is neither a probability, nor the index of a third class that the table lacks.
-func isOnlyPercent(x float64) bool { return x > 1 && x != 2 }
+func isOnlyPercent(x float64) bool { return x > 2 }
 
 func within(numbers []float64, low, high float64) bool {
 	return len(numbers) > 0 && slices.Min(numbers) >= low && slices.Max(numbers) <= high

@@ -15,13 +15,14 @@ import (
 
 // A place is one location in the JSON of all samples.
 type place struct {
-	path   string
-	values []any // of the samples that have it
-	key    string
-	rank   rank
-	depth  int
-	isRow  bool                // it belongs to one row, so [0,1] is not the classes of two rows
-	errors []contract.Selector // the error fields of the objects around it
+	path    string
+	values  []any // of the samples that have it
+	key     string
+	rank    rank
+	depth   int
+	isAside bool                // it is inside an object whose name says nothing, such as "meta"
+	isRow   bool                // it belongs to one row, so [0,1] is not the classes of two rows
+	errors  []contract.Selector // the error fields of the objects around it
 }
 
 var isIdentifier = regexp.MustCompile(`^[A-Za-z_]\w*$`).MatchString
@@ -36,6 +37,7 @@ func memberPath(path, name string) string {
 // member returns the place of a member of an object. Below an unnamed field, all are unnamed.
 func (p place) member(name string, r rank) place {
 	child := place{path: memberPath(p.path, name), key: name, rank: r, depth: p.depth + 1, errors: p.errors}
+	child.isAside = p.isAside || p.rank == onlyField
 	if p.rank == unnamed {
 		child.rank = unnamed
 	}
@@ -109,7 +111,7 @@ func (d *detector) newReading(p place, shape contract.Shape) *reading {
 	shape.Meaning = d.Stated.Meaning
 	shape.Order = d.Stated.Values.Order()
 	shape.Errors = p.errors
-	return d.evaluate(&reading{Shape: shape, key: p.key, rank: p.rank, nesting: len(p.errors)})
+	return d.evaluate(&reading{Shape: shape, key: p.key, rank: p.rank, isAside: p.isAside})
 }
 
 func (d *detector) proposeObject(p place, first map[string]any) []*reading {
@@ -140,7 +142,8 @@ func (d *detector) proposeObject(p place, first map[string]any) []*reading {
 	} else if !hasNamed && whole != nil {
 		all = slices.Insert(all, 0, whole)
 	}
-	for _, r := range all {
+	const maxCompleted = 8 // each keeps a copy of all probabilities
+	for _, r := range all[:min(len(all), maxCompleted)] {
 		isOtherList := r.rank == unnamed && r.Prediction.IsZero()
 		if probabilities != nil && !isOtherList {
 			r.Probabilities = probabilities.Probabilities
@@ -250,8 +253,9 @@ func (d *detector) startsWithLabel(lists [][]any) bool {
 		if isNumeric && !isWhole(class) {
 			return false
 		}
-		isScore := score > 0.02 && !isInteger(list[1]) // [1,2e-9] is two probabilities, with 1.0 written as 1
 		areProbabilities := contract.Normalize([]float64{class, score}) != nil
+		isRemainder := areProbabilities && score <= 0.02 // as in [1,2e-9], with 1.0 written as 1
+		isScore := score >= 0 && !isInteger(list[1]) && !isRemainder
 		isIndex := isInteger(list[0]) || isNumeric && score <= 1 && !areProbabilities
 		isPair = isPair || isName || isIndex && isScore
 	}

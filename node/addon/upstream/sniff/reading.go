@@ -15,7 +15,7 @@ type reading struct {
 	contract.Shape
 	key        string // the name of the field with the prediction
 	rank       rank
-	nesting    int // how many objects are around it
+	isAside    bool // see place
 	isStated   bool
 	isTwoSided bool   // the key names the first of two classes, so 1 may stand for either
 	problem    string // what the owner must state before this reading can vote

@@ -111,14 +111,23 @@ func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 	return result, err
 }
 
-// Revise returns the result after a reply to a real row was no vote. The reply may add a shape or a warning, but never
-// changes how another is read.
+// Revise returns the result after a reply to a real row was no vote. The reply may add a shape or a warning, or
+// disprove that the app returns probabilities. It never makes another reply a different vote.
 func Revise(e Evidence, known Result, reply wire.Reply) Result {
 	known.Reply = extend(e, known.Reply, reply)
+	shape, _, err := known.Reply.Find(contract.NewDocument(reply, e.Card))
+	if err != nil || shape.Prediction.IsZero() {
+		return known
+	}
 	e.Samples = []Sample{{Reply: reply}}
-	all := filter(newDetector(e).readings(), func(r *reading) bool { return r.rank != unnamed })
-	if len(all) > 0 && all[0].problem != "" && !slices.Contains(known.Warnings, all[0].problem) {
-		known.Warnings = append(slices.Clip(known.Warnings), all[0].problem)
+	d := newDetector(e)
+	r := d.interpret(d.newReading(place{}, contract.Shape{Prediction: shape.Prediction}))[0]
+	mayBeClass := shape.Scale == 0 && every(r.numbers(), isWhole)
+	switch {
+	case r.problem == seemsPercent && !mayBeClass:
+		known.Reply.Problem = r.problem
+	case r.problem != "" && !slices.Contains(known.Warnings, r.problem):
+		known.Warnings = append(slices.Clip(known.Warnings), r.problem)
 	}
 	return known
 }
@@ -138,7 +147,9 @@ func extend(e Evidence, known contract.Reply, reply wire.Reply) contract.Reply {
 		return known
 	}
 	best, result := alone.choose(usable, all)
-	if result.NeedsTargets || best.rank == onlyField {
+	isClassScore := best.Scale != 0 && contract.OnlyMatch(e.Card.Labels, best.key, ml.ColumnKey) >= 0 // {"dog":0.9}
+	isNamed := best.rank == explicit || best.rank == likely || alone.hasClassNames(best)
+	if !isClassScore && (result.NeedsTargets || !isNamed) {
 		return known
 	}
 	first := known.Shapes[0]

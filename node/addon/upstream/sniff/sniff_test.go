@@ -46,6 +46,10 @@ func TestOneReadingHoldsForAllReplies(t *testing.T) {
 		"a rare class keeps its threshold": {digits, pair{`{"result":0,"raw_prediction":0.7}`, `{"result":0,"raw_prediction":0.1}`}, "", "0 0", "ambiguous"},
 		"a threshold is never vetoed":      {digits, pair{`{"result":0,"raw_prediction":0.7}`, `{"result":1,"raw_prediction":0.9}`}, "1 1", "0 1", ""},
 		"probabilities under label":        {digits, pair{`{"label":[0.8,0.2]}`, `{"label":[0.3,0.7]}`}, "", "0[0.8 0.2] 1[0.3 0.7]", ""},
+		"metadata never replaces it":       {digits, pair{`{"result":1,"meta":{"cached":false}}`, `{"result":1,"meta":{"cached":false}}`}, "", "1 1", ""},
+		"a constant price is no status":    {wage, pair{`{"result":950,"predicted_at":17}`, `{"result":950,"predicted_at":18}`}, "", "950 950", "ambiguous"},
+		"a class with a tiny score":        {digits, pair{`[0,0.003]`, `[0,0.004]`}, "", "0 0", ""},
+		"only the top class":               {churn, pair{`{"stay":0.9}`, `{"churn":0.8}`}, "", "stay[0.1 0.9] churn[0.8 0.2]", ""},
 		"an index in a list":               {churn, pair{`{"churn_prediction":[0]}`, `{"churn_prediction":[1]}`}, "", "churn stay", "1=churn,0=stay"},
 		"an index as text":                 {churn, pair{`{"churn_prediction":"0"}`, `{"churn_prediction":"1"}`}, "", "churn stay", "ambiguous"},
 		"an index as a float":              {churn, pair{`{"churn_prediction":0.0}`, `{"churn_prediction":1.0}`}, "", "churn stay", "ambiguous"},
@@ -103,6 +107,7 @@ func TestWhatIsStatedIsNeverOverridden(t *testing.T) {
 		"percent of a class":  {churn, flags{Values: "percent=churn"}, `90`, `120`, "churn[0.9 0.1] -", ""},
 		"a confidence":        {digits, flags{Probabilities: "$.p"}, `{"label":0,"p":90}`, `{"label":1,"p":80}`, "0[0.9 0.1] 1[0.2 0.8]", ""},
 		"one class's share":   {digits, flags{Probabilities: "$.p"}, `{"label":0,"p":0.1}`, `{"label":1,"p":0.4}`, "0[0.9 0.1] 1[0.6 0.4]", ""},
+		"an unclear share":    {digits, flags{Probabilities: "$.p"}, `{"label":1,"p":0.9}`, `{"label":1,"p":0.3}`, "1[0.1 0.9] 1", ""},
 		"members by name":     {churn, flags{Probabilities: "$.p.*"}, `{"p":{"stay":0.9,"churn":0.1}}`, `{}`, "stay[0.1 0.9] -", ""},
 		"each match":          {churn, flags{Probabilities: `(\d+)%`}, `<p>30% 70%`, `<p>`, "stay[0.3 0.7] -", ""},
 		"no probabilities":    {digits, flags{Probabilities: "$.p"}, `0`, `1`, "0 1", "selects no probabilities"},
@@ -122,7 +127,7 @@ func TestWhatIsStatedIsNeverOverridden(t *testing.T) {
 func TestALaterReplyCannotPromoteAFieldThatLost(t *testing.T) {
 	e := evidence(digits, `{"result":0,"data":{"prediction":1}}`, `{"result":0,"data":{"prediction":0}}`)
 	result, _ := Detect(e)
-	for _, failure := range []string{`{"result":1,"data":null}`, `{"errno":1}`} {
+	for _, failure := range []string{`{"result":1,"data":null}`, `{"errno":1}`, `{"output":0,"message":"failed"}`} {
 		reply := wire.NewReply([]byte(failure))
 		if p, err := Revise(e, result, reply).Reply.Read(reply, digits); err == nil {
 			t.Errorf("%s is the vote %+v", failure, p)
@@ -130,11 +135,11 @@ func TestALaterReplyCannotPromoteAFieldThatLost(t *testing.T) {
 	}
 }
 
-func TestALaterPercentageAddsAWarning(t *testing.T) {
+func TestALaterPercentageEndsTheVotes(t *testing.T) {
 	e := evidence(digits, "0.2", "0.9")
 	result, _ := Detect(e)
-	if result = Revise(e, result, wire.NewReply([]byte("35.5"))); !slices.Contains(result.Warnings, seemsPercent) {
-		t.Error(result.Warnings)
+	if result = Revise(e, result, wire.NewReply([]byte("35.5"))); result.Reply.Problem != seemsPercent {
+		t.Error(result)
 	}
 }
 

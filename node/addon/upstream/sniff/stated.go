@@ -98,8 +98,8 @@ func (d *detector) settleSingle(r *reading) {
 	case len(classes) != 2:
 	case r.Prediction.IsZero():
 		r.Single.Class = cmp.Or(d.Stated.Positive, classes[1])
-	case len(byClass) < 2 || slices.Min(all) >= r.Single.Scale/2:
-	case slices.Min(byClass[1]) >= slices.Max(byClass[0]):
+	case byClass[0] == nil || slices.Min(all) >= r.Single.Scale/2:
+	case byClass[1] == nil || slices.Min(byClass[1]) >= slices.Max(byClass[0]):
 		r.Single.Class = classes[1]
 	case slices.Min(byClass[0]) >= slices.Max(byClass[1]):
 		r.Single.Class = classes[0]
