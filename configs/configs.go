@@ -74,6 +74,7 @@ type Model struct {
 	Test          string   // a file or folder with rows on which each member is measured
 	HandOut       bool     // members get the table, except for the rows of a hidden test
 	HandOutTyped  bool     // --hand-out was given at this start, not restored from the last one
+	HereUnsaved   bool     // --here may have been on without being saved: this start turns it off, or is a notebook's
 	HasDialog     bool     // the user is changing the test in the web UI, where a question does not stop the node
 	NewContest    bool     // start the hidden test anew, with an empty leaderboard
 	Yes           string   // accepts a confirmation prompt about the hidden test: the code shown with it, or YesToAll

@@ -32,6 +32,7 @@ func TestResumeKeepsEdits(t *testing.T) {
 		"an unclosed quote":              {old: header + "1,a,0.25,0.75,\"no,1,yes\n" + second, refusal: "edited"},
 		"a shortened last row":           {old: first + "2,b,no\n", refusal: "line 3"},
 		"an edit without a line break":   {old: first + strings.TrimSpace(edited), refusal: "edited"},
+		"a note in a truncated row":      {old: first + "2,b,check", refusal: "edited"},
 		"a comment":                      {old: first + "checked", refusal: "edited"},
 		"a comment after the last row":   {old: whole + "checked", refusal: "edited"},
 		"an added row":                   {old: whole + "4,e,0,1,yes,1,yes\n", refusal: "at line 6"},

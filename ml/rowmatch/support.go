@@ -7,8 +7,8 @@ import (
 )
 
 // This file checks the result of FindRows, and changes no pair. An id can pair two different rows, as when ids shift
-// after a deletion. So a pair counts only if the other cells support it: they differ in at most one place, or no rival
-// row fits better.
+// after a deletion. So a pair counts only if the other cells support it: they differ in at most one place, or else enough
+// of them agree and no rival row fits better.
 
 // Unaccounted returns those of the given old rows that have no supported pair.
 func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
@@ -30,20 +30,20 @@ func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
 		// If one of several equal rows is missing, only an id can tell which.
 		hasSameID := m.isFound[i] && m.id != nil && m.id.old[i] == m.id.now[partners[i]]
 		mayBeMissing := missingKeys[keys[i]] > 0 && !hasSameID
-		if mayBeMissing || rivals.fitBetter(partners[i], i) {
+		if mayBeMissing || rivals.castDoubt(partners[i], i) {
 			rows = append(rows, i)
 		}
 	}
 	return rows
 }
 
-// Unrecognised reports for each new row whether it is unpaired, or fits one of the given old rows better than its pair.
+// Unrecognised reports for each new row whether it is unpaired, or may as well be one of the given old rows.
 func (m *Matching) Unrecognised(oldRows []int) []bool {
 	cells := m.otherCells()
 	rivals := newRivals(cells, m.recoded(cells), oldRows)
 	result := make([]bool, len(m.From))
 	for i, from := range m.From {
-		result[i] = from < 0 || rivals.fitBetter(from, i)
+		result[i] = from < 0 || rivals.castDoubt(from, i)
 	}
 	return result
 }
@@ -97,12 +97,35 @@ func (c columns) reversed() (swapped columns) {
 type rivals struct {
 	cells     columns
 	isRecoded []bool // by column
+	isUnique  []bool // by column: its values rarely repeat, so one of them identifies a row
 	rows      []int
 	byCell    []map[uint32][]int // for each column, an index of rows that is built on first use
 }
 
 func newRivals(cells columns, isRecoded []bool, rows []int) rivals {
-	return rivals{cells: cells, isRecoded: isRecoded, rows: rows, byCell: make([]map[uint32][]int, len(cells))}
+	r := rivals{cells: cells, isRecoded: isRecoded, rows: rows, byCell: make([]map[uint32][]int, len(cells))}
+	for _, c := range cells {
+		r.isUnique = append(r.isUnique, !OftenRepeat(RowKeys(len(c.old), c.old)))
+	}
+	return r
+}
+
+// castDoubt reports whether the other cells fail to support a pair.
+func (r rivals) castDoubt(old, now int) bool { return r.restsOnID(old, now) || r.fitBetter(old, now) }
+
+// restsOnID reports whether a pair differs in several cells, agrees in no more than that, and in no unique one. After
+// all features were standardised, any two rows would pair as well.
+func (r rivals) restsOnID(old, now int) bool {
+	differences := 0
+	for j, c := range r.cells {
+		switch before, after := c.old[old], c.now[now]; {
+		case before == after && r.isUnique[j]:
+			return false
+		case before != after && !r.isRecoded[j]:
+			differences++
+		}
+	}
+	return differences > 1 && 2*differences >= len(r.cells)
 }
 
 // fitBetter reports whether a pair differs in several cells, and its new row differs from a rival in fewer.

@@ -36,7 +36,7 @@ func (h *Host) note(d *draft, notes ...string) {
 // openDraft loads or trains a node's model, and opens its hidden test, if any. config.Folder must be set. If the user named
 // no training table or target column, it tries to get them from the team.
 func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model, parent fromParent) (draft, error) {
-	config.WasHere = resume.WasHere(config.Folder, config.Here) // before Protect changes the format
+	config.WasHere = resume.WasHere(config.Folder, config.Here || model.HereUnsaved) // before Protect changes the format
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
 			return draft{}, err

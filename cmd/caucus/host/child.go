@@ -232,6 +232,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 		sent.lentRows, sent.parts = sends.lentRows, make(chan []ml.Row)
 	}
 	ctx = withStdin(ctx, stdin, sent.parts, heldOut)
+	model.HereUnsaved = true
 	own, err := h.openDraft(ctx, config, model, sent)
 	if err != nil {
 		return err

@@ -90,6 +90,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 		config.DisplayName = next.Name
 	}
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Effective["model"] == ""
+	s.model.HereUnsaved = given["here"] == "false"
 	resume.KeepOldDefault(&config, flags)
 	own, err := recording.openDraft(ctx, config, s.model, fromParent{})
 	if err != nil {

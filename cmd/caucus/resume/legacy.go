@@ -12,10 +12,10 @@ import (
 	"caucus/ml/table"
 )
 
-// WasHere reports whether a node last ran with --here. isHere is the setting of this start, which must not be saved
-// yet. Notebooks and environment variables save no setting. For those it goes by the folder's format, which --here has
-// always raised, and returns true in doubt.
-func WasHere(folder *state.Folder, isHere bool) bool {
+// WasHere reports whether a node last ran with --here. Call it before this start's settings are saved. Notebooks and
+// environment variables save no setting. For those it goes by the folder's format, which --here has always raised, and
+// by whether this start suggests that it was on (isLikely).
+func WasHere(folder *state.Folder, isLikely bool) bool {
 	last := configs.ReadLast(folder.Path(""))
 	if saved, err := strconv.ParseBool(cmp.Or(last.Privacy["here"], last.Effective["here"])); err == nil {
 		return saved
@@ -23,7 +23,7 @@ func WasHere(folder *state.Folder, isHere bool) bool {
 	switch format := folder.Format(); {
 	case format < state.PrivacyFormat:
 		return false
-	case isHere || !last.WasServed():
+	case isLikely || !last.WasServed():
 		return true
 	default:
 		return format == state.PrivacyFormat && last.Effective["members-only"] == ""

@@ -187,7 +187,7 @@ func (j *job) openOutput(rows string) (err error) {
 	if j.resumeAt.end == 0 {
 		return j.createOutput()
 	}
-	if !j.resumeAt.mayReplaceTail(rows) {
+	if !j.resumeAt.mayReplaceTail(rows, j.labels) {
 		return j.editedTailError()
 	}
 	j.out, err = j.outputAt(j.csvPath(), output.Resumed).Append(j.resumeAt.end)

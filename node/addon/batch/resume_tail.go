@@ -3,6 +3,7 @@ package batch
 import (
 	"encoding/csv"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -15,15 +16,20 @@ type resumePoint struct {
 }
 
 // mayReplaceTail reports whether the tail is a truncated form of the first of these newly predicted rows.
-func (p resumePoint) mayReplaceTail(rows string) bool {
+func (p resumePoint) mayReplaceTail(rows string, classes []string) bool {
 	if strings.HasPrefix(rows, p.tail) {
 		return true
 	}
-	// The votes may have changed since. Then the tail must lack cells, and have the same input.
+	// The votes may have changed since. Then the tail must lack cells, have the same input, and no foreign text.
 	old := p.firstRow(p.tail)
 	fresh := p.firstRow(rows)
 	if len(old) >= len(fresh) {
 		return false
+	}
+	for i, cell := range old {
+		if cell != fresh[i] && !mayStartOutput(cell, classes) {
+			return false
+		}
 	}
 	inputLineBreaks := 0
 	for i, k := range p.copied[:min(len(old), len(p.copied))] {
@@ -48,4 +54,10 @@ func (j *job) editedTailError() error {
 	const text = "%s ends with an incomplete row that may have been edited: %.60q. " +
 		"Delete that row, or complete it and end it with a line break. Then resume again"
 	return fmt.Errorf(text, j.csvPath(), j.resumeAt.tail)
+}
+
+// mayStartOutput reports whether a cell may be the start of a number or a class.
+func mayStartOutput(cell string, classes []string) bool {
+	startsClass := func(class string) bool { return strings.HasPrefix(class, cell) }
+	return strings.Trim(cell, "0123456789.,-+e") == "" || slices.ContainsFunc(classes, startsClass)
 }

@@ -2,6 +2,7 @@ package hiddentest_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -102,5 +103,21 @@ func TestCodesOf080ConfirmWhatItAskedAbout(t *testing.T) {
 				t.Errorf("got %+v", q)
 			}
 		})
+	}
+}
+
+func TestAnIDAloneAccountsForNoRow(t *testing.T) {
+	table := func(skipped int, scale float64) string {
+		file := "id,a,b,c,Status\n"
+		for i := skipped; i < 200; i++ {
+			a, b, c := float64(1+i*37%211), float64(1+i*59%223), float64(1+i*71%227)
+			file += fmt.Sprintf("%d,%v,%v,%v,class %d\n", 1+i-skipped, a/scale, b/scale, c/scale, i/100)
+		}
+		return file
+	}
+	k := &keeper{t: t}
+	k.handOut(table(0, 1), byStatus)
+	if q := k.question(table(1, 1000)); !regexp.MustCompile(`1\d\d rows that Caucus does not recognise`).MatchString(q.Text) {
+		t.Errorf("the question is %q", q.Text)
 	}
 }

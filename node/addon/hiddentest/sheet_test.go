@@ -162,6 +162,13 @@ var sheetEdits = map[string]func(s *sheet, rows []sheetRow){
 			return cell
 		})
 	},
+	"rescale all": func(s *sheet, _ []sheetRow) {
+		for _, c := range s.columns {
+			if c.key != idKey && !c.isText {
+				rewrite(s.rows, c.key, func(cell string) string { return cmp.Or(cell, "0") + "17" })
+			}
+		}
+	},
 	"fill": func(s *sheet, rows []sheetRow) {
 		rewrite(rows, s.feature(false), func(cell string) string { return cmp.Or(cell, "20") })
 	},
