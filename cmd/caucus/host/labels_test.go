@@ -96,7 +96,8 @@ func TestRowsOfEarlierReleasesFollowTheSavedSetting(t *testing.T) {
 		{"turned off with the upgrade", "--here", "--here=false", false},
 		{"turned off later", "--here", "--here", false},
 		{"turned on only with the upgrade", "--here=false", "--here", true},
-		{"another privacy setting", "--members-only", "--here=false", true},
+		{"another privacy setting", "--members-only", "--members-only", true},
+		{"turned off, but never saved, as with CAUCUS_HERE", "--members-only", "--here=false", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {

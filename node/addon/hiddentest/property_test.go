@@ -117,7 +117,7 @@ func (l *ledger) record(s *sheet, out *hiddentest.HandOut) {
 }
 
 // hasTwin reports the case that the tables cannot decide: r equals a row that members already have, in the label and in
-// all features of both versions.
+// all features of both versions. Either row may have become equal to the other.
 func (l *ledger) hasTwin(s *sheet, r sheetRow) bool {
 	isTwin := func(other sheetRow) bool {
 		return l.isOut[other.identity] && !slices.ContainsFunc(s.columns, func(c sheetColumn) bool {
@@ -125,5 +125,6 @@ func (l *ledger) hasTwin(s *sheet, r sheetRow) bool {
 			return isCommon && c.key != idKey && cell != r.cells[c.key]
 		})
 	}
-	return slices.ContainsFunc(l.versions, func(old *sheet) bool { return slices.ContainsFunc(old.rows, isTwin) })
+	hasTwin := func(version *sheet) bool { return slices.ContainsFunc(version.rows, isTwin) }
+	return hasTwin(s) || slices.ContainsFunc(l.versions, hasTwin)
 }

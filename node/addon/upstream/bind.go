@@ -35,14 +35,17 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	for _, name := range b.template.Features() {
 		column, ok := o.column(name)
 		if !ok {
-			return nil, fmt.Errorf("the placeholder {{%s}} is not a feature. The features are %.500s", name, strings.Join(ml.Names(o.Columns), ", "))
+			const text = "the placeholder {{%s}} is not a feature. The features are %.500s"
+			return nil, fmt.Errorf(text, name, strings.Join(ml.Names(o.Columns), ", "))
 		}
 		if slices.Contains(ml.Names(b.columns), column.Name) {
-			return nil, fmt.Errorf("the feature %s has two placeholders that are spelt differently. Use one spelling", column.Name)
+			const text = "the feature %s has two placeholders that are spelt differently. Use one spelling"
+			return nil, fmt.Errorf(text, column.Name)
 		}
 		b.columns = append(b.columns, column)
 	}
-	b.unsent = slices.DeleteFunc(ml.Names(o.Columns), func(name string) bool { return slices.Contains(ml.Names(b.columns), name) })
+	sent := ml.Names(b.columns)
+	b.unsent = slices.DeleteFunc(ml.Names(o.Columns), func(name string) bool { return slices.Contains(sent, name) })
 	constants := slices.DeleteFunc(b.constants(), isTokenName)
 	switch {
 	case isPasted && len(constants) > 0 && len(b.unsent) > 0:

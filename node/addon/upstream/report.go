@@ -118,13 +118,19 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 		report.Err = s.redactError(failure)
 	}
 	if report.Err != nil || report.Unread != nil {
-		report.Suggestions = slices.DeleteFunc(sniff.Suggest(s.evidence(&more), s.stated.settings), func(x sniff.Suggestion) bool {
-			text := x.Settings.Flags() + strings.Join(x.Examples, " ")
-			isWorse := report.Err == nil && x.Settings.Values == ""
-			return x.Settings == s.stated.settings || isWorse || s.redact(text) != text
-		})
+		report.Suggestions = s.suggestions(&more, report.Err == nil)
 	}
 	return report
+}
+
+// suggestions returns other ways to read the samples. If some are votes already, only a map of values can do better.
+func (s *Server) suggestions(f *candidate, hasVotes bool) []sniff.Suggestion {
+	return slices.DeleteFunc(sniff.Suggest(s.evidence(f), s.stated.settings), func(x sniff.Suggestion) bool {
+		text := x.Settings.Flags() + strings.Join(x.Examples, " ")
+		hasSecret := s.redact(text) != text
+		isNoBetter := hasVotes && x.Settings.Values == ""
+		return x.Settings == s.stated.settings || isNoBetter || hasSecret
+	})
 }
 
 // interpret returns what a reply says, and the vote if the task is known.

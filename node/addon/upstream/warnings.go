@@ -33,32 +33,41 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 		notes = append(notes, note)
 	}
 	if f.untyped != nil {
-		const text = "the server gets numbers for %s, without units or leading zeros. If its model takes strings there, give its training table with --data"
+		const text = "the server gets numbers for %s, without units or leading zeros. " +
+			"If its model takes strings there, give its training table with --data"
 		notes = append(notes, fmt.Sprintf(text, strings.Join(f.untyped[:min(len(f.untyped), 12)], ", ")))
 	}
 	if fixed := fixedColumns(s.base.URL, s.given.Columns); fixed != nil {
-		notes = append(notes, fmt.Sprintf("the URL sets %s for every row. If that is an example, remove it from --upstream", strings.Join(fixed, ", ")))
+		notes = append(notes, fmt.Sprintf("the URL sets %s for every row. "+
+			"If that is an example, remove it from --upstream", strings.Join(fixed, ", ")))
 	}
 	if note := s.typeWarning(f); note != "" {
 		notes = append(notes, note)
 	}
+	notes = slices.Concat(notes, s.statedWarnings(f), d.Warnings)
+	isMisread := f.classOrder != nil && !slices.Equal(f.classOrder, card.Labels)
+	if isMisread && s.stated.settings.Values != "" {
+		notes = append(notes, "the server predicts your table far better with its classes in another order. "+
+			"Check --reply-values")
+	} else if isMisread && d.Warnings == nil {
+		notes = append(notes, "the server predicts your table far better with its classes in another order. "+
+			"If it returns class indexes, give their order with"+listFlag("label-names", f.classOrder))
+	}
+	return notes
+}
+
+// statedWarnings returns the doubts about what the owner has stated.
+func (s *Server) statedWarnings(f *candidate) (notes []string) {
 	if s.stated.request != nil {
 		notes = append(notes, s.stated.request.warnings...)
 	}
 	if unmapped := s.unmappedClasses(); len(unmapped) > 0 {
-		const text = "--reply-values gives no reply the class %s. If the app never predicts it, check the codes and units that it expects"
+		const text = "--reply-values gives no reply the class %s. " +
+			"If the app never predicts it, check the codes and units that it expects"
 		notes = append(notes, fmt.Sprintf(text, question.ListNames(unmapped)))
 	}
 	if s.isConstantNumber(f) {
 		notes = append(notes, `every test row gets the same number. Check the field names and --reply with "caucus probe"`)
-	}
-	notes = append(notes, d.Warnings...)
-	isMisread := f.classOrder != nil && !slices.Equal(f.classOrder, card.Labels)
-	if isMisread && s.stated.settings.Values != "" {
-		notes = append(notes, "the server predicts your table far better with its classes in another order. Check --reply-values")
-	} else if isMisread && d.Warnings == nil {
-		notes = append(notes, "the server predicts your table far better with its classes in another order. "+
-			"If it returns class indexes, give their order with"+listFlag("label-names", f.classOrder))
 	}
 	return notes
 }
@@ -76,7 +85,8 @@ func (s *Server) orderWarning(f *candidate) string {
 		return "the server reads features by position, and predicts your table far worse than a single feature does. " +
 			"Check the order of its features (--feature-names) and classes (--label-names)"
 	case f.order == untried && s.table != nil && len(s.byPosition(f)) > 1:
-		return "the feature order is not verified: the server gets your table's order. Confirm or change it with --feature-names"
+		return "the feature order is not verified: the server gets your table's order. " +
+			"Confirm or change it with --feature-names"
 	}
 	return ""
 }
@@ -104,7 +114,8 @@ func (s *Server) typeWarning(f *candidate) string {
 	if pairs == nil {
 		return ""
 	}
-	const text = "the server expects text, but gets the numbers of %s. If it expects a category's name, its votes are wrong. " +
+	const text = "the server expects text, but gets the numbers of %s. " +
+		"If it expects a category's name, its votes are wrong. " +
 		"Add a column with that name and its categories to your table"
 	return fmt.Sprintf(text, strings.Join(pairs, ", "))
 }

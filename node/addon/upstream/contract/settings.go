@@ -69,9 +69,11 @@ func (m Meaning) Check(card ml.Card) error {
 	case m.Values == nil && m.Scale == 0, !card.Predicts():
 		return nil
 	case card.Number != nil:
-		return fmt.Errorf("--reply-values is for classes, but %s is a number. Remove it, or add --as labels", cmp.Or(card.Target, "the target"))
+		const text = "--reply-values is for classes, but %s is a number. Remove it, or add --as labels"
+		return fmt.Errorf(text, cmp.Or(card.Target, "the target"))
 	case m.Scale != 0 && len(card.Labels) != 2:
-		return fmt.Errorf("--reply-values: one probability needs two classes, not %d. Use --reply-probabilities", len(card.Labels))
+		const text = "--reply-values: one probability needs two classes, not %d. Use --reply-probabilities"
+		return fmt.Errorf(text, len(card.Labels))
 	}
 	for _, class := range append(m.Values.Classes(), m.Positive) {
 		if class != "" && ml.MatchLabel(card.Labels, class) < 0 {
@@ -95,7 +97,8 @@ func parseValues(text string) (values ValueMap, err error) {
 	for rest := strings.TrimSpace(text); rest != ""; {
 		found := mapping.FindStringSubmatch(rest)
 		if found == nil {
-			return nil, fmt.Errorf("%q is not VALUE=CLASS. Write pairs such as healthy=0,ill=1, or probability, or percent", rest)
+			const text = "%q is not VALUE=CLASS. Write pairs such as healthy=0,ill=1, or probability, or percent"
+			return nil, fmt.Errorf(text, rest)
 		}
 		next := Mapping{Value: strings.TrimSpace(found[1]), Class: strings.TrimSpace(found[2])}
 		if slices.ContainsFunc(values, func(m Mapping) bool { return m.Value == next.Value }) {

@@ -15,8 +15,12 @@ func (d *detector) choose(usable, all []*reading) (*reading, Result) {
 			best = r
 		}
 	}
-	mayDiffer := func(r *reading) bool { // two constant fields may agree only by chance
-		return r.disagreesWith(best) || r != best && r == usable[0] && !best.varies() && !d.hasClassNames(best)
+	mayDiffer := func(r *reading) bool {
+		isDisplaced := r == usable[0] && r != best
+		if isDisplaced && !best.varies() && !d.hasClassNames(best) {
+			return true // two constant fields may agree only by chance
+		}
+		return r.disagreesWith(best)
 	}
 	rivals := filter(all, func(r *reading) bool {
 		return r.fits() && mayDiffer(r) && (r == usable[0] || d.isRival(r, best))

@@ -201,13 +201,16 @@ func (d *detector) arrange(members []member) (all []*reading) {
 func (d *detector) mayReplace(r, misfit *reading) bool {
 	isForDisplay := every(present(misfit.answers), func(a contract.Answer) bool { return a.IsText })
 	isStatus := r.rank != explicit && misfit.varies() && !r.varies()
-	if misfit.rank == vague && d.Card.Number == nil && !misfit.varies() && r.varies() && !d.isScore(r) {
-		return true // the misfit is a status
+	misfitIsStatus := misfit.rank == vague && !misfit.varies()
+	isDecision := d.Card.Number == nil && r.varies() && !d.isScore(r)
+	if misfitIsStatus && isDecision {
+		return true
 	}
 	if !isForDisplay || isStatus {
 		return false
 	}
-	return d.Card.Number != nil || r.isTwoSided || every(r.labels(), func(label string) bool { return slices.Contains(d.Card.Labels, label) })
+	isClass := func(label string) bool { return slices.Contains(d.Card.Labels, label) }
+	return d.Card.Number != nil || r.isTwoSided || every(r.labels(), isClass)
 }
 
 func (d *detector) proposeList(p place) []*reading {

@@ -82,7 +82,8 @@ func Detect(e Evidence) (Result, error) {
 func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 	named := filter(all, func(r *reading) bool { return r.rank != unnamed })
 	if i := slices.IndexFunc(named, func(r *reading) bool { return r.problem != "" }); i >= 0 {
-		return Result{Reply: contract.Reply{Shapes: []contract.Shape{named[i].Shape}, Problem: named[i].problem}, NeedsSamples: true}, nil
+		reply := contract.Reply{Shapes: []contract.Shape{named[i].Shape}, Problem: named[i].problem}
+		return Result{Reply: reply, NeedsSamples: true}, nil
 	}
 	if !d.Stated.Prediction.IsZero() {
 		result.Reply.Shapes = []contract.Shape{all[0].Shape}
