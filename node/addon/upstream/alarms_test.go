@@ -21,7 +21,7 @@ import (
 
 // fittedApp stands for a Flask app with unnamed columns, without the cost of HTTP.
 type fittedApp struct {
-	wire.Flask
+	wire.JSONBody
 	model     ml.Model
 	order     []int
 	threshold float64
@@ -31,9 +31,9 @@ type fittedApp struct {
 	isReversed bool // it returns the other class
 }
 
-func (fittedApp) batchSize() int { return 1000 }
+func (fittedApp) BatchSize() int { return 1000 }
 
-func (app fittedApp) ask(ctx context.Context, _ wire.Endpoint, b wire.Batch) ([]any, error) {
+func (app fittedApp) Ask(ctx context.Context, _ wire.Endpoint, b wire.Batch) ([]wire.Reply, error) {
 	var rows []ml.Row
 	for _, values := range b.Rows {
 		row := app.defaults
@@ -47,17 +47,17 @@ func (app fittedApp) ask(ctx context.Context, _ wire.Endpoint, b wire.Batch) ([]
 		rows = append(rows, row)
 	}
 	predictions, err := app.model.Predict(ctx, rows)
-	replies := make([]any, len(rows))
+	replies := make([]wire.Reply, len(rows))
 	for i, p := range predictions {
 		if p.Abstain != "" {
 			continue
 		}
-		replies[i] = []string{"no", "yes"}[above(p.Probabilities[1], app.threshold)]
+		replies[i].Value = []string{"no", "yes"}[above(p.Probabilities[1], app.threshold)]
 		if app.isReversed {
-			replies[i] = []string{"yes", "no"}[above(p.Probabilities[1], app.threshold)]
+			replies[i].Value = []string{"yes", "no"}[above(p.Probabilities[1], app.threshold)]
 		}
 		if app.scores != nil {
-			replies[i] = map[string]any{"label": replies[i], "probabilities": []any{p.Probabilities[app.scores[0]], p.Probabilities[app.scores[1]]}}
+			replies[i].Value = map[string]any{"label": replies[i].Value, "probabilities": []any{p.Probabilities[app.scores[0]], p.Probabilities[app.scores[1]]}}
 		}
 	}
 	return replies, err
