@@ -103,7 +103,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	case err != nil:
 		wrong("Prediction fails: "+err.Error(), "Check the model server's log.")
 	case len(answers) == 1 && answers[0].Abstain != "":
-		wrong("It abstains on a typical row: "+answers[0].Abstain, "Check its training data.")
+		wrong("It abstains on a typical row: "+answers[0].Abstain, "Check its training data. For an app, run: caucus probe URL")
 	}
 	members := n.recent.Members(view)
 	if note, taken := n.addOns.namesNote(); note != "" && !taken {

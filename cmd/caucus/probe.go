@@ -17,6 +17,7 @@ import (
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
 	"caucus/node/addon/upstream"
+	"caucus/node/api/shell"
 )
 
 func probeCommand() *cobra.Command {
@@ -41,6 +42,9 @@ URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
 				settings.Upstream = args[0]
+			}
+			if info, err := os.Stat(settings.Upstream); err == nil && !info.IsDir() {
+				return usageError("%s is a file. If it has the request, write @%[1]s. For a table, add --data", settings.Upstream)
 			}
 			return probe(cmd.Context(), settings, cmd.Flags())
 		},
@@ -108,7 +112,11 @@ func probe(ctx context.Context, m configs.Model, flags *pflag.FlagSet) error {
 	if !server.Card().Predicts() {
 		return errors.New("the task is unknown. " + nameTheTask)
 	}
-	command, err := serveLine(m, flags)
+	given := configs.Given(flags)
+	if addBetterOrders(given, server) {
+		toDo = strings.TrimSpace(toDo + " The command has the proposed order, so check it.")
+	}
+	command, err := serveLine(m, given)
 	if err != nil {
 		return err
 	}
@@ -116,10 +124,21 @@ func probe(ctx context.Context, m configs.Model, flags *pflag.FlagSet) error {
 	return nil
 }
 
+// addBetterOrders adds the flags that the server's warnings propose to given, and reports whether there are any.
+func addBetterOrders(given configs.Settings, server *upstream.Server) bool {
+	features, classes := server.BetterOrders()
+	if features != nil {
+		given["feature-names"] = shell.Columns(features)
+	}
+	if classes != nil {
+		given["label-names"] = strings.Join(classes, ",")
+	}
+	return features != nil || classes != nil
+}
+
 // serveLine returns the command that starts a node with the probed settings. A request with credentials is saved in a
 // file, to which the command refers.
-func serveLine(m configs.Model, flags *pflag.FlagSet) (string, error) {
-	given := configs.Given(flags)
+func serveLine(m configs.Model, given configs.Settings) (string, error) {
 	maps.DeleteFunc(given, func(name, _ string) bool { return strings.HasPrefix(name, "reply") })
 	if m.Data.File != "" {
 		given["data"] = m.Data.File // as it was typed

@@ -19,6 +19,10 @@ import (
 func probeError(r upstream.Report, card ml.Card, m configs.Model) error {
 	fmt.Println()
 	showNotes(r.Warnings)
+	needsSelector := r.IsPage && r.Status == http.StatusOK && m.Reply.Prediction == ""
+	if needsSelector { // the node's error would refer to this command
+		r.Err = errors.New("no text of the page looks like a prediction")
+	}
 	switch {
 	case r.IsConstant && r.Redirect != "":
 		return errors.New("every test row is redirected to the same page. " +
@@ -29,8 +33,8 @@ func probeError(r upstream.Report, card ml.Card, m configs.Model) error {
 	case r.IsConstant:
 		return fmt.Errorf("%w\nAll test rows get the same reply, so check the names and values that are sent. "+
 			"If the result needs a second request, use a function in caucus.share", r.Err)
-	case r.IsPage && r.Status == http.StatusOK && m.Reply.Prediction == "":
-		return errors.New(`no text of the page looks like a prediction. Select it with a regular expression, as in --reply 'Result: (\w+)'`)
+	case needsSelector:
+		return fmt.Errorf(`%w. Select it with a regular expression, as in --reply 'Result: (\w+)'`, r.Err)
 	case r.Status != 0 && m.Data.File == "" && card.IsIris():
 		const text = "%w\nThe test rows were Iris flowers. For another task, add its training table with --data"
 		return fmt.Errorf(text, r.Err)
@@ -115,8 +119,8 @@ func printReading(server *upstream.Server, r upstream.Report) {
 	}
 	printSection("Caucus reads "+cmp.Or(server.Reads(), "its vote"), lines...)
 	showNotes(server.Notes())
-	if r.Refused > 0 {
-		say("Note: %d of %d test rows were refused", r.Refused, r.Refused+r.Tried)
+	if n := len(r.Refused); n > 0 {
+		say("Note: %d of %d test rows were refused. For example, %s", n, n+r.Tried, r.Refused[0])
 	}
 	if r.Unread != nil {
 		say("Note: %d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0])

@@ -113,7 +113,8 @@ func (s *summary) show() {
 	}
 	for _, name := range s.members {
 		if n := s.silent[name]; n > 0 {
-			s.Say("%s did not vote on %s: %s", name, ml.CountRows(n), cmp.Or(s.reasons[name], "it was offline, or these rows are too far from its training data"))
+			reason := cmp.Or(s.reasons[name], "it abstained or was offline. To see why, predict one such row alone")
+			s.Say("%s did not vote on %s: %s", name, ml.CountRows(n), reason)
 		}
 	}
 }

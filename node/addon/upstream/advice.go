@@ -105,14 +105,23 @@ func (s *Server) advise(ctx context.Context, no *wire.Refusal) error {
 		return wire.Refuse("it returns a web page, and none of the usual requests works. %s", wire.PasteAdvice)
 	}
 	if no.Kind == wire.NoRoute {
-		return wire.Refuse("it has no prediction route at %s. Add your app's route to the URL, such as %s://%s/api/iris",
-			cmp.Or(s.base.Path, "/predict"), home.Scheme, home.Host)
+		const text = "it has no prediction route at %s. Add your app's route to the URL%s"
+		return wire.Refuse(text, cmp.Or(s.base.Path, "/predict"), s.routeHint(ctx))
 	}
 	const advice = "If it needs other features, name them with --feature-names or --data. " + curlAdvice
 	if isNumbered(s.Card().Columns) { // without column names, the model may be one for pictures
 		return fmt.Errorf("%w. If it takes an image, name its field file or image. %s", no, advice)
 	}
 	return fmt.Errorf("%w. %s", no, advice)
+}
+
+// routeHint lists the routes that the server describes. They are not tried, since one might retrain or delete the model.
+func (s *Server) routeHint(ctx context.Context) string {
+	spec := readOpenAPI(ctx, s.base, "/openapi.json")
+	if routes := spec.postRoutes(); routes != nil {
+		return fmt.Sprintf(". It has %.200s", strings.Join(routes, ", "))
+	}
+	return ", such as " + s.Origin() + "/api/iris"
 }
 
 // isWrongContentType reports whether an error is only about the encoding of a probe. Apps often quote it in their own.

@@ -155,13 +155,10 @@ func mayHave(c ml.Column, value string) bool {
 func (b *binding) note() string {
 	var notes []string
 	if len(b.unsent) > 0 {
-		notes = append(notes, "does not send "+question.ListNames(b.unsent))
+		notes = append(notes, "columns that the request does not send: "+question.ListNames(b.unsent))
 	}
 	if b.fixed != nil {
-		notes = append(notes, "always has the same "+question.ListNames(b.fixed))
+		notes = append(notes, "fields that are sent as pasted, for every row: "+question.ListNames(b.fixed))
 	}
-	if notes == nil {
-		return ""
-	}
-	return "the request " + strings.Join(notes, ", and ")
+	return strings.Join(notes, "; ")
 }

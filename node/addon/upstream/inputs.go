@@ -155,18 +155,23 @@ func (s *Server) Withheld() string {
 
 // Lacking returns a note that lists the server's features which the table does not have, or "".
 func (s *Server) Lacking() string {
-	if s.table == nil || s.Card().TakesFile() || isNumbered(s.Card().Columns) {
+	names := s.lackingColumns(s.Card())
+	if names == nil {
 		return ""
 	}
-	var names []string
-	for _, c := range s.Card().Columns {
+	const text = "the server reads %s, which your table lacks. " +
+		"To fill a field from another column, pass a curl command with placeholders such as {{COLUMN}}"
+	return fmt.Sprintf(text, question.ListNames(names))
+}
+
+func (s *Server) lackingColumns(card ml.Card) (names []string) {
+	if s.table == nil || card.TakesFile() || isNumbered(card.Columns) {
+		return nil
+	}
+	for _, c := range card.Columns {
 		if _, isUnused := s.table.FindUnused(c.Name); s.tableIndex(c) < 0 && !isUnused {
 			names = append(names, c.Name)
 		}
 	}
-	if names == nil {
-		return ""
-	}
-	const text = "the server reads %s, which your table lacks. To fill a field from another column, pass a curl command with placeholders"
-	return fmt.Sprintf(text, question.ListNames(names))
+	return names
 }

@@ -121,12 +121,28 @@ func (f *fields) UnmarshalJSON(b []byte) error {
 // predictPath matches the routes that are safe to try. Other routes might retrain or delete the model.
 var predictPath = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{]*$`)
 
+// readOpenAPI returns the document at a path of the server. If there is none, it has no routes.
+func readOpenAPI(ctx context.Context, base wire.Endpoint, file string) openAPISpec {
+	d := openAPISpec{fixed: base.Query()}
+	at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
+	_ = base.Call(ctx, at.String(), "", nil, &d)
+	return d
+}
+
+// postRoutes returns the paths that take a body, sorted.
+func (d *openAPISpec) postRoutes() (paths []string) {
+	for _, path := range slices.Sorted(maps.Keys(d.Paths)) {
+		if d.Paths[path].Post.RequestBody.Content != nil {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
 // findOpenAPI returns the request formats that the server's OpenAPI document describes, for a model with the given columns.
 func findOpenAPI(ctx context.Context, base wire.Endpoint, own []ml.Column) (all []candidate) {
 	for _, file := range []string{"/openapi.json", "/docs.json"} { // FastAPI's and BentoML's path, respectively
-		d := openAPISpec{fixed: base.Query()}
-		at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
-		_ = base.Call(ctx, at.String(), "", nil, &d) // on error, d has no paths to try
+		d := readOpenAPI(ctx, base, file)
 		for _, path := range slices.Sorted(maps.Keys(d.Paths)) {
 			if base.Path != path && (base.Path != "" || !predictPath.MatchString(path)) {
 				continue

@@ -157,7 +157,7 @@ func (s *Server) collect(ctx context.Context, f *candidate, t trial) bool {
 			sample.Target = &t.answers[i]
 		}
 		if err != nil {
-			f.refusals++
+			f.refusals = append(f.refusals, err)
 		} else if !f.addSample(sample) {
 			break
 		}

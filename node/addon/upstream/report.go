@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -21,7 +22,7 @@ type Report struct {
 	IsPage   bool
 	Reply    []string // its lines; of a page, the visible texts that differ between rows, if any do
 
-	Warnings []string // about a stated request
+	Warnings []string // about the request
 
 	Answer contract.Answer
 	Vote   ml.Prediction
@@ -29,8 +30,8 @@ type Report struct {
 
 	Suggestions []sniff.Suggestion // if it does not
 	Tried       int                // test rows that got a reply
-	Refused     int                // test rows that got an error
-	Unread      []string           // why some of these are no votes
+	Refused     []string           // the error for each of the others
+	Unread      []string           // why some replies are no votes
 	Losses      []float64          // for each vote on a training row: its absolute error, or 1 for a wrong class
 	IsConstant  bool               // they all got the same answer
 }
@@ -76,21 +77,26 @@ func (s *Server) inspected(found *candidate, err error) []*candidate {
 // inspect reports on one format. failure is the error of detection, or nil if f was found.
 func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Report {
 	card := s.cardOf(f)
-	t := s.trainingTrial(card, classTrialRows)
+	t := s.tableTrial(card)
 	if t.rows == nil {
 		t.rows = append(s.testRows(f, samples(s.withExamples(card.Columns))), s.probeRows(card)...)
 	}
 	more := *f
 	more.setSamples(nil)
-	more.refusals = 0
+	more.refusals = nil
 	if failure == nil || f.samples() != nil || is[*wire.Stated](f) {
 		limited, cancel := context.WithTimeout(ctx, 2*verifyTimeout)
 		defer cancel()
 		s.collect(limited, &more, t)
 	}
-	report := Report{Tried: len(more.samples()), Refused: more.refusals}
+	report := Report{Tried: len(more.samples())}
+	for _, err := range more.refusals {
+		report.Refused = append(report.Refused, s.explain(err))
+	}
 	if s.stated.request != nil {
 		report.Warnings = s.stated.request.warnings
+	} else if note := s.Lacking(); note != "" {
+		report.Warnings = []string{note}
 	}
 	row := t.rows[0]
 	if failure != nil && !is[*wire.Stated](f) {
@@ -121,6 +127,33 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 		report.Suggestions = s.suggestions(&more, report.Err == nil)
 	}
 	return report
+}
+
+// tableTrial returns training rows as a node would get them: a feature that the table lacks is missing.
+func (s *Server) tableTrial(card ml.Card) trial {
+	lacking := s.lackingColumns(card)
+	isLacking := func(c ml.Column) bool { return slices.Contains(lacking, c.Name) }
+	known := card
+	known.Columns = slices.DeleteFunc(slices.Clone(card.Columns), isLacking)
+	t := s.trainingTrial(known, classTrialRows)
+	for i := range t.rows {
+		for j, c := range card.Columns {
+			if isLacking(c) {
+				t.rows[i] = slices.Insert(t.rows[i], j, ml.Value{})
+			}
+		}
+	}
+	return t
+}
+
+// explain returns the text of an error. For a stated request it adds the app's own words, which only the owner may see.
+func (s *Server) explain(err error) string {
+	no := wire.AsRefusal(err)
+	if no == nil || len(no.Body) == 0 || s.stated.request == nil {
+		return s.redact(err.Error())
+	}
+	words := strings.Fields(s.redact(content(wire.NewReply(no.Body))))
+	return fmt.Sprintf("%s (%.200s)", s.redact(no.Reason), strings.Join(words, " "))
 }
 
 // suggestions returns other ways to read the samples. If some are votes already, only a map of values can do better.

@@ -98,6 +98,19 @@ func TestOthersSeeOnlyTheStatusOfAStatedRequest(t *testing.T) {
 	}
 }
 
+func TestAnExpiredLoginIsANoteUntilItWorksAgain(t *testing.T) {
+	app := &sessionApp{}
+	m, _ := openSessionApp(t, app, "-d wait={{wait}}")
+	app.failure.Store(new(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) })))
+	if got := says(t, m, "wait=5"); !strings.Contains(fmt.Sprint(m.Notes()), "copy the request again") {
+		t.Errorf("%s, with the notes %q", got, m.Notes())
+	}
+	app.failure.Store(nil)
+	if got := says(t, m, "wait=5"); got != "stays" || m.Notes() != nil {
+		t.Errorf("%s, with the notes %q", got, m.Notes())
+	}
+}
+
 func TestAPastedValueNeverSilentlyStandsForAFeature(t *testing.T) {
 	for body, want := range map[string]string{
 		"Items=1&wait=2&spend=3&go=Send": "leaves[]",

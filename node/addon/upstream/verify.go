@@ -27,7 +27,7 @@ const (
 // A verification holds what the trial of a request format has shown.
 type verification struct {
 	replies     *sampleSet    // to the rows of detection and verification
-	refusals    int           // rows of verification that got an error
+	refusals    []error       // for the rows of verification that got one
 	latency     time.Duration // of the fastest request
 	ignoresRow  bool
 	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""
@@ -96,7 +96,7 @@ func (s *Server) askProbeRows(ctx context.Context, f *candidate) bool {
 // verifyReply collects the samples that detecting the reply needs. It returns false if it was interrupted.
 func (s *Server) verifyReply(ctx context.Context, f *candidate) bool {
 	isFast := f.latency < slowRequest
-	hasLabelAndScores := func(a contract.Answer) bool { return a.Label != "" && a.Scores != nil }
+	hasLabelAndScores := func(a contract.Answer) bool { return a.Label != "" && (a.Scores != nil || a.Named != nil) }
 	isSuspect := f.ignoresRow || slices.ContainsFunc(s.answers(f), hasLabelAndScores)
 	needsSamples := s.detected(f).NeedsSamples || isFast && isSuspect
 	if needsSamples && !s.askProbeRows(ctx, f) {

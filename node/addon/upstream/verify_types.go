@@ -46,6 +46,10 @@ type columnTrial struct {
 // verifyTypes sets f.forms and f.untyped. Without evidence, a column goes AsParsed if the server accepts that.
 func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 	card, t := s.cardOf(f), typeTrial{server: s, format: f, budget: maxTypeRequests}
+	if !card.Predicts() { // no reply is a vote yet, so no request could tell two forms apart
+		t.budget = 0
+		t.isOver = true
+	}
 	rows := s.probeRows(card)
 	sample := append(s.trainingTrial(card, typeSampleRows).rows, rows...)
 	detected := map[string]contract.Form{}

@@ -28,7 +28,6 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 		notes = append(notes, "verification is unfinished: the server was too slow or busy to test "+f.unfinished+
 			". Compare a few votes with its own predictions")
 	}
-	card := s.cardOf(f)
 	if note := s.orderWarning(f); note != "" {
 		notes = append(notes, note)
 	}
@@ -45,7 +44,7 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 		notes = append(notes, note)
 	}
 	notes = slices.Concat(notes, s.statedWarnings(f), d.Warnings)
-	isMisread := f.classOrder != nil && !slices.Equal(f.classOrder, card.Labels)
+	isMisread := s.hasOtherClassOrder(f)
 	if isMisread && s.stated.settings.Values != "" {
 		notes = append(notes, "the server predicts your table far better with its classes in another order. "+
 			"Check --reply-values")
@@ -54,6 +53,25 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 			"If it returns class indexes, give their order with"+listFlag("label-names", f.classOrder))
 	}
 	return notes
+}
+
+func (s *Server) hasOtherClassOrder(f *candidate) bool {
+	return f.classOrder != nil && !slices.Equal(f.classOrder, s.cardOf(f).Labels)
+}
+
+// BetterOrders returns the orders of the features and of the classes that the warnings propose. Either may be nil.
+func (s *Server) BetterOrders() (features, classes []string) {
+	f := s.format.Load()
+	if f == nil {
+		return nil, nil
+	}
+	if f.betterOrder != nil {
+		features = ml.Names(f.betterOrder)
+	}
+	if s.hasOtherClassOrder(f) && s.stated.settings.Values == "" && s.detected(f).Warnings == nil {
+		classes = f.classOrder
+	}
+	return features, classes
 }
 
 // statedWarnings returns the doubts about what the owner has stated.

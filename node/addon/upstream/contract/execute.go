@@ -24,7 +24,7 @@ type Executor struct {
 	OnNoVote  func(wire.Reply) Reply // returns the contract's Reply, perhaps with a new shape for this one
 }
 
-// Predict returns a vote or an abstention for each row. An error means that the server is unreachable.
+// Predict returns a vote or an abstention for each row. An error means that the server is unreachable, or denies access.
 func (e *Executor) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.Prediction, err error) {
 	predictions = make([]ml.Prediction, len(rows))
 	values := make([][]any, len(rows))
@@ -59,7 +59,7 @@ func (e *Executor) Predict(ctx context.Context, rows []ml.Row) (predictions []ml
 }
 
 // ask fills answers with the server's predictions for b. If the server refuses the batch, ask bisects it to isolate the
-// bad rows, using at most *budget extra requests. An error means that the server is unreachable or crashed.
+// bad rows, using at most *budget extra requests. An error means that it is unreachable, or denies access.
 func (e *Executor) ask(ctx context.Context, b wire.Batch, answers []ml.Prediction, budget *int) error {
 	e.OnSend(len(b.Rows))
 	replies, err := e.Request.Ask(ctx, e.Server, b)
@@ -68,7 +68,7 @@ func (e *Executor) ask(ctx context.Context, b wire.Batch, answers []ml.Predictio
 		for i, reply := range replies {
 			answers[i] = e.vote(reply)
 		}
-	case no == nil:
+	case no == nil, no.Denied:
 		return err
 	case no.Busy:
 		abstain(answers, err)

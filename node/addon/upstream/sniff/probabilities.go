@@ -127,10 +127,10 @@ func (d *detector) nameProbabilities(r *reading, list classList) {
 	d.evaluate(r)
 }
 
-// settleProbabilities checks the order of unnamed probabilities against the predicted classes, and drops them if it is
-// wrong, unless they were stated. It returns a warning, or "".
+// settleProbabilities checks the probabilities against the predicted classes, and drops them if these contradict each
+// other, unless they were stated. It returns a warning, or "".
 func (d *detector) settleProbabilities(r *reading) string {
-	var votes []ml.Prediction
+	var votes, named []ml.Prediction // whose probabilities are matched to the classes by position, and by name
 	hasAny := false
 	for i, p := range r.votes {
 		if p == nil || p.Probabilities == nil {
@@ -139,12 +139,17 @@ func (d *detector) settleProbabilities(r *reading) string {
 		hasAny = true
 		if a := r.answers[i]; a.Label != "" && a.Scores != nil {
 			votes = append(votes, *p)
+		} else if a.Label != "" {
+			named = append(named, *p)
 		}
 	}
 	isStated := !d.Stated.Probabilities.IsZero()
-	isWrong := !d.Card.TakesFile() && contradict(votes)
+	isWrong := !d.Card.TakesFile() && (contradict(votes) || contradict(named))
 	advice := "Give the order of its probabilities with" +
 		cmp.Or(shell.Flag("label-names", strings.Join(scoreOrder(votes, d.Card.Labels), ",")), " --label-names")
+	if votes == nil {
+		advice = "Check how the app names them"
+	}
 	isMostProbable := func(p ml.Prediction) bool { return p.Probabilities[p.Label] == slices.Max(p.Probabilities) }
 	isVerifiable := d.Stated.Prediction.IsZero() && d.Stated.Values == nil // else there may be few samples
 	switch {

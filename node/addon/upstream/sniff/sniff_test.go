@@ -62,6 +62,12 @@ func TestOneReadingHoldsForAllReplies(t *testing.T) {
 		"a logarithm beside another name":  {wage, pair{`{"prediction":2.303,"pay":10}`, `{"prediction":2.996,"pay":20}`}, "10 20", "10 20", ""},
 		"a target that is the logarithm":   {wage, pair{`{"prediction":2.303,"wage":10}`, `{"prediction":2.996,"wage":20}`}, "2.3 3", "2.303 2.996", ""},
 		"two shapes":                       {digits, pair{`{"prediction":1}`, `{"data":{"label":0}}`}, "", "1 0", ""},
+		"probabilities under swapped names": {churn, pair{
+			`{"label":"churn","proba":{"churn":0.1,"stay":0.9}}`, `{"label":"stay","proba":{"churn":0.8,"stay":0.2}}`,
+		}, "", "churn stay", "how the app names them"},
+		"named probabilities with a threshold": {churn, pair{
+			`{"label":"churn","proba":{"churn":0.3,"stay":0.7}}`, `{"label":"stay","proba":{"churn":0.1,"stay":0.9}}`,
+		}, "", "churn[0.3 0.7] stay[0.1 0.9]", ""},
 		"other class names": {digits, pair{
 			`{"probabilities":[0.8,0.2],"classes":["Died","Survived"]}`, `{"probabilities":[0.3,0.7],"classes":["Died","Survived"]}`,
 		}, "", "0[0.8 0.2] 1[0.3 0.7]", "Died=0,Survived=1"},

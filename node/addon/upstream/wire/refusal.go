@@ -30,6 +30,7 @@ type Refusal struct {
 	Reason  string
 	Kind    refusalKind
 	Busy    bool          // the server is overloaded or rate-limited, so a retry may succeed
+	Denied  bool          // the credentials of a stated request were refused, so every row will be
 	wait    time.Duration // the server's Retry-After delay, or 0
 	retries int           // how often a busy server is asked again
 	Body    []byte        // of a reply with an error status

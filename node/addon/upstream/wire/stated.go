@@ -126,7 +126,8 @@ func statusRefusal(resp *http.Response, body []byte) *Refusal {
 	no.Kind = StatusOnly // a 404 may be due to a value in the path
 	no.Reason = fmt.Sprintf("%s rejects the request: %d %s", resp.Request.URL.Host, no.Status, http.StatusText(no.Status))
 	if no.Status == http.StatusUnauthorized || no.Status == http.StatusForbidden {
-		no.Reason += ". Its key, cookie or token may have expired"
+		no.Denied = true
+		no.Reason += ". If its key, cookie or token has expired, copy the request again, and restart its node"
 	}
 	return no
 }
