@@ -108,7 +108,7 @@ func (r Request) invites(l *Last) bool {
 // fits reports whether the saved node l last ran with the requested table and model.
 func (r Request) fits(l *Last) bool {
 	for _, name := range namesWith(selectsNode) {
-		if r.Given[name] != "" && r.Given.value(name) != l.Effective.value(name) {
+		if r.Given[name] != "" && !r.Given.agrees(l.Effective, name) {
 			return false
 		}
 	}

@@ -35,7 +35,7 @@ func (s Settings) over(earlier Settings) Settings {
 			continue
 		}
 		end(sources...)
-		if s.value(source) != earlier.value(source) {
+		if !s.agrees(earlier, source) {
 			end("params")
 			if source == "model-file" { // a trained model does not use the earlier table
 				end("data", "label", "as", "drop", "ignore", "sheet", "hand-out", "id")
@@ -45,7 +45,7 @@ func (s Settings) over(earlier Settings) Settings {
 		// may have come from a --config file, and be the same as now. So may an app whose @FILE is gone.
 		name, _ := earlier.Model()
 		isKnown := earlier[name] != "" && (source != name || !earlier.hasLostRequest())
-		if isKnown && earlier.value(name) != s.value(source) {
+		if isKnown && plainURL(earlier.value(name)) != plainURL(s.value(source)) {
 			end(namesWith(perServer)...)
 		}
 	}
@@ -99,6 +99,14 @@ func (s Settings) value(name string) string {
 	return s[name]
 }
 
+// agrees reports whether a setting has the same meaning in s and other.
+func (s Settings) agrees(other Settings, name string) bool {
+	if name == "upstream" {
+		return plainURL(s.value(name)) == plainURL(other.value(name))
+	}
+	return s.value(name) == other.value(name)
+}
+
 // HasFlowers reports whether the model is trained on Iris.
 func (s Settings) HasFlowers() bool { return s.value("data") == Flowers }
 
@@ -109,7 +117,7 @@ func (s Settings) hasAny(names []string) bool {
 // differences returns the names of the settings that differ between s and other. It compares only settings with one of the
 // given traits, such as definesModel.
 func (s Settings) differences(other Settings, traits trait) []string {
-	return slices.DeleteFunc(namesWith(traits), func(name string) bool { return s.value(name) == other.value(name) })
+	return slices.DeleteFunc(namesWith(traits), func(name string) bool { return s.agrees(other, name) })
 }
 
 // DefaultKind returns the kind of model to use without --model. For backward compatibility, --params alone implies knn.

@@ -16,6 +16,9 @@ func requestFile(name, value string) (path string, ok bool) {
 	return path, ok && name == "upstream"
 }
 
+// plainURL removes what a browser adds to a URL that a user would type.
+func plainURL(url string) string { return strings.TrimSuffix(strings.TrimPrefix(url, "http://"), "/") }
+
 // HasSecrets reports whether a setting may hold credentials, and so must not be printed.
 func (s Settings) HasSecrets(name string) bool {
 	return name == "upstream" && curl.MayHaveSecrets(s[name])
@@ -43,9 +46,13 @@ func (s Settings) hasLostRequest() bool {
 
 // endedReplyNotes names the settings for replies that a new app has ended. The node would otherwise detect them silently.
 func endedReplyNotes(earlier, now Settings) (notes []string) {
+	if earlier["upstream"] == "" || now["upstream"] == "" || earlier.agrees(now, "upstream") {
+		return nil
+	}
 	for _, name := range namesWith(perServer) {
 		_, stays := now[name]
-		if strings.HasPrefix(name, "reply") && earlier[name] != "" && now["upstream"] != "" && !stays {
+		isForReplies := strings.HasPrefix(name, "reply") || name == "label-names"
+		if isForReplies && earlier[name] != "" && !stays {
 			const text = "this is another app, so --%s %s no longer applies. Give it again if it should"
 			notes = append(notes, fmt.Sprintf(text, name, shell.Quote(earlier[name])))
 		}

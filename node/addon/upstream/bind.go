@@ -19,7 +19,7 @@ type binding struct {
 	columns  []ml.Column // one for each of the template's features
 	examples []ml.Column // like columns, with the pasted values, which stay out of the card; nil if there is a table
 	unsent   []string    // the user's other columns
-	fixed    []string    // the constant fields, except for tokens
+	fixed    []string    // the constant fields that the owner may not expect
 	warnings []string
 }
 
@@ -54,6 +54,9 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 		return nil, fmt.Errorf(text, strings.Join(constants, ", "), strings.Join(b.unsent, ", "), placeholderAdvice)
 	case b.columns == nil:
 		return nil, errors.New("the curl command sends no features. " + placeholderAdvice)
+	}
+	if isPasted && len(o.Columns) == 0 { // a field such as "key" was only guessed to be a token
+		constants = b.constants()
 	}
 	var forgotten []string
 	for _, name := range constants {

@@ -60,5 +60,6 @@ func (s *Server) Answer(ctx context.Context, row ml.Row) (contract.Answer, error
 		return contract.Answer{}, s.redactError(err)
 	}
 	a, err := s.answer(f, reply)
+	a.Label = s.redact(a.Label)
 	return a, s.redactError(err)
 }

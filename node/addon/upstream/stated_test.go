@@ -111,6 +111,31 @@ func TestAnExpiredLoginIsANoteUntilItWorksAgain(t *testing.T) {
 	}
 }
 
+func TestAFailingAppWithoutATableGetsFiveRequests(t *testing.T) {
+	app := &sessionApp{}
+	app.failure.Store(new(replyWith("no result")))
+	m := mustOpen(t, "curl "+serve(t, app.ServeHTTP).URL+" -d wait={{wait}}", Options{Reply: contract.Settings{Prediction: `Result: (\w+)`}})
+	m.Named(ml.Card{Labels: []string{"leaves", "stays"}}).(*Server).Probe(t.Context(), time.Minute)
+	if n := app.requests.Load(); n > 5 {
+		t.Error(n, "requests")
+	}
+}
+
+func TestAnEchoedKeyIsNoAnswer(t *testing.T) {
+	app := serve(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, "Invalid:", r.Header.Get("X-Key")) })
+	a, err := mustOpen(t, "curl -H X-Key:PRIVATE "+app.URL+" -d a={{a}}", Options{}).Answer(t.Context(), numbers(1))
+	if got := fmt.Sprint(a, err); strings.Contains(got, "PRIVATE") || !strings.Contains(got, "[key]") {
+		t.Error(got)
+	}
+}
+
+func TestAFieldThatIsTakenForATokenIsNamed(t *testing.T) {
+	m := mustOpen(t, "curl "+serve(t, replyWith("1")).URL+" -d 'key=2&tempo=120'", Options{})
+	if note := m.Withheld(); !strings.HasSuffix(note, "for every row: key") {
+		t.Error(note)
+	}
+}
+
 func TestAPastedValueNeverSilentlyStandsForAFeature(t *testing.T) {
 	for body, want := range map[string]string{
 		"Items=1&wait=2&spend=3&go=Send": "leaves[]",

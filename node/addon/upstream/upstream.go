@@ -194,7 +194,7 @@ func (s *Server) Named(team ml.Card) ml.Model {
 		named.names = ml.Card{} // drop the previously adopted names, which did not fit
 	}
 	named.names = WithNames(named.names, team)
-	if s.format.Load() == nil {
+	if s.format.Load() == nil && s.stated.request == nil {
 		named.state = &state{} // restart format detection with the new columns
 		named.problem.Store(strings.Join(s.Notes(), ""))
 	}

@@ -17,7 +17,9 @@ func (d *detector) choose(usable, all []*reading) (*reading, Result) {
 	}
 	mayDiffer := func(r *reading) bool {
 		isDisplaced := r == usable[0] && r != best
-		if isDisplaced && !best.varies() && !d.hasClassNames(best) {
+		isBesideStatus := r != best && r.isUsable() && !d.isScore(r) && d.mayBeStatus(best)
+		isAlternative := isDisplaced || isBesideStatus
+		if isAlternative && !best.varies() && !d.hasClassNames(best) {
 			return true // two constant fields may agree only by chance
 		}
 		return r.disagreesWith(best)
@@ -44,7 +46,8 @@ func (d *detector) doubts(best *reading, rivals, all []*reading) Result {
 	}
 	hasChoice := len(rivals) > 0 || len(filter(all, (*reading).isUsable)) > 1
 	isSuspect := best.rank != explicit && !best.varies() && len(all) > 1
-	result.NeedsSamples = hasChoice || isSuspect || d.mayChangeMeaning(best) || best.warning != ""
+	isOutOfRange := d.HasTable && d.hasRange() && d.shareInRange(best) == 0
+	result.NeedsSamples = hasChoice || isSuspect || isOutOfRange || d.mayChangeMeaning(best) || best.warning != ""
 	if best.warning != "" && !d.beatsChance(best) {
 		result.Warnings = []string{best.warning}
 		result.NeedsTargets = true
@@ -59,6 +62,9 @@ func (d *detector) doubts(best *reading, rivals, all []*reading) Result {
 	case isSuspect && !d.hasClassNames(best) && slices.ContainsFunc(all, d.isUnreadOutput):
 		result.Warnings = append(result.Warnings, "the field that is read is the same in all test replies, unlike others. "+
 			"Confirm it with "+d.listFlags(best)+", or select another")
+	case isOutOfRange && len(d.Samples) > 2: // the first two rows are extremes
+		result.Warnings = append(result.Warnings, "every test prediction is outside the range of the table's target, "+
+			`as a logarithm or another unit would be. Check --reply with "caucus probe"`)
 	}
 	return result
 }
@@ -88,7 +94,7 @@ func (d *detector) outranks(r, best *reading) bool {
 	case d.isScore(r): // best may also be a rare class
 		return r.rank == explicit && r.disagreesWith(best)
 	}
-	return r.varies() || r.rank != vague
+	return r.varies() || r.rank != vague || best.isBool()
 }
 
 // mayBeStatus reports whether a field with a vague name has one value in all samples, such as a status would have.

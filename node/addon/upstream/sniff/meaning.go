@@ -15,7 +15,9 @@ const (
 	countsFromOne = "the server seems to count its classes from 1. " +
 		"Count them from 0, or map them with --reply-values 1=CLASS,2=CLASS"
 	seemsPercent = "the server returns numbers up to 100, and no classes. " +
-		"If they are probabilities in percent, add --reply-values percent"
+		"If they are probabilities in percent, add --reply-values percent. Otherwise add --reply-values probability"
+	seemsClasses = "the test replies are 0 and 1, which are read as 0% and 1%. " +
+		"If they are classes, remove --reply-values, or select the percentage with --reply"
 )
 
 // interpret sets what the values of a field mean, unless that was stated. It returns two readings if 1 may stand for
@@ -24,6 +26,9 @@ func (d *detector) interpret(r *reading) []*reading {
 	classes := d.Card.Labels
 	isClass := func(label string) bool {
 		return slices.Contains(classes, strings.TrimSuffix(label, ".0")) || slices.Contains(classes, label)
+	}
+	if r.Scale == 100 && r.varies() && within(r.numbers(), 0, 1) && every(r.numbers(), isWhole) {
+		r.warning = seemsClasses
 	}
 	isStated := r.Values != nil || r.Scale != 0
 	if isStated || len(classes) == 0 || every(r.labels(), isClass) {
@@ -86,7 +91,7 @@ func (d *detector) mayChangeMeaning(r *reading) bool {
 // or the index of the second. The more likely reading comes first.
 func (d *detector) withBothSides(index *reading) []*reading {
 	classes, key := d.Card.Labels, ml.ColumnKey(index.key)
-	isBool := every(index.labels(), func(label string) bool { return label == "True" || label == "False" })
+	isBool := index.isBool()
 	isBinary := isBool || within(index.numbers(), 0, 1)
 	if len(classes) != 2 || !isBinary || key == "" || slices.Contains(labelKeys, key) || classIn(index.key, classes) != 0 {
 		return []*reading{index}

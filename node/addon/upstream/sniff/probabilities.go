@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
+	"caucus/ml/table"
 	"caucus/node/addon/upstream/contract"
 	"caucus/node/api/shell"
 )
@@ -32,6 +33,15 @@ func addsUp(r *reading) bool {
 	return every(present(r.answers), func(a contract.Answer) bool {
 		return a.Named == nil || contract.Normalize(slices.Collect(maps.Values(a.Named))) != nil
 	})
+}
+
+// unknownClasses returns the names in a distribution that is no vote, if it has one for each class. Otherwise it is nil.
+func (d *detector) unknownClasses(r *reading) []string {
+	answers := present(r.answers)
+	if !r.Prediction.IsZero() || r.fits() || answers == nil || !addsUp(r) || len(answers[0].Named) != len(d.Card.Labels) {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(answers[0].Named))
 }
 
 // probabilitiesIn returns the reading of the member of an object that has the probabilities, or nil.
@@ -102,7 +112,7 @@ func (d *detector) areClasses(names []string) bool {
 }
 
 // nameProbabilities makes a list of classes name the probabilities of r. If the app has other names than the card, and
-// always lists them in one order, they are mapped by position.
+// always lists them in one order, they are paired with the classes.
 func (d *detector) nameProbabilities(r *reading, list classList) {
 	answers, classes := present(r.answers), d.Card.Labels
 	if list.names == nil || answers == nil || len(answers[0].Scores) != len(list.names) {
@@ -118,13 +128,35 @@ func (d *detector) nameProbabilities(r *reading, list classList) {
 	r.Classes = contract.Path(list.path)
 	isConstant := every(list.values, func(value any) bool { return slices.Equal(namesIn(value), list.names) })
 	if !isKnown && isConstant && len(list.names) == len(classes) {
-		for i, name := range list.names {
-			r.Values = append(r.Values, contract.Mapping{Value: name, Class: classes[i]})
-		}
-		r.warning = "the server has other names for the classes, which are paired by position. " +
-			"Confirm or change that with " + contract.Settings{Values: r.Values.String()}.Flags()
+		r.Values = d.pairClasses(*r, list.names)
+		r.warning = "the server has other names for the classes, so their pairing is a guess. " +
+			"Confirm or change it with " + contract.Settings{Values: r.Values.String()}.Flags()
 	}
 	d.evaluate(r)
+}
+
+// pairClasses pairs an app's names with the card's classes by position, unless the labelled samples rule that out.
+func (d *detector) pairClasses(r reading, names []string) contract.ValueMap {
+	with := func(classes []string) *reading {
+		paired := r
+		for i, name := range names {
+			paired.Values = append(paired.Values, contract.Mapping{Value: name, Class: classes[i]})
+		}
+		return d.evaluate(&paired)
+	}
+	byPosition := with(d.Card.Labels)
+	var predicted, truth []int
+	for i, s := range d.Samples {
+		if p := byPosition.votes[i]; p != nil && s.Target != nil {
+			predicted = append(predicted, p.Label)
+			truth = append(truth, s.Target.Label)
+		}
+	}
+	order, _ := MatchClasses(predicted, truth, len(names))
+	if byTargets := with(table.Pick(d.Card.Labels, order)); d.clearlyBeats(byTargets, byPosition) {
+		return byTargets.Values
+	}
+	return byPosition.Values
 }
 
 // settleProbabilities checks the probabilities against the predicted classes, and drops them if these contradict each

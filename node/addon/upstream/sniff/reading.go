@@ -87,6 +87,10 @@ func (r *reading) numbers() (numbers []float64) {
 	return numbers
 }
 
+func (r *reading) isBool() bool {
+	return every(r.labels(), func(label string) bool { return label == "True" || label == "False" })
+}
+
 // distinct returns the different labels, sorted.
 func (r *reading) distinct() []string {
 	return slices.Compact(slices.Sorted(slices.Values(r.labels())))

@@ -104,6 +104,9 @@ func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 	switch {
 	case !d.Stated.Prediction.IsZero() && errors.Is(err, contract.ErrNoMatch):
 		err = fmt.Errorf("%w that --reply matches", contract.ErrNoMatch)
+	case len(named) > 0 && d.unknownClasses(named[0]) != nil:
+		values := strings.Join(d.unknownClasses(named[0]), "=CLASS,") + "=CLASS"
+		err = fmt.Errorf("%w. Map them with %.200s", err, contract.Settings{Values: values}.Flags())
 	case len(fields) > 0:
 		err = fmt.Errorf("%v. Select its prediction with %s", err, d.listFlags(fields...))
 	case len(named) > 0 && d.Card.Number == nil && d.Stated.Values == nil:
@@ -112,20 +115,22 @@ func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 	return result, err
 }
 
-// Revise returns the result after a reply to a real row was no vote. The reply may add a shape or a warning, or
-// disprove that the app returns probabilities. It never makes another reply a different vote.
+// Revise returns the result after a reply to a real row was no vote. The reply may add a shape or a warning. It never
+// makes another reply a different vote. A percentage ends all votes, unless the samples have already given both classes:
+// then it is more likely an outlier, which any client could provoke.
 func Revise(e Evidence, known Result, reply wire.Reply) Result {
 	known.Reply = extend(e, known.Reply, reply)
 	shape, _, err := known.Reply.Find(contract.NewDocument(reply, e.Card))
 	if err != nil || shape.Prediction.IsZero() {
 		return known
 	}
+	isConfirmed := newDetector(e).evaluate(&reading{Shape: shape}).votesVary()
 	e.Samples = []Sample{{Reply: reply}}
 	d := newDetector(e)
 	r := d.interpret(d.newReading(place{}, contract.Shape{Prediction: shape.Prediction}))[0]
 	mayBeClass := shape.Scale == 0 && every(r.numbers(), isWhole)
 	switch {
-	case r.problem == seemsPercent && !mayBeClass:
+	case r.problem == seemsPercent && !mayBeClass && !isConfirmed:
 		known.Reply.Problem = r.problem
 	case r.problem != "" && !slices.Contains(known.Warnings, r.problem):
 		known.Warnings = append(slices.Clip(known.Warnings), r.problem)

@@ -71,6 +71,14 @@ func TestOneReadingHoldsForAllReplies(t *testing.T) {
 		"other class names": {digits, pair{
 			`{"probabilities":[0.8,0.2],"classes":["Died","Survived"]}`, `{"probabilities":[0.3,0.7],"classes":["Died","Survived"]}`,
 		}, "", "0[0.8 0.2] 1[0.3 0.7]", "Died=0,Survived=1"},
+		"other class names, which the table reverses": {digits, pair{
+			`{"probabilities":[0.8,0.2],"classes":["Diabetic","Healthy"]}`, `{"probabilities":[0.3,0.7],"classes":["Diabetic","Healthy"]}`,
+		}, "1 0", "1[0.2 0.8] 0[0.7 0.3]", ""},
+		"other class names as keys": {digits, pair{
+			`{"probabilities":{"Died":0.8,"Survived":0.2}}`, `{"probabilities":{"Died":0.3,"Survived":0.7}}`,
+		}, "", "- -", "--reply-values Died=CLASS,Survived=CLASS"},
+		"a constant Boolean yields": {digits, pair{`{"result":true,"data":0}`, `{"result":true,"data":0}`}, "", "0 0", "'$.result'"},
+		"constants agree by chance": {digits, pair{`{"result":0,"data":0}`, `{"result":0,"data":0}`}, "", "0 0", "'$.data'"},
 		"other class names, sorted by score": {digits, pair{
 			`{"probabilities":[0.8,0.2],"classes":["Died","Survived"]}`, `{"probabilities":[0.7,0.3],"classes":["Survived","Died"]}`,
 		}, "", "- -", "--reply-values"},
@@ -116,6 +124,11 @@ func TestWhatIsStatedIsNeverOverridden(t *testing.T) {
 		"an unclear share":    {digits, flags{Probabilities: "$.p"}, `{"label":1,"p":0.9}`, `{"label":1,"p":0.3}`, "1[0.1 0.9] 1", ""},
 		"members by name":     {churn, flags{Probabilities: "$.p.*"}, `{"p":{"stay":0.9,"churn":0.1}}`, `{}`, "stay[0.1 0.9] -", ""},
 		"each match":          {churn, flags{Probabilities: `(\d+)%`}, `<p>30% 70%`, `<p>`, "stay[0.3 0.7] -", ""},
+		"beside a threshold":  {digits, flags{Probabilities: "$.p"}, `{"p":0.9,"threshold":0.5}`, `{"p":0.2,"threshold":0.5}`, "1[0.1 0.9] 0[0.8 0.2]", ""},
+		"beside a constant":   {digits, flags{Probabilities: "$.proba"}, `{"proba":0.9,"cached":false}`, `{"proba":0.2,"cached":false}`, "1[0.1 0.9] 0[0.8 0.2]", ""},
+		"beside a status":     {digits, flags{Probabilities: "$.p"}, `{"p":0.9,"result":true}`, `{"p":0.2,"result":true}`, "1[0.1 0.9] 0[0.8 0.2]", "'$.result'"},
+		"a share in percent":  {digits, flags{Probabilities: "$.p", Values: "percent"}, `{"label":1,"p":90}`, `{"label":0,"p":1}`, "1[0.1 0.9] 0[0.99 0.01]", ""},
+		"classes as percent":  {digits, flags{Prediction: "$", Values: "percent"}, `1`, `0`, "0[0.99 0.01] 0[1 0]", "read as 0% and 1%"},
 		"no probabilities":    {digits, flags{Probabilities: "$.p"}, `0`, `1`, "0 1", "selects no probabilities"},
 		"a mark is inferred":  {wage, flags{Prediction: `>(.*)`}, `<p>950.000`, `<p>4.250.000`, "950000 4250000", ""},
 		"a mark is ambiguous": {wage, flags{Prediction: `>(.*)`}, `<p>950`, `<p>4.250`, "- -", "--reply-decimal"},
@@ -141,12 +154,28 @@ func TestALaterReplyCannotPromoteAFieldThatLost(t *testing.T) {
 	}
 }
 
-func TestALaterPercentageEndsTheVotes(t *testing.T) {
-	e := evidence(digits, "0.2", "0.9")
-	result, _ := Detect(e)
-	if result = Revise(e, result, wire.NewReply([]byte("35.5"))); result.Reply.Problem != seemsPercent {
-		t.Error(result)
+func TestALaterPercentage(t *testing.T) {
+	revise := func(samples ...string) Result {
+		e := evidence(digits, samples...)
+		result, _ := Detect(e)
+		return Revise(e, result, wire.NewReply([]byte("35.5")))
 	}
+	t.Run("ends the votes if the samples had one class", func(t *testing.T) {
+		if result := revise("0.2", "0.4"); result.Reply.Problem != seemsPercent {
+			t.Error(result)
+		}
+	})
+	t.Run("is a warning if they had both", func(t *testing.T) {
+		if result := revise("0.2", "0.9"); result.Reply.Problem != "" || !slices.Contains(result.Warnings, seemsPercent) {
+			t.Error(result)
+		}
+	})
+}
+
+func TestPredictionsOutsideTheTablesRangeGetAWarning(t *testing.T) {
+	card := ml.Card{Target: "wage", Number: &ml.NumberCard{Min: 900, Max: 5000}}
+	check(t, labelled(card, [2]string{"7", "8"}, "1097 2981"), "7 8", "outside the range")
+	check(t, labelled(card, [2]string{"800", "2981"}, "1097 2981"), "800 2981", "")
 }
 
 func TestSuggestionsReadThePagesThatTheyComeFrom(t *testing.T) {

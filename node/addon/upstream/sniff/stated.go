@@ -19,8 +19,8 @@ func (d *detector) applyStated(proposed []*reading) []*reading {
 		return all
 	}
 	probabilities := d.statedProbabilities(d.Stated.Probabilities, proposed)
-	if d.Stated.Prediction.IsZero() && !slices.ContainsFunc(all, (*reading).isUsable) {
-		all = []*reading{probabilities}
+	if d.Stated.Prediction.IsZero() {
+		all = append(filter(all, d.mayBeDecision), probabilities)
 	}
 	for _, r := range all {
 		r.Probabilities = probabilities.Probabilities
@@ -28,6 +28,12 @@ func (d *detector) applyStated(proposed []*reading) []*reading {
 		d.settleSingle(d.evaluate(r))
 	}
 	return all
+}
+
+// mayBeDecision reports whether a proposed field may be the app's own prediction beside its stated probabilities. No
+// other guess takes precedence over them.
+func (d *detector) mayBeDecision(r *reading) bool {
+	return r.isUsable() && !d.isScore(r) && (r.rank <= likely || r.varies())
 }
 
 // statedPlace returns the place of a stated selector. An error field counts unless every reply has one.

@@ -18,10 +18,14 @@ func (d *detector) clearlyBeats(winner, loser *reading) bool {
 	return d.winsSignTest(winner.votes, loser.votes) && !d.beatsChance(loser)
 }
 
+func (d *detector) hasRange() bool {
+	return d.Card.Number != nil && d.Card.Number.Min < d.Card.Number.Max
+}
+
 // shareInRange returns the share of votes within the range of a numeric target, or 0 if that is unknown.
 func (d *detector) shareInRange(r *reading) float64 {
 	target, votes := d.Card.Number, present(r.votes)
-	if target == nil || target.Min == target.Max || votes == nil {
+	if !d.hasRange() || votes == nil {
 		return 0
 	}
 	inside := filter(votes, func(p ml.Prediction) bool { return p.Number >= target.Min && p.Number <= target.Max })
