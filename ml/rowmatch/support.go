@@ -7,8 +7,8 @@ import (
 )
 
 // This file checks the result of FindRows, and changes no pair. An id can pair two different rows, as when ids shift
-// after a deletion. So a pair counts only if the other cells support it: they differ in at most one place, or else enough
-// of them agree and no rival row fits better.
+// after a deletion. So a pair counts only if the other cells support it: enough of them agree, and no rival row fits
+// better.
 
 // Unaccounted returns those of the given old rows that have no supported pair.
 func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
@@ -48,12 +48,12 @@ func (m *Matching) Unrecognised(oldRows []int) []bool {
 	return result
 }
 
-// otherCells returns the common columns except the id and row numbers.
+// otherCells returns the common columns except the id, row numbers, and those in which any two rows agree.
 func (m *Matching) otherCells() columns {
-	if m.id == nil {
-		return m.features("")
-	}
-	return m.features(m.id.name)
+	return slices.DeleteFunc(m.features(""), func(c commonColumn) bool {
+		isID := m.id != nil && c.name == m.id.name
+		return isID || len(slices.Compact(slices.Concat(c.old, c.now))) == 1
+	})
 }
 
 // recoded reports for each column whether its values were consistently replaced, as when 1 to 5 becomes 0 to 4. An old
@@ -113,8 +113,8 @@ func newRivals(cells columns, isRecoded []bool, rows []int) rivals {
 // castDoubt reports whether the other cells fail to support a pair.
 func (r rivals) castDoubt(old, now int) bool { return r.restsOnID(old, now) || r.fitBetter(old, now) }
 
-// restsOnID reports whether a pair differs in several cells, agrees in no more than that, and in no unique one. After
-// all features were standardised, any two rows would pair as well.
+// restsOnID reports whether a pair differs in all its cells, or else in several, agrees in no more than that, and in no
+// unique one. After all features were standardised or replaced, any two rows would pair as well.
 func (r rivals) restsOnID(old, now int) bool {
 	differences := 0
 	for j, c := range r.cells {
@@ -124,6 +124,9 @@ func (r rivals) restsOnID(old, now int) bool {
 		case before != after && !r.isRecoded[j]:
 			differences++
 		}
+	}
+	if differences == 1 {
+		return len(r.cells) == 1
 	}
 	return differences > 1 && 2*differences >= len(r.cells)
 }

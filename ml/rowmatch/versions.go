@@ -115,6 +115,7 @@ func (m *Matching) NewName(oldName string) string {
 // that are not features, one of which may be an id.
 func (m *Matching) FindRows(answer string, unused []string) {
 	if m.pairByPosition(m.common.without(answer)) {
+		m.id = m.findID(m.common, unused)
 		return
 	}
 	// Rows that are equal in the common columns are interchangeable, unless they differ in a column that was replaced.

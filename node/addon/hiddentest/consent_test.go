@@ -121,3 +121,26 @@ func TestAnIDAloneAccountsForNoRow(t *testing.T) {
 		t.Errorf("the question is %q", q.Text)
 	}
 }
+
+func TestReplacedFeaturesNeedConsentIfIDsWereRenumbered(t *testing.T) {
+	for _, prefix := range []string{"", "C"} {
+		table := func(feature string, shift int, isRenumbered bool) string {
+			file := "id,country," + feature + ",Status\n"
+			for position := range 200 {
+				i := (position + shift) % 200
+				id := map[bool]int{false: i, true: position}[isRenumbered]
+				file += fmt.Sprintf("%s%d,NO,%d,class %d\n", prefix, 1+id, len(feature)*(1+i*37%211), i*i%7%2)
+			}
+			return file
+		}
+		for _, isRenumbered := range []bool{false, true} {
+			t.Run(fmt.Sprintf("prefix %q, renumbered %t", prefix, isRenumbered), func(t *testing.T) {
+				k := &keeper{t: t}
+				k.handOut(table("age", 0, false), byStatus)
+				if q := k.question(table("months", 3, isRenumbered)); (q.Text != "") != isRenumbered {
+					t.Errorf("the question is %q", q.Text)
+				}
+			})
+		}
+	}
+}

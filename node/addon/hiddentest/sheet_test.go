@@ -169,6 +169,14 @@ var sheetEdits = map[string]func(s *sheet, rows []sheetRow){
 			}
 		}
 	},
+	"derive all": func(s *sheet, _ []sheetRow) {
+		for j, c := range s.columns {
+			if c.key != idKey && c.key != targetKey {
+				s.columns[j].name = "derived_" + c.name
+				rewrite(s.rows, c.key, func(cell string) string { return cmp.Or(cell, "0") + "3" })
+			}
+		}
+	},
 	"fill": func(s *sheet, rows []sheetRow) {
 		rewrite(rows, s.feature(false), func(cell string) string { return cmp.Or(cell, "20") })
 	},
