@@ -24,7 +24,7 @@ var mayWrite = map[string]string{
 	"cluster/machine/machine.go":       "state",
 	"cmd/caucus/probe.go":              "state",
 	"configs/next.go":                  "state",
-	"node/addon/output/scores.go":      "state",
+	"node/addon/output/checksums.go":   "state",
 	"node/api/running.go":              "state",
 	"node/addon/hiddentest/handout.go": "state",
 	"node/addon/hiddentest/measure.go": "state",

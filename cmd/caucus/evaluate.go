@@ -119,8 +119,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string, inputs ..
 		return terminal.WithCode(terminal.ExitUsage, err)
 	}
 	if err == nil && ending == ".csv" {
-		checksums, _ := thisHost.Machine.Folder("checksums") // without a home folder, none are kept
-		err = outputFile(path, output.Scores, inputs...).SaveScores(page, checksums)
+		err = saveScores(outputFile(path, output.Scores, inputs...), page)
 	} else if err == nil {
 		err = outputFile(path, output.Report, inputs...).SaveBytes(page)
 	}

@@ -31,7 +31,11 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			if filepath.Ext(save) != ".caucus" {
 				return usageError("give a file to write, with the extension .caucus: --save north.caucus")
 			}
-			out := outputFile(save, output.Export, configs.Files(cmd.Flags())...)
+			inputs := configs.Files(cmd.Flags())
+			out := outputFile(save, output.Export, inputs...)
+			if _, isOwn := checksums().Compare(save, inputs...); isOwn { // --with *.caucus includes the user's own export
+				out.Protected = nil
+			}
 			if err := out.Check(); err != nil {
 				return err
 			}
@@ -42,6 +46,7 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			if err := out.SaveBytes(file); err != nil {
 				return err
 			}
+			checksums().Record(save, file, inputs...)
 			fmt.Printf("Saved %s (%s bytes).\n", save, ml.Thousands(strconv.Itoa(len(file))))
 			fmt.Printf("To see what is in it: %s privacy %s\n", programName(), quote(save))
 			fmt.Printf("Teammates use it with: caucus serve YOUR.csv --with %s\n", quote(filepath.Base(save)))

@@ -35,6 +35,7 @@ func TestResumeKeepsEdits(t *testing.T) {
 		"a note in a truncated row":      {old: first + "2,b,check", refusal: "edited"},
 		"a comment":                      {old: first + "checked", refusal: "edited"},
 		"a comment after the last row":   {old: whole + "checked", refusal: "edited"},
+		"old Macintosh line ends":        {old: strings.ReplaceAll(first+edited, "\n", "\r"), refusal: "CR alone"},
 		"an added row":                   {old: whole + "4,e,0,1,yes,1,yes\n", refusal: "at line 6"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -52,12 +51,22 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 
 func teammateFiles(node string, paths []string) (files []output.Protected) {
 	for _, path := range paths {
-		if filepath.Base(path) == node+".caucus" { // --with *.caucus includes the user's own export
-			continue
-		}
 		files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
 	}
 	return files
+}
+
+func checksums() output.Checksums {
+	folder, _ := thisHost.Machine.Folder("checksums") // without a home folder, none are kept
+	return output.Checksums(folder)
+}
+
+func saveScores(out output.File, scores []byte) error {
+	backup, err := out.SaveScores(scores, checksums())
+	if backup != "" {
+		say("Note: the earlier %s had other scores, and may have your edits. It is kept as %s.", out.Path, backup)
+	}
+	return err
 }
 
 // refusalAsUsageError gives a refusal to replace a file the exit code of a usage error.

@@ -182,6 +182,9 @@ func TestAnExportSaysThatItCouldNotBeChecked(t *testing.T) {
 		"its predictions": {func(p *person, out string) []string {
 			return []string{p.garden(2), "--model=tree", "--answers", out}
 		}, true},
+		"the target under another name": {func(p *person, _ string) []string {
+			return []string{p.garden(2, "blooms", "flowers"), "--model=tree"}
+		}, true},
 		"another target": {func(p *person, _ string) []string {
 			return []string{p.garden(2), "--model=tree", "--label=water"}
 		}, false},

@@ -93,6 +93,9 @@ func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, 
 		return at, mismatchError{fmt.Errorf(text, path, j.Data)}
 	}
 	size, hasLineBreak, err := endOf(file)
+	if !hasLineBreak && strings.Contains(strings.Join(j.summary.members, ""), "\r") { // all rows were read as the header
+		return at, fmt.Errorf("cannot resume %s: its lines end with CR alone. Save it as a standard CSV file", path)
+	}
 	at = resumePoint{end: start + answered.InputOffset(), copied: copied, separator: answered.Comma}
 	if isTruncated := at.end == size && !hasLineBreak; err != nil || isTruncated {
 		return resumePoint{}, err

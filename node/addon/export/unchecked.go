@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
 )
@@ -22,7 +23,7 @@ func (r *Request) uncheckedTests() (warnings []string) {
 		hasTest := contest.Tables != nil || r.sharedTest(n) != ""
 		switch {
 		case !hasTest:
-		case err == nil && !mayHaveTarget(contest, r.Model.Card().Target):
+		case err == nil && !mayHaveTarget(contest, r.Model.Card()):
 		case hasAgreed(r.Test.State, contest): // the user knows that it has hidden rows
 		case r.isTrainedOnHandOut(contest, n):
 		default:
@@ -32,8 +33,15 @@ func (r *Request) uncheckedTests() (warnings []string) {
 	return warnings
 }
 
-// mayHaveTarget reports whether a hidden test is for the target. An unnamed target, as in an ONNX file, may be any.
-func mayHaveTarget(contest hiddentest.State, target string) bool {
+// mayHaveTarget reports whether a hidden test is for a model's target. An unnamed target, as in an ONNX file, may be
+// any. So may one that the table with the model's features lacks, since a column can be renamed.
+func mayHaveTarget(contest hiddentest.State, model ml.Card) bool {
+	target := model.Target
+	for _, table := range contest.Tables {
+		if rowmatch.SharesNames(ml.Names(model.Columns), table.Names) && ml.FindName(table.Names, target) < 0 {
+			return true
+		}
+	}
 	for _, test := range contest.Tests {
 		if test.Target == "" || ml.ColumnKey(test.Target) == ml.ColumnKey(target) {
 			return true

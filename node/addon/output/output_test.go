@@ -122,16 +122,22 @@ func TestAnEditedLeaderboardIsKept(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, checksums := range []string{t.TempDir(), ""} {
+			for _, checksums := range []output.Checksums{output.Checksums(t.TempDir()), ""} {
 				if checksums == "" && c.needsChecksum {
 					continue
 				}
 				out := output.File{Path: filepath.Join(t.TempDir(), "s.csv"), Kind: output.Scores}
-				check(t, out.SaveScores([]byte(saved), checksums), os.WriteFile(out.Path, []byte(c.old), 0o600))
-				if err := out.SaveScores([]byte(c.next), checksums); errors.Is(err, fs.ErrExist) != c.isKept {
-					t.Errorf("with checksums in %q: %v", checksums, err)
+				_, err := out.SaveScores([]byte(saved), checksums)
+				check(t, err, os.WriteFile(out.Path, []byte(c.old), 0o600))
+				backup, err := out.SaveScores([]byte(c.next), checksums)
+				isRefused := c.isKept && checksums != ""
+				if errors.Is(err, fs.ErrExist) != isRefused || (backup != "") != (c.isKept && !isRefused) {
+					t.Errorf("with checksums in %q: %v, and the backup %q", checksums, err, backup)
 				}
-				wantContent(t, out.Path, map[bool]string{true: c.old, false: c.next}[c.isKept])
+				wantContent(t, out.Path, map[bool]string{true: c.old, false: c.next}[isRefused])
+				if backup != "" {
+					wantContent(t, backup, c.old)
+				}
 			}
 		})
 	}

@@ -2,55 +2,43 @@ package output
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/csv"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
-
-	"caucus/cluster/state"
 )
 
-// SaveScores saves a leaderboard as CSV, unless the earlier one was edited. Its content cannot tell an edited score
-// from an outdated one, so the directory checksums records what was last saved at each path. It may be "".
-func (f File) SaveScores(scores []byte, checksums string) error {
+// SaveScores saves a leaderboard as CSV, unless the earlier one was edited since checksums recorded it. Without a
+// record, an edited score looks like an outdated one. Then the earlier file is copied to backup, which is otherwise "".
+func (f File) SaveScores(scores []byte, checksums Checksums) (backup string, err error) {
 	if err := f.Check(); err != nil {
-		return err
+		return "", err
 	}
-	record := checksumPath(checksums, f.Path)
-	f.Kind.name = "a leaderboard as Caucus saved it, so replacing it could erase your edits"
-	f.Kind.matches = func(r io.Reader) bool {
-		old, err := io.ReadAll(r)
-		if err != nil {
-			return false
+	var old []byte
+	info, err := os.Stat(f.Path)
+	if err == nil && info.Mode().IsRegular() && !f.IsStdout() {
+		if old, err = os.ReadFile(f.Path); err != nil {
+			return "", err
 		}
-		if saved, err := os.ReadFile(record); err == nil {
-			return string(saved) == checksum(old) || bytes.Equal(old, scores)
+	}
+	switch isRecorded, isUnchanged := checksums.Compare(f.Path); {
+	case len(old) == 0, isUnchanged, bytes.Equal(old, scores):
+	case isRecorded:
+		return "", refusal{f.Path, "not the leaderboard that Caucus saved, so replacing it could erase your edits"}
+	case !isSuperseded(old, scores):
+		backup = f.Path + ".old"
+		to := File{Path: backup, Kind: Predictions, Protected: f.Protected}
+		to.Kind.Perm = info.Mode().Perm()
+		if err := to.SaveBytes(old); err != nil {
+			return "", fmt.Errorf("%s may have your edits, and no copy can be kept: %w", f.Path, err)
 		}
-		return isSuperseded(old, scores)
 	}
-	if err := f.SaveBytes(scores); err != nil || record == "" {
-		return err
+	if err := f.SaveBytes(scores); err != nil {
+		return "", err
 	}
-	_ = os.MkdirAll(checksums, 0o700) // Replace then fails too
-	if err := state.Replace(record, []byte(checksum(scores))); err != nil {
-		os.Remove(record) // it is outdated, and saving works without one
-	}
-	return nil
-}
-
-func checksum(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content)) }
-
-// checksumPath returns the file in dir that has the checksum of the output at path, or "".
-func checksumPath(dir, path string) string {
-	absolute, err := filepath.Abs(followLinks(path))
-	if err != nil || dir == "" {
-		return ""
-	}
-	return filepath.Join(dir, checksum([]byte(absolute)))
+	checksums.Record(f.Path, scores)
+	return backup, nil
 }
 
 // isSuperseded judges a leaderboard without a checksum, as from an earlier release or another machine. It reports
