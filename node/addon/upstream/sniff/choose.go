@@ -115,7 +115,8 @@ func (d *detector) isRival(r, best *reading) bool {
 	case isPowerOf(r, best), d.namesIndexes(r, best):
 		return true
 	case r.rank == unnamed || r.isAside && !best.isAside:
-		return best.rank != explicit && !best.varies() && r.varies() && !isMetadataKey(r.key)
+		mayBeOutput := !isMetadataKey(r.key) || best.rank == onlyField && d.isScore(r)
+		return mayBeOutput && best.rank != explicit && !best.varies() && r.varies()
 	case d.isScore(r) && !d.isScore(best):
 		return best.rank != explicit && !best.varies()
 	}

@@ -128,7 +128,8 @@ func Revise(e Evidence, known Result, reply wire.Reply) Result {
 	e.Samples = []Sample{{Reply: reply}}
 	d := newDetector(e)
 	r := d.interpret(d.newReading(place{}, contract.Shape{Prediction: shape.Prediction}))[0]
-	mayBeClass := shape.Scale == 0 && every(r.numbers(), isWhole)
+	isDigit := every(r.numbers(), isWhole) && within(r.numbers(), 0, 9)
+	mayBeClass := shape.Scale == 0 && isDigit // the index of a class that the card lacks
 	switch {
 	case r.problem == seemsPercent && !mayBeClass && !isConfirmed:
 		known.Reply.Problem = r.problem

@@ -77,6 +77,9 @@ func TestOneReadingHoldsForAllReplies(t *testing.T) {
 		"other class names as keys": {digits, pair{
 			`{"probabilities":{"Died":0.8,"Survived":0.2}}`, `{"probabilities":{"Died":0.3,"Survived":0.7}}`,
 		}, "", "- -", "--reply-values Died=CLASS,Survived=CLASS"},
+		"a threshold is no prediction": {digits, pair{
+			`{"probability":0.9,"threshold":0.5}`, `{"probability":0.2,"threshold":0.5}`,
+		}, "1 0", "1[0.1 0.9] 0[0.8 0.2]", ""},
 		"a constant Boolean yields": {digits, pair{`{"result":true,"data":0}`, `{"result":true,"data":0}`}, "", "0 0", "'$.result'"},
 		"constants agree by chance": {digits, pair{`{"result":0,"data":0}`, `{"result":0,"data":0}`}, "", "0 0", "'$.data'"},
 		"other class names, sorted by score": {digits, pair{
@@ -155,18 +158,20 @@ func TestALaterReplyCannotPromoteAFieldThatLost(t *testing.T) {
 }
 
 func TestALaterPercentage(t *testing.T) {
-	revise := func(samples ...string) Result {
+	revise := func(later string, samples ...string) Result {
 		e := evidence(digits, samples...)
 		result, _ := Detect(e)
-		return Revise(e, result, wire.NewReply([]byte("35.5")))
+		return Revise(e, result, wire.NewReply([]byte(later)))
 	}
 	t.Run("ends the votes if the samples had one class", func(t *testing.T) {
-		if result := revise("0.2", "0.4"); result.Reply.Problem != seemsPercent {
-			t.Error(result)
+		for _, result := range []Result{revise("35.5", "0.2", "0.4"), revise("37", "0", "0")} {
+			if result.Reply.Problem != seemsPercent {
+				t.Error(result)
+			}
 		}
 	})
 	t.Run("is a warning if they had both", func(t *testing.T) {
-		if result := revise("0.2", "0.9"); result.Reply.Problem != "" || !slices.Contains(result.Warnings, seemsPercent) {
+		if result := revise("35.5", "0.2", "0.9"); result.Reply.Problem != "" || !slices.Contains(result.Warnings, seemsPercent) {
 			t.Error(result)
 		}
 	})
