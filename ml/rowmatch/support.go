@@ -23,7 +23,7 @@ func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
 			unsettled = append(unsettled, i)
 		}
 	}
-	rivals := newRivals(cells.reversed(), m.recoded(cells), unsettled)
+	rivals := m.newRivals(cells, unsettled).reversed()
 	keys, _ := m.keys(cells)
 	missingKeys := Count(table.Pick(keys, m.Missing()))
 	for _, i := range oldRows {
@@ -40,31 +40,27 @@ func (m *Matching) Unaccounted(oldRows []int) (rows []int) {
 // Unrecognised reports for each new row whether it is unpaired, or may as well be one of the given old rows.
 func (m *Matching) Unrecognised(oldRows []int) []bool {
 	cells := m.otherCells()
-	rivals := newRivals(cells, m.recoded(cells), oldRows)
+	rivals := m.newRivals(cells, oldRows)
+	oldKeys, keys := m.keys(cells)
+	rivalKeys := Count(table.Pick(oldKeys, oldRows))
 	result := make([]bool, len(m.From))
 	for i, from := range m.From {
-		result[i] = from < 0 || rivals.castDoubt(from, i)
+		mayBeRival := rivals.hasNewColumns && rivalKeys[keys[i]] > 0 // only a new column could tell them apart
+		result[i] = from < 0 || mayBeRival || rivals.castDoubt(from, i)
 	}
 	return result
 }
 
-// otherCells returns the common columns except the id, row numbers, and those in which any two rows agree.
+// otherCells returns the common columns except the id and row numbers.
 func (m *Matching) otherCells() columns {
-	return slices.DeleteFunc(m.features(""), func(c commonColumn) bool {
-		isID := m.id != nil && c.name == m.id.name
-		return isID || len(slices.Compact(slices.Concat(c.old, c.now))) == 1
-	})
-}
-
-// recoded reports for each column whether its values were consistently replaced, as when 1 to 5 becomes 0 to 4. An old
-// and a new cell are then equal only by coincidence.
-func (m *Matching) recoded(cells columns) (result []bool) {
-	for _, c := range cells {
-		result = append(result, m.isRecoded(c))
+	if m.id == nil {
+		return m.features("")
 	}
-	return result
+	return m.features(m.id.name)
 }
 
+// isRecoded reports whether the values of a column were consistently replaced, as when 1 to 5 becomes 0 to 4. An old and
+// a new cell are then equal only by coincidence.
 func (m *Matching) isRecoded(c commonColumn) bool {
 	replacements := map[uint32]uint32{}
 	var changed, unchanged int
@@ -85,27 +81,46 @@ func (m *Matching) isRecoded(c commonColumn) bool {
 	return changed > unchanged && OftenRepeat(RowKeys(m.old.Len, c.old)) // unique values are always consistent
 }
 
-// reversed returns c with the old and the new table swapped.
-func (c columns) reversed() (swapped columns) {
-	for _, column := range c {
-		swapped = append(swapped, commonColumn{name: column.name, old: column.now, now: column.old})
-	}
-	return swapped
+// isGrouped reports whether neighbouring cells are mostly equal, as in a constant column, or in classes that are sorted.
+// Rows with shifted ids then agree as well.
+func isGrouped(cells []uint32) bool {
+	agrees, between := agree(len(cells), func(a, b int) bool { return cells[a] == cells[(b+1)%len(cells)] })
+	return agrees || between == 0
 }
 
 // rivals are old rows that a paired new row might be instead.
 type rivals struct {
-	cells     columns
-	isRecoded []bool // by column
-	isUnique  []bool // by column: its values rarely repeat, so one of them identifies a row
-	rows      []int
-	byCell    []map[uint32][]int // for each column, an index of rows that is built on first use
+	cells         columns
+	traits        []columnTraits
+	hasNewColumns bool
+	rows          []int
+	byCell        []map[uint32][]int // for each column, an index of rows that is built on first use
 }
 
-func newRivals(cells columns, isRecoded []bool, rows []int) rivals {
-	r := rivals{cells: cells, isRecoded: isRecoded, rows: rows, byCell: make([]map[uint32][]int, len(cells))}
+type columnTraits struct {
+	isRecoded bool
+	isGrouped bool
+	isUnique  bool // its values rarely repeat, so one of them identifies a row
+}
+
+func (m *Matching) newRivals(cells columns, rows []int) rivals {
+	r := rivals{cells: cells, rows: rows, byCell: make([]map[uint32][]int, len(cells))}
+	r.hasNewColumns = len(m.common) < len(m.now.Names)
 	for _, c := range cells {
-		r.isUnique = append(r.isUnique, !OftenRepeat(RowKeys(len(c.old), c.old)))
+		r.traits = append(r.traits, columnTraits{
+			isRecoded: m.isRecoded(c),
+			isGrouped: isGrouped(c.old),
+			isUnique:  !OftenRepeat(RowKeys(len(c.old), c.old)),
+		})
+	}
+	return r
+}
+
+// reversed swaps the old and the new table, so that r.rows are new rows.
+func (r rivals) reversed() rivals {
+	r.cells = slices.Clone(r.cells)
+	for j, c := range r.cells {
+		r.cells[j] = commonColumn{name: c.name, old: c.now, now: c.old}
 	}
 	return r
 }
@@ -113,20 +128,23 @@ func newRivals(cells columns, isRecoded []bool, rows []int) rivals {
 // castDoubt reports whether the other cells fail to support a pair.
 func (r rivals) castDoubt(old, now int) bool { return r.restsOnID(old, now) || r.fitBetter(old, now) }
 
-// restsOnID reports whether a pair differs in all its cells, or else in several, agrees in no more than that, and in no
-// unique one. After all features were standardised or replaced, any two rows would pair as well.
+// restsOnID reports whether other rows would pair as well, as after all features were standardised or replaced. That is
+// so if a changed row agrees only in grouped columns, or differs in several cells that make up half of it.
 func (r rivals) restsOnID(old, now int) bool {
-	differences := 0
+	var agreements, differences int
 	for j, c := range r.cells {
-		switch before, after := c.old[old], c.now[now]; {
-		case before == after && r.isUnique[j]:
+		isEqual := c.old[old] == c.now[now]
+		switch column := r.traits[j]; {
+		case isEqual && column.isUnique:
 			return false
-		case before != after && !r.isRecoded[j]:
+		case !isEqual && !column.isRecoded:
 			differences++
+		case !column.isGrouped:
+			agreements++
 		}
 	}
-	if differences == 1 {
-		return len(r.cells) == 1
+	if agreements == 0 {
+		return differences > 0 || r.hasNewColumns
 	}
 	return differences > 1 && 2*differences >= len(r.cells)
 }
@@ -140,7 +158,7 @@ func (r rivals) fitBetter(old, now int) bool {
 	isCloser := func(rival int) bool { return r.cells.differences(rival, now, distance-1) < distance }
 	for j, c := range r.cells {
 		// A closer row must match in a column in which the pair differs.
-		isEvidence := c.old[old] != c.now[now] && !r.isRecoded[j]
+		isEvidence := c.old[old] != c.now[now] && !r.traits[j].isRecoded
 		if isEvidence && slices.ContainsFunc(r.withCell(j, c.now[now]), isCloser) {
 			return true
 		}

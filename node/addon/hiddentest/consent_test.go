@@ -144,3 +144,22 @@ func TestReplacedFeaturesNeedConsentIfIDsWereRenumbered(t *testing.T) {
 		}
 	}
 }
+
+func TestASortedTargetSupportsNoPair(t *testing.T) {
+	table := func(feature string, scale, skipped int) string {
+		file := "id," + feature + ",Status\n"
+		for i := skipped; i < 200; i++ {
+			file += fmt.Sprintf("%d,%d,class %d\n", 1+i-skipped, scale*(1+i*37%211), i/100)
+		}
+		return file
+	}
+	for _, feature := range []string{"age", "months"} {
+		t.Run(feature, func(t *testing.T) {
+			k := &keeper{t: t}
+			k.handOut(table("age", 1, 0), byStatus)
+			if q := k.question(table(feature, 1000, 1)); q.Text == "" {
+				t.Error("there is no question")
+			}
+		})
+	}
+}

@@ -45,6 +45,10 @@ func newSheet(random *rand.Rand) *sheet {
 	}
 	s.next = 0
 	s.appendRows(60 + random.IntN(140))
+	if random.IntN(4) == 0 { // like many public tables, it lists one class after another
+		slices.SortStableFunc(s.rows, func(a, b sheetRow) int { return cmp.Compare(a.cells[targetKey], b.cells[targetKey]) })
+		sheetEdits["renumber ids"](s, s.rows)
+	}
 	return s
 }
 
