@@ -226,7 +226,7 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 			changed[name] = now.Effective[name]
 		}
 		if old := l.Effective[name]; old != "" || name == "data" && l.Effective.HasFlowers() && !l.tookTable() {
-			back[name] = l.Effective.value(name)
+			back[name] = cmp.Or(old, l.Effective.value(name))
 		}
 	}
 	if changed["label"] != "" {

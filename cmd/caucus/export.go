@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -36,7 +38,9 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			if _, isOwn := checksums().Compare(save, inputs...); isOwn { // --with *.caucus includes the user's own export
 				out.Protected = nil
 			}
-			if err := out.Check(); err != nil {
+			if err := out.Check(); errors.Is(err, fs.ErrExist) {
+				return fmt.Errorf("%w. If it is your own earlier export, delete it first", err)
+			} else if err != nil {
 				return err
 			}
 			file, err := thisHost.Export(cmd.Context(), &s, cmd.Flags(), strings.TrimSuffix(filepath.Base(save), ".caucus"))

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -51,9 +52,20 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 
 func teammateFiles(node string, paths []string) (files []output.Protected) {
 	for _, path := range paths {
-		files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
+		if !isExportOf(node, path) {
+			files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
+		}
 	}
 	return files
+}
+
+// isExportOf reports whether both a file and the member in it are named after a node, whose --with *.caucus includes it.
+func isExportOf(node, path string) bool {
+	if filepath.Base(path) != node+".caucus" {
+		return false
+	}
+	mail, err := host.ReadMail(path)
+	return err == nil && len(mail.Members) == 1 && mail.Members[0].Name == node
 }
 
 func checksums() output.Checksums {

@@ -17,7 +17,7 @@ func (d *detector) choose(usable, all []*reading) (*reading, Result) {
 	}
 	mayDiffer := func(r *reading) bool {
 		isDisplaced := r == usable[0] && r != best
-		isBesideStatus := r != best && r.isUsable() && !d.isScore(r) && d.mayBeStatus(best)
+		isBesideStatus := r != best && d.mayBeDecision(r) && d.mayBeStatus(best)
 		isAlternative := isDisplaced || isBesideStatus
 		if isAlternative && !best.varies() && !d.hasClassNames(best) {
 			return true // two constant fields may agree only by chance

@@ -80,8 +80,9 @@ func TestOneReadingHoldsForAllReplies(t *testing.T) {
 		"a threshold is no prediction": {digits, pair{
 			`{"probability":0.9,"threshold":0.5}`, `{"probability":0.2,"threshold":0.5}`,
 		}, "1 0", "1[0.1 0.9] 0[0.8 0.2]", ""},
-		"a constant Boolean yields": {digits, pair{`{"result":true,"data":0}`, `{"result":true,"data":0}`}, "", "0 0", "'$.result'"},
-		"constants agree by chance": {digits, pair{`{"result":0,"data":0}`, `{"result":0,"data":0}`}, "", "0 0", "'$.data'"},
+		"a constant Boolean yields":             {digits, pair{`{"result":true,"data":0}`, `{"result":true,"data":0}`}, "", "0 0", "'$.result'"},
+		"a constant without a name is no rival": {digits, pair{`{"result":0,"cached":false}`, `{"result":0,"cached":false}`}, "", "0 0", ""},
+		"constants agree by chance":             {digits, pair{`{"result":0,"data":0}`, `{"result":0,"data":0}`}, "", "0 0", "'$.data'"},
 		"other class names, sorted by score": {digits, pair{
 			`{"probabilities":[0.8,0.2],"classes":["Died","Survived"]}`, `{"probabilities":[0.7,0.3],"classes":["Survived","Died"]}`,
 		}, "", "- -", "--reply-values"},
@@ -129,6 +130,7 @@ func TestWhatIsStatedIsNeverOverridden(t *testing.T) {
 		"each match":          {churn, flags{Probabilities: `(\d+)%`}, `<p>30% 70%`, `<p>`, "stay[0.3 0.7] -", ""},
 		"beside a threshold":  {digits, flags{Probabilities: "$.p"}, `{"p":0.9,"threshold":0.5}`, `{"p":0.2,"threshold":0.5}`, "1[0.1 0.9] 0[0.8 0.2]", ""},
 		"beside a constant":   {digits, flags{Probabilities: "$.proba"}, `{"proba":0.9,"cached":false}`, `{"proba":0.2,"cached":false}`, "1[0.1 0.9] 0[0.8 0.2]", ""},
+		"beside a flag":       {digits, flags{Probabilities: "$.proba"}, `{"proba":0.9,"senior":false}`, `{"proba":0.2,"senior":true}`, "1[0.1 0.9] 0[0.8 0.2]", ""},
 		"beside a status":     {digits, flags{Probabilities: "$.p"}, `{"p":0.9,"result":true}`, `{"p":0.2,"result":true}`, "1[0.1 0.9] 0[0.8 0.2]", "'$.result'"},
 		"a share in percent":  {digits, flags{Probabilities: "$.p", Values: "percent"}, `{"label":1,"p":90}`, `{"label":0,"p":1}`, "1[0.1 0.9] 0[0.99 0.01]", ""},
 		"classes as percent":  {digits, flags{Prediction: "$", Values: "percent"}, `1`, `0`, "0[0.99 0.01] 0[1 0]", "read as 0% and 1%"},

@@ -30,10 +30,10 @@ func (d *detector) applyStated(proposed []*reading) []*reading {
 	return all
 }
 
-// mayBeDecision reports whether a proposed field may be the app's own prediction beside its stated probabilities. No
-// other guess takes precedence over them.
+// mayBeDecision reports whether the name or the values of a field say that it is the app's own prediction. No other
+// guess takes precedence over stated probabilities.
 func (d *detector) mayBeDecision(r *reading) bool {
-	return r.isUsable() && !d.isScore(r) && (r.rank <= likely || r.varies())
+	return r.isUsable() && !d.isScore(r) && (r.rank <= likely || d.hasClassNames(r))
 }
 
 // statedPlace returns the place of a stated selector. An error field counts unless every reply has one.
