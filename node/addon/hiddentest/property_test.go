@@ -21,6 +21,7 @@ type tally struct {
 	harmlessAsked  int
 	harmfulAsked   int
 	identicalTwins int // a hidden row left unasked, but cannot be distinguished: see ledger.hasTwin
+	standIns       int // likewise: see hasStandIn
 }
 
 func TestNoHiddenRowLeavesUnasked(t *testing.T) {
@@ -57,6 +58,8 @@ func restartWithEdits(t *testing.T, seed uint64, counts *tally) {
 			}
 		case isAsked:
 			counts.harmfulAsked++
+		case !slices.ContainsFunc(leaked, func(r sheetRow) bool { return !hasStandIn(last, s, r) }):
+			counts.standIns++
 		case slices.ContainsFunc(leaked, func(r sheetRow) bool { return !truth.hasTwin(s, r) }):
 			t.Errorf("restart %d, %q: %d hidden rows leave, such as %s", restart, edits, len(leaked), s.line(leaked[0]))
 		default:
@@ -116,7 +119,7 @@ func (l *ledger) record(s *sheet, out *hiddentest.HandOut) {
 	l.versions = append(l.versions, s)
 }
 
-// hasTwin reports the case that the tables cannot decide: r equals a row that members already have, in the label and in
+// hasTwin reports a case that the tables cannot decide: r equals a row that members already have, in the label and in
 // all features of both versions. Either row may have become equal to the other.
 func (l *ledger) hasTwin(s *sheet, r sheetRow) bool {
 	isTwin := func(other sheetRow) bool {
@@ -127,4 +130,14 @@ func (l *ledger) hasTwin(s *sheet, r sheetRow) bool {
 	}
 	hasTwin := func(version *sheet) bool { return slices.ContainsFunc(version.rows, isTwin) }
 	return hasTwin(s) || slices.ContainsFunc(l.versions, hasTwin)
+}
+
+// hasStandIn reports the other such case: r was edited, and an appended row has exactly its old cells. Appending the
+// edited row instead would give the same table.
+func hasStandIn(last, s *sheet, r sheetRow) bool {
+	i := slices.IndexFunc(last.rows, func(old sheetRow) bool { return old.identity == r.identity })
+	return i >= 0 && slices.ContainsFunc(s.rows, func(other sheetRow) bool {
+		isAppended := other.identity > last.next
+		return isAppended && s.line(other) == s.line(last.rows[i])
+	})
 }
