@@ -53,7 +53,7 @@ func endedReplyNotes(earlier, now Settings) (notes []string) {
 		_, stays := now[name]
 		isForReplies := strings.HasPrefix(name, "reply") || name == "label-names"
 		if isForReplies && earlier[name] != "" && !stays {
-			const text = "this is another app, so --%s %s no longer applies. Give it again if it should"
+			const text = "this is another app, so a setting no longer applies (--%s %s). Give it again if it should"
 			notes = append(notes, fmt.Sprintf(text, name, shell.Quote(earlier[name])))
 		}
 	}

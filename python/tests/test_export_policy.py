@@ -4,6 +4,7 @@ import base64
 import binascii
 import contextlib
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -165,7 +166,8 @@ def test_an_export_does_not_replace_a_file_that_a_notebook_uses(share: Share) ->
     table = patients()[["weight", "ill"]]
     table.to_csv("t.csv", index=False)
     export = [program(), "export", "t.csv", "--model=tree", "--save=bo.caucus"]
-    subprocess.run(export, check=True, capture_output=True)
+    teammate = {**os.environ, "CAUCUS_STATE_DIR": os.path.abspath("teammate")}
+    subprocess.run(export, check=True, capture_output=True, env=teammate)
     X = table[["weight"]]
     share(DecisionTreeClassifier(max_depth=2).fit(X, table.ill), X, table.ill, name="ana", with_="bo.caucus")
     assert "is an input of your node ana" in subprocess.run(export, capture_output=True, text=True).stderr

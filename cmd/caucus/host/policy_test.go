@@ -352,7 +352,7 @@ func TestACopyWarnsOfAConstantColumnThatAnotherNodeDrops(t *testing.T) {
 			return ana.write(name, replaced(replaced(plants(firstID), `grower \d+`, "North"), "grower", "hospital"))
 		}
 		ana.serve(month("may.csv", 1), "--model=tree", "--drop=hospital")
-		ana.start("--name=june", month("june.csv", 500), "--model=tree", "--lend").shows("export again with --drop hospital")
+		ana.start("--name=june", month("june.csv", 500), "--model=tree", "--lend").shows("again without them (--drop hospital)")
 	})
 }
 

@@ -126,8 +126,8 @@ func (r *Request) ColumnWarnings(minRows int) (warnings []string) {
 	})
 	if len(droppedByOthers) > 0 { // only a warning: two tables can have equal names by chance
 		const text = "what you lend or export has columns that a node of yours drops. " +
-			"To keep them here, lend or export again with --drop "
-		warnings = append(warnings, text+shell.Quote(shell.Columns(append(droppedByOthers, r.Drop...))))
+			"To keep them here, lend or export again without them (--drop %s)"
+		warnings = append(warnings, fmt.Sprintf(text, shell.Quote(shell.Columns(append(droppedByOthers, r.Drop...)))))
 	}
 	return warnings
 }
