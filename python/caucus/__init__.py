@@ -8,8 +8,9 @@ from importlib import metadata as _metadata
 from ._classifier import Classifier as Classifier
 from ._handout import table as table
 from ._load import load as load
-from ._node import Node as Node, share as share
+from ._node import Node as Node
 from ._regressor import Regressor as Regressor
+from ._share import share as share
 
 __all__ = ["Classifier", "Node", "Regressor", "load", "share", "table"]
 

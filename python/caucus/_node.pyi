@@ -1,5 +1,5 @@
 import os
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Mapping
 from contextlib import AbstractContextManager
 from typing import Any, TypeAlias
 
@@ -9,26 +9,6 @@ _Path: TypeAlias = str | os.PathLike[str]
 
 LOCAL: tuple[str, ...]
 shared: list[Node]
-
-def share(
-    model: Any,
-    X: Any = None,
-    y: Any = None,
-    *,
-    prepare: Callable[[Any], Any] | None = None,
-    join: str | None = None,
-    name: str | None = None,
-    columns: Iterable[Any] | None = None,
-    labels: Iterable[Any] | None = None,
-    test: tuple[Any, Any] | list[Any] | None = None,
-    lend: bool | Any = False,
-    here: bool | None = None,
-    members_only: bool | None = None,
-    held_out: Any = None,
-    with_: _Path | Iterable[_Path] | None = None,
-    id: str | None = None,
-    **settings: object,
-) -> Node: ...
 
 class Members(list[dict[str, Any]]): ...
 

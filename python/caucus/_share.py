@@ -1,0 +1,199 @@
+"""Starts a node for a fitted model."""
+
+import base64
+import contextlib
+import http.server
+import json
+import os
+import socketserver
+import threading
+import warnings
+from typing import Any
+
+from ._advice import in_python
+from ._child import Child
+from ._copies import LentRows, await_copies, is_table, paths_of, tell_holders, with_flag
+from ._drift import check_prepare
+from ._held_out import HeldOut
+from ._ids import training_ids, without_unused_id
+from ._lend import CHOOSE, NotLentError
+from ._model import Model
+from ._node import Node, shared
+from ._pictures import PictureModel, are_pictures
+from ._rare import facts_if_missed
+from ._secrets import Secret
+from ._thread import copy_settings, doubt_in_thread
+
+
+def share(
+    model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
+    here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None,
+    id: str | None = None, **settings,
+):
+    """Serve a fitted model as a member of a team, until the node is closed or Python exits.
+
+    Parameters
+    ----------
+    model : estimator or callable
+        Anything with `predict`, or a function from rows to predictions or probabilities.
+        For images, a function that takes one PIL image.
+    X : DataFrame, array, sparse matrix, list or path, optional
+        The training rows. They stay on this machine. Teammates get the model card (features, ranges and classes)
+        and centroids of groups of rows; `groups=0` sends no centroids.
+        For images, a folder with one subfolder per class, or None.
+    y : array-like, optional
+        The training targets.
+    prepare : callable, optional
+        Computes the model's features from a DataFrame like `X`. Then `X` and all requests have the raw columns.
+    join : str, optional
+        A teammate's join link, or the line that contains it. By default the node rejoins its last team,
+        or starts a new one.
+    name : str, optional
+        The member's name. By default your user name and the model type, such as `ana-SVC`.
+    columns : list of str, optional
+        Feature names, if `X` has none.
+    labels : list of str, optional
+        Class names, if `y` has only codes.
+    test : tuple (X_test, y_test), optional
+        Held-out rows for the score on the model card.
+    lend : bool or DataFrame, default=False
+        True gives teammates a copy of the model, which votes while this node is offline. That needs `skl2onnx`,
+        except for XGBoost. A table, such as `X_test`, lends only the predictions for its rows; any model can.
+        Teammates can keep what you lend.
+    here : bool, optional
+        Predict locally; never send inputs or labelled rows to peers. The model still votes for others.
+    members_only : bool, optional
+        Give no vote to clients without a password, even through a teammate's node.
+    held_out : array-like or bool, optional
+        Out-of-fold predictions for `X`: classes, values or probabilities. They give the model its score and weight.
+        By default, clones of a scikit-learn, XGBoost, LightGBM or CatBoost model are cross-validated in the
+        background. True clones any model, and False none.
+    with_ : path or list of paths, optional
+        Exported model files of teammates, from `Node.save` or `caucus export`. Each model votes as a member.
+    id : str, optional
+        The column or index of `X` that identifies a row. Members that set it match lent and out-of-fold predictions
+        by id, so each may preprocess differently. Whoever guesses an id can read your prediction for it.
+    **settings
+        Other flags of `caucus serve`, such as `public_url="https://..."`. Python keywords end in an underscore:
+        `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
+        With `here` or `members_only`, `id` and lent predictions need `allow_guessing=True`.
+
+    Returns
+    -------
+    Node
+        The running node. It replaces an earlier node of this process with the same name.
+    """
+    join = join and Secret(join)
+    if isinstance(lend, (str, os.PathLike)) and os.path.splitext(lend)[1]:
+        raise ValueError(f'lend takes rows, not a file name: lend=pandas.read_csv("{lend}")')
+    if are_pictures(X) and is_table(lend):
+        raise ValueError("predictions can be lent for the rows of a table, but not for images")
+    ids = None if id is None else training_ids(X, y, id)
+    if id is not None and prepare is None:
+        X = without_unused_id(model, X, id)
+    if are_pictures(X):
+        voter = PictureModel(model, X, labels, y=y, columns=columns, test=test, prepare=prepare)
+        settings["data"] = X
+    else:
+        voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare, ids)
+    voter.card["facts"] = facts_if_missed(voter)
+    apply_settings = copy_settings()
+    voter.doubt = doubt_in_thread(voter, apply_settings) or voter.doubt
+    folds = HeldOut(voter, X, y, held_out)
+    copy, not_lent = b"", ""
+    lent_rows = LentRows(lend, X, voter.card, id) if is_table(lend) else None
+    if prepare is not None and (drift := check_prepare(voter, lend if lent_rows else None)):
+        warnings.warn(drift, stacklevel=2)
+    if not lent_rows and lend:
+        try:
+            copy = voter.make_copy()
+        except NotLentError as e:
+            not_lent = str(e)
+    unnamed, name = not name, name or voter.card["kind"]
+    for old in [node for node in shared if node._folder == name]:
+        old.close()  # the cell ran again
+    server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), _Handler)
+    server.daemon_threads, server.model, server.lock = True, voter, threading.Lock()
+    server.folds, server.apply_settings = folds, apply_settings
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
+    sent = {"rows": voter.sample, "answers": voter.sample_answers, "ids": ids and voter.sample_ids}
+    sent["copy"] = base64.b64encode(copy).decode()
+    settings.update(here=here, members_only=members_only, id=id)
+    with_ = paths_of(with_)
+    settings.update(with_=with_flag(with_), child_lent_rows=lent_rows and lent_rows.count)
+    flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
+    flags = [Secret(flag) if flag.startswith("--join=") else flag for flag in flags]
+    flags += [f"--child-{what}" for what, line in sent.items() if line]
+    child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
+    node = Node("", "", name, voter.values, child, server)
+    shared.append(node)
+    try:
+        started = child.started(*filter(None, sent.values()), more=lent_rows.parts() if lent_rows else ())
+    except BaseException:
+        node.close()
+        raise
+    node.url, _, node.password = started.pop("page").partition("/#password=")
+    node.name, node._unnamed = started["name"], unnamed
+    node._inputs = with_
+    if folds:
+        folds.start(child.send, started.get("units"))
+    _tell(node, voter, started, bool(lent_rows), not_lent)
+    lends_answers = bool(lent_rows) and "in_copy" in started
+    holders = await_copies(node, with_votes=lends_answers)
+    if lends_answers:
+        tell_holders(holders)
+    return node
+
+
+def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, not_lent: str) -> None:
+    """Say how the start went. People publish notebooks, so this shows no link."""
+    renamed = node.ask("/card")["columns"][0]["name"] != voter.card["columns"][0]["name"]
+    for note in map(in_python, started["notes"] or []):
+        if renamed and note.startswith(node.name + ":"):
+            print(note)  # that it got names from its team is no fault
+        else:
+            warnings.warn(note, stacklevel=3)
+    if voter.doubt:
+        warnings.warn(voter.doubt, stacklevel=3)
+    if voter.card["facts"]:
+        rare = voter.card["facts"]["rare"]
+        print('Low recall on the rare class "{label}": {found} of {rows} training rows.'.format(**rare))
+    if "left_behind" in started:
+        names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
+        print(f"This is a new node in a new team. To rejoin your teammates with this model, add {names}.")
+    print("Web UI:         node.page (with node = caucus.share(...))")
+    print("Teammates join: caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")
+    print("Leaderboard:    node.evaluate()")
+    print(f"Privacy report: !caucus privacy --node {node.url}")
+    print("node.page and node.join_link grant access: keep them out of a notebook that you publish.")
+    if "rare_labels" in started:
+        print(started["rare_labels"])
+    if "not_lent" in started:
+        not_lent = in_python(started["not_lent"])
+        not_lent += "" if answers or started.get("by_policy") else f". {CHOOSE}"
+    if not_lent:
+        node._not_lent = not_lent
+        warnings.warn(f"The model votes, but it is not lent: {not_lent}", stacklevel=3)
+    elif "in_copy" in started:
+        what = "your predictions" if answers else "the model"
+        print(f"Your teammates get a copy of {what}. It votes while you are offline, and they can keep it.")
+        print(started["in_copy"])
+
+
+class _Handler(http.server.BaseHTTPRequestHandler):
+    """Answers the node: GET /card and POST /predict."""
+
+    def do_POST(self):
+        question = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "null")
+        self.server.apply_settings()  # each question has a new thread
+        with self.server.lock:  # not every model can answer two questions at once
+            model = self.server.model
+            answer = {"predictions": model.predict(question["instances"])} if question else model.card
+        with contextlib.suppress(ConnectionError):  # the node no longer waits, which needs no traceback in the notebook
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(json.dumps(answer).encode())
+
+    do_GET = do_POST
+    log_message = lambda *args: None  # else each question prints a line into the notebook
