@@ -57,6 +57,7 @@ type Config struct {
 	Setup       server.Setup                 // lets the web UI change the node's settings
 	Uploads     *uploads.Store               // files uploaded from the web UI; nil means the store in the state directory
 	LabelsFrom  []string                     // whose labelled rows to learn from: "me", "members" (all), or members' names
+	Trust       []string                     // members whose out-of-fold predictions count at face value, in the form of LabelsFrom
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
 	HiddenTest  hiddentest.Config            // the node's hidden test, and the training table that it gives to members or got from one
 	CoreOnly    bool                         // start no add-ons

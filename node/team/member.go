@@ -26,6 +26,7 @@ type Member struct {
 	weight.Factors                // the factors of its weight that don't depend on the row
 	Match           Match         // how closely its training table matches this node's
 	TableID, PoolID int           // equal for members trained on the same table: see vote.Ballot
+	IsTrusted       bool          // --trust names it: its out-of-fold predictions count at face value, and it is not audited
 
 	Lent     *Copy // the lent copy of its model, possibly outdated; nil if this node has none
 	Answerer       // the model that votes for the member; set by AnsweredBy

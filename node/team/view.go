@@ -31,6 +31,7 @@ type Facts struct {
 	LookUp        LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
 
 	IsTrainingRow IsTrainingRow // nil without a table or an id column
+	Trusted       *Named        // the members of --trust; may be nil
 }
 
 // A View is an immutable snapshot of the team, with everything precomputed that does not depend on the request.
@@ -113,6 +114,7 @@ func Build(f Facts) *View {
 		m.HasNamesake = true
 		v.Notes = append(v.Notes, m.Name+": "+m.NamesakeNote())
 	}
+	v.Notes = append(v.Notes, trustNotes(f.Trusted, v.Members)...)
 	if outdated != nil {
 		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
@@ -133,7 +135,7 @@ func Build(f Facts) *View {
 }
 
 func (f Facts) member(where cluster.Member) *Member {
-	m := &Member{Member: where}
+	m := &Member{Member: where, IsTrusted: f.Trusted.Has(where.ID)}
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
 		m.Profile, m.lookUp = p, f.LookUp

@@ -38,7 +38,7 @@ type Store struct {
 	sample   []Row // up to MaxRows of this node's rows, without the columns in s.config.Drop
 	shared   []Row // like sample, but drawn as if the local rows did not exist
 	others   map[identity.ID]*owner
-	teachers map[string]identity.ID // the node that each name in s.from stands for; see pinTeacher
+	teachers *team.Named // the nodes that s.from stands for
 }
 
 // Open loads the labelled rows from a state directory. The node always uses its own, whatever c.From says.
@@ -46,16 +46,16 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	s := &Store{
 		config: c, folder: folder, log: log, from: c.From, announce: func(cluster.News) {}, changed: func() {},
 		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().HashKey()),
-		others: map[identity.ID]*owner{}, teachers: map[string]identity.ID{},
+		others: map[identity.ID]*owner{},
 	}
-	if !slices.Contains(s.from, "me") {
-		s.from = append([]string{"me"}, s.from...)
+	if !slices.Contains(s.from, team.Me) {
+		s.from = append([]string{team.Me}, s.from...)
 	}
 	if err := s.load(); err != nil {
 		return nil, err
 	}
 	s.takeSample()
-	s.readTeachers()
+	s.teachers = team.OpenNamed(s.from, folder, teachersFile, log)
 	return s, nil
 }
 

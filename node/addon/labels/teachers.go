@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -50,53 +49,17 @@ func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool
 		s.others[id] = o
 	}
 	o.name, o.news = name, news
-	s.pinTeacher(id, name)
-	return s.trusts(id) && o.fetched != news
+	s.teachers.Bind(name, id)
+	return s.teachers.Has(id) && o.fetched != news
 }
 
 // Take stores, in memory only, the labelled rows fetched from another node. news is the value that was passed to Hear.
 func (s *Store) Take(id identity.ID, news cluster.News, rows []Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if o := s.others[id]; o != nil && s.trusts(id) {
+	if o := s.others[id]; o != nil && s.teachers.Has(id) {
 		o.rows, o.fetched = distinct(rows, Row.Key), news
 		s.changed()
-	}
-}
-
-// trusts reports whether this node uses the labels of another one.
-func (s *Store) trusts(id identity.ID) bool {
-	return slices.Contains(s.from, "members") || slices.Contains(s.from, string(id)) ||
-		slices.Contains(slices.Collect(maps.Values(s.teachers)), id)
-}
-
-// pinTeacher binds a name given in --labels-from to the first node seen with it, so that no other node can supply labels by
-// taking that name later.
-func (s *Store) pinTeacher(id identity.ID, name string) {
-	if name == "me" || !slices.Contains(s.from, name) || s.teachers[name] != "" {
-		return
-	}
-	s.teachers[name] = id
-	text, _ := json.Marshal(s.teachers) // cannot fail for strings
-	if err := s.folder.WriteOrRetry(teachersFile, text); err != nil {
-		s.log.Warn("saving the node ids of --labels-from failed", "error", err)
-	}
-}
-
-// readTeachers loads which node id each name in --labels-from stands for, as saved by pinTeacher.
-func (s *Store) readTeachers() {
-	var known map[string]identity.ID
-	text, err := os.ReadFile(s.folder.Path(teachersFile))
-	if err == nil {
-		err = json.Unmarshal(text, &known)
-	}
-	if err != nil && !os.IsNotExist(err) {
-		s.log.Warn("reading the node ids of --labels-from failed; trusting the next nodes with these names", "error", err)
-	}
-	for _, name := range s.from {
-		if id := known[name]; id != "" {
-			s.teachers[name] = id
-		}
 	}
 }
 
@@ -162,7 +125,7 @@ func (s *Store) Labels() api.Labels {
 			continue
 		}
 		name, flag := o.name, o.name
-		if _, taken := out.Given[name]; taken || s.teachers[name] != "" && s.teachers[name] != id {
+		if _, taken := out.Given[name]; taken || s.teachers.IsTaken(name, id) {
 			name, flag = fmt.Sprintf("%s (%s)", name, id.Short()), string(id)
 		}
 		out.Given[name] = o.news.Labels

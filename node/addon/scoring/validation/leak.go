@@ -11,9 +11,10 @@ import (
 )
 
 // hasLeak reports whether a member's own check found target leakage: its model knows the answers of this node's rows even
-// when they are held out. It is false for a member with a different table, which is measured normally.
+// when they are held out. It is false for a member with a different table, which is measured normally, and for a
+// trusted one.
 func hasLeak(m *team.Member) bool {
-	return m.Profile != nil && m.LeakCheck.Leak != "" && m.Match != team.OtherTable
+	return m.Profile != nil && m.LeakCheck.Leak != "" && m.Match != team.OtherTable && !m.IsTrusted
 }
 
 // passedLeakCheck reports whether a member's notebook cross-validated on data that this node also has, and found no

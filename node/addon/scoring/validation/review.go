@@ -30,16 +30,18 @@ const (
 	farAhead      Standing = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
 	refuted       Standing = "refuted"   // the member's lead was mostly gone on new rows
 	confirmed     Standing = "confirmed" // the member's score held up on new rows
+	trusted       Standing = "trusted"   // the user vouches for the member (--trust), so it is not reviewed
 )
 
-// origin relabels a vote according to its member's standing: a Reported vote of a confirmed member becomes Confirmed.
+// origin relabels a vote according to its member's standing: a Reported vote of a confirmed or trusted member
+// becomes Confirmed.
 func (s Standing) origin(o vote.Origin) vote.Origin {
 	switch {
 	case s == suspectedLeak && o.Allows(vote.CheckLeakage):
 		return vote.SuspectedLeak
 	case s == refuted && isClaim(o):
 		return vote.Refuted
-	case s == confirmed && o == vote.Reported:
+	case (s == confirmed || s == trusted) && o == vote.Reported:
 		return vote.Confirmed
 	}
 	return o
@@ -149,7 +151,8 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	}
 	voterLoss := reference - gain.mean
 	matters := expected-voterLoss > gain.mean/20 // over 5% of the voter's lead over the reference is unexpected
-	c.isSuspected = c.has(voter, vote.CheckLeakage) && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
+	isReviewed := !e.View.Voters[voter].IsTrusted && c.has(voter, vote.CheckLeakage)
+	c.isSuspected = isReviewed && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
 	c.expected = reference
 	if c.isSuspected {
 		c.expected = expected
@@ -205,6 +208,11 @@ func (e *Evidence) review(file []Row) []Standing {
 	for _, rows := range [][]Row{e.labelled(), file} {
 		for j, settled := range settle(claims, rows) {
 			standings[j] = cmp.Or(settled, standings[j])
+		}
+	}
+	for j, m := range e.View.Voters {
+		if m.IsTrusted {
+			standings[j] = trusted
 		}
 	}
 	return standings
