@@ -44,6 +44,7 @@ func (r *Round) ballots(row int) []vote.Ballot {
 			ballots = append(ballots, r.weighed(row, i, v.ballots[row]))
 		}
 	}
+	weight.ShareAmongCopies(ballots)
 	return ballots
 }
 

@@ -21,6 +21,7 @@ type Ballot struct {
 	MissingLoss  float64 // how much worse the model is without the columns that no asked row has: 0 to 1 (useless)
 	TableID      int     // equal for members trained on the same table; 0 if no other member has it
 	PoolID       int     // like TableID, but only for members whose out-of-fold predictions on that table are believed
+	CopyID       int     // equal for copies of one model, which share one vote; 0 if there is no other
 	OwnRowScore  float64 // how much the row resembles this node's training rows, from 0 to 1; 0 on teammates' ballots
 	Foreignness  float64 // how far this node's density near the row falls short of its share of all rows, from 0 to 1
 	OtherCodes   bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1

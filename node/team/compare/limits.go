@@ -13,8 +13,7 @@ const (
 
 	// Thresholds for testing, on labelled rows, whether a member's predictions need a correction, such as
 	// swapping two labels. In "make joint" they wrongly exclude a vote in none of 2,000 pairs of members (1 or 2 with
-	// minZScore 3 or minDensity 0.5). They detect 8 of the 14 members with swapped labels, and 10 if models are lent.
-	minDensity    = 0.6 // judge a member only on rows like its training data: those with at least this weight.Location.Density
+	// minZScore 3). They detect 8 of the 14 members with swapped labels, and 10 if models are lent.
 	minZScore     = 3.2 // the correction must reduce the error by this many standard errors
 	maxErrorRatio = 0.5 // the corrected error must be below this fraction of the original error
 

@@ -31,7 +31,7 @@ const minFactor = 1.5
 // familiarRows returns the evaluation rows that a voter answered and that resemble its training data.
 func familiarRows(set weight.ValidationSet, voter int) weight.ValidationSet {
 	return slices.DeleteFunc(slices.Clone(set), func(row weight.Row) bool {
-		return row.Votes[voter].Abstain != "" || row.Density[voter] < minDensity
+		return row.Votes[voter].Abstain != "" || !row.IsNear(voter)
 	})
 }
 

@@ -31,6 +31,7 @@ type Factors struct {
 	OwnRowScore float64 // this field and the next two are copied to the vote.Ballot
 	Foreignness float64
 	OtherCodes  bool
+	CopyID      int // see ShareAmongCopies; only api.Auto uses it
 }
 
 // Weigh returns b with its Weight set for a voting method, such as api.Auto. Live predictions and evaluations both use it.
@@ -42,6 +43,7 @@ func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	switch method {
 	case api.Auto:
 		b.Weight = f.Trust * f.Similarity * (1 - max(b.MissingShare, b.MissingLoss))
+		b.CopyID = f.CopyID
 	case api.Learnt:
 		b.Weight = f.Trust
 	}
