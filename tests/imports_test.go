@@ -13,7 +13,7 @@ var layers = [][]string{
 	{"ml", "cluster"},
 	{"node/api"},
 	{"node/question"},
-	{"node/vote"},
+	{"node/vote", "node/queue"},
 	{"node/team"},
 	{"node/consensus", "node/privacy"},
 	{"node/server"}, // the core ends here

@@ -1,11 +1,12 @@
 package server
 
 import (
-	"cmp"
+	"context"
 	"net/http"
 	"time"
 
 	"github.com/gin-gonic/gin"
+	"golang.org/x/sync/semaphore"
 )
 
 // Limits of a request. The "public" ones are for clients without the password. In memory, a request takes up to about 200
@@ -16,38 +17,37 @@ const (
 	maxPublicBody       = 1 << 20
 	maxPublicTableReply = 16 << 20
 	maxPublicRows       = 20_000
-	smallBody           = 512             // bytes; a request up to this size needs no slot, unless it may be an image
-	maxLargeRequests    = 2               // large requests served at once, for each of Server.publicSlots and pictureSlots
-	slotTimeout         = 5 * time.Second // how long a large request without the password waits for its turn
+	smallBody           = 512             // bytes; a request up to this size is always admitted, unless it may be an image
+	slot                = maxPublicBody   // what an image or a body of unknown length counts for
+	maxBytesInProgress  = 2 * slot        // for each of Server.guestBytes and imageBytes
+	admissionTimeout    = 5 * time.Second // how long a larger request without the password waits for its turn
 	bodyTimeout         = 10 * time.Second
 	replyTimeout        = 3 * time.Minute // includes the time to ask all members
 )
 
-// limit is the middleware that bounds the size and duration of a request, and the number of concurrent large ones.
+// limit is the middleware that bounds the size and duration of a request, and the bytes of all requests in progress.
 func (s *Server) limit(c *gin.Context) {
 	size, maxBytes, timeout := c.Request.ContentLength, int64(maxBody), replyTimeout
-	var slots chan struct{} // the semaphore to acquire; nil for none
-	wait := slotTimeout
+	budget, wait := s.imageBytes, admissionTimeout
+	var cost int64
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
-		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures() // a 40-byte image can have millions of pixels
-		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
-			slots = s.publicSlots
-		}
+		budget = s.guestBytes
+		cost = s.guestCost(c)
 	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {
 		maxBytes, timeout = maxUpload, time.Hour
 	}
 	if size != 0 && s.isPictureForm(c) {
-		maxBytes, timeout, wait, slots = maxPictureBody, pictureTimeout, replyTimeout, cmp.Or(slots, s.pictureSlots)
+		maxBytes, timeout, wait = maxPictureBody, pictureTimeout, replyTimeout
+		cost = slot
 	}
-	if slots != nil {
-		select {
-		case slots <- struct{}{}:
-			defer func() { <-slots }()
-		case <-time.After(wait):
-			sendProblem(c, problem(http.StatusServiceUnavailable, "too many large requests without the password: try again in a second"))
+	if cost > 0 {
+		if !acquire(c.Request.Context(), budget, cost, wait) {
+			const text = "too many large requests without the password: try again in a second"
+			sendProblem(c, problem(http.StatusServiceUnavailable, text))
 			return
 		}
+		defer budget.Release(cost)
 	}
 	if size == 0 {
 		c.Next() // run the handler before the semaphore is released
@@ -60,6 +60,29 @@ func (s *Server) limit(c *gin.Context) {
 	defer connection.SetWriteDeadline(time.Time{})
 	c.Request.Body = http.MaxBytesReader(c.Writer, c.Request.Body, maxBytes)
 	c.Next()
+}
+
+// guestCost returns how many bytes of Server.guestBytes a request takes.
+func (s *Server) guestCost(c *gin.Context) int64 {
+	size := c.Request.ContentLength
+	mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures()
+	if size < 0 || size >= slot || mayBePicture { // a 40-byte image can have millions of pixels
+		return slot
+	}
+	if size += int64(len(c.Request.URL.RawQuery)); size > smallBody {
+		return size
+	}
+	return 0
+}
+
+// acquire takes cost from budget, and reports whether it got that in time.
+func acquire(ctx context.Context, budget *semaphore.Weighted, cost int64, wait time.Duration) bool {
+	if budget.TryAcquire(cost) {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	return budget.Acquire(ctx, cost) == nil
 }
 
 // maxUpload returns the limit that the request's route has set with [Route.Upload], or 0.

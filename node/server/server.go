@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/gin-gonic/gin"
+	"golang.org/x/sync/semaphore"
 
 	"caucus/node/api"
 	"caucus/node/consensus"
@@ -49,9 +50,9 @@ type Server struct {
 
 	routes       []*Route
 	metrics      *metrics
-	guestStreams atomic.Int32  // number of open event streams of clients without the password
-	publicSlots  chan struct{} // semaphore for large requests from clients without the password
-	pictureSlots chan struct{} // semaphore for image uploads from clients with the password
+	guestStreams atomic.Int32        // number of open event streams of clients without the password
+	guestBytes   *semaphore.Weighted // bounds the requests in progress of clients without the password
+	imageBytes   *semaphore.Weighted // bounds the image uploads in progress of clients with the password
 }
 
 // Hooks let add-ons take part in the core routes. An add-on appends its functions when it starts.
@@ -67,7 +68,8 @@ type Hooks struct {
 // Handler returns the handler for all of the node's routes and its web UI. Call it once, after the add-ons have started.
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
-	s.publicSlots, s.pictureSlots = make(chan struct{}, maxLargeRequests), make(chan struct{}, maxLargeRequests)
+	s.guestBytes = semaphore.NewWeighted(maxBytesInProgress)
+	s.imageBytes = semaphore.NewWeighted(maxBytesInProgress)
 	gin.SetMode(gin.ReleaseMode)
 	g := gin.New()
 	g.HandleMethodNotAllowed = true

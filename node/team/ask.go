@@ -14,6 +14,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/api"
+	"caucus/node/queue"
 	"caucus/node/vote"
 )
 
@@ -60,7 +61,9 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	if m.Model == nil {
 		return nil, errors.New("it has just restarted")
 	}
-	predict := m.Model.Predict
+	predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+		return m.queue.Predict(ctx, m.Model, rows)
+	}
 	if len(m.Columns) == 1 && m.Columns[0].Picture { // like TakesFile, but without copying the large card onto the stack
 		requested := timeout
 		timeout = cmp.Or(timeout, max(m.timeout, pictureTimeout(len(rows))))
@@ -75,7 +78,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 		defer cancel()
 	}
 	predictions, err := predict(ctx, rows)
-	if _, isRemote := m.Model.(*remote); err != nil && (isRemote || ctx.Err() != nil) {
+	if _, isRemote := m.Model.(*remote); err != nil && (isRemote || ctx.Err() != nil || errors.Is(err, queue.ErrBusy)) {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil && m.outOfFold {
 		return nil, errDown
@@ -203,8 +206,10 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 				notebook.RestoreMarkers(rows)
 			}
 		}
-		predictions, err := own.model.Predict(ctx, rows)
+		predictions, err := t.Queue.Predict(ctx, own.model, rows)
 		switch {
+		case errors.Is(err, queue.ErrBusy):
+			return nil, err
 		case err != nil && outOfFold:
 			return nil, errDown
 		case err != nil:

@@ -12,6 +12,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/queue"
 	"caucus/node/team/compare"
 	"caucus/node/vote/weight"
 )
@@ -39,6 +40,8 @@ type Member struct {
 	tableDigest  string   // Digest, or this node's if Match is SameIDs
 	HasNamesake  bool     // see findNamesakes
 	hasUnfitCopy bool     // Lent is nil because the copy has other columns or labels than the card
+
+	queue *queue.Queue // set only for this node
 }
 
 // An Answerer is the model that produces a member's votes.

@@ -56,7 +56,7 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout ti
 			break
 		}
 		limited, cancel := context.WithTimeout(ctx, max(minTimeout, pictureTimeout(len(files))))
-		answers, err := m.Model.Predict(limited, files)
+		answers, err := m.queue.Predict(limited, m.Model, files)
 		cancel()
 		if err != nil {
 			return nil, err

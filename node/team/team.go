@@ -19,6 +19,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/node/queue"
 )
 
 // Team keeps a node's View up to date: its snapshot of who the members are, and what they predict.
@@ -26,6 +27,7 @@ type Team struct {
 	Cluster *cluster.Cluster
 	Folder  *state.Folder
 	Log     *slog.Logger
+	Queue   *queue.Queue // every request for this node's model passes it
 
 	view    atomic.Pointer[View]
 	changed chan struct{}             // signals that the view must be rebuilt
@@ -47,6 +49,8 @@ type Team struct {
 func New(c *cluster.Cluster, folder *state.Folder, log *slog.Logger, model ml.Model, own Card) *Team {
 	t := &Team{Cluster: c, Folder: folder, Log: log, dropped: own.Dropped, changed: make(chan struct{}, 1)}
 	t.ctx, t.stop = context.WithCancel(context.Background())
+	t.Queue = queue.New(t.ctx)
+	t.facts.queue = t.Queue
 	t.loadCards(model, own)
 	t.Refresh()
 	c.OnChange(t.Changed)

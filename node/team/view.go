@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/queue"
 	"caucus/node/team/compare"
 	"caucus/node/vote/similarity"
 )
@@ -32,6 +33,8 @@ type Facts struct {
 
 	IsTrainingRow IsTrainingRow // nil without a table or an id column
 	Trusted       *Named        // the members of --trust; may be nil
+
+	queue *queue.Queue // for this node's model
 }
 
 // A View is an immutable snapshot of the team, with everything precomputed that does not depend on the request.
@@ -139,6 +142,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
 		m.Profile, m.lookUp = p, f.LookUp
+		m.queue = f.queue
 		return m.AnsweredBy(nil)
 	}
 	m.CardPending = m.Online && (p == nil || p.version != m.Version)

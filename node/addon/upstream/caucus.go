@@ -35,6 +35,7 @@ func findCard(ctx context.Context, base wire.Endpoint) (wire.Caucus, error) {
 		ml.Card
 		Classes []string // the label of each class index; sent by nodes, but not by notebooks
 		Markers []string // sent only by notebooks
+		Version string   // sent only by nodes
 	}
 	if base.Path != "" {
 		return wire.Caucus{}, wire.Refuse("the URL has a path, so it is not that of a node")
@@ -48,7 +49,7 @@ func findCard(ctx context.Context, base wire.Endpoint) (wire.Caucus, error) {
 	if !card.Predicts() && !card.TakesFile() || len(card.Columns) == 0 {
 		return wire.Caucus{}, wire.Refuse("%s has no model card", base.Host)
 	}
-	return wire.Caucus{Card: card.Card, Markers: card.Markers}, nil
+	return wire.Caucus{Card: card.Card, Markers: card.Markers, IsNotebook: card.Version == ""}, nil
 }
 
 // caucusReply returns how a node's or a notebook's vote on one row is read.

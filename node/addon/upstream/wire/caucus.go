@@ -11,6 +11,8 @@ import (
 type Caucus struct {
 	Card    ml.Card
 	Markers []string // for each column of a notebook: its category such as NA if it has no missing values, else ""
+
+	IsNotebook bool
 }
 
 // Kind implements Format.

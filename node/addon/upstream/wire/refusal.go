@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"caucus/node/queue"
 )
 
 // ErrorIn returns the "error" field of an answer as an error, or nil. A third of small servers send errors with status 200.
@@ -145,7 +147,7 @@ func errorMessage(reply []byte) string {
 
 // retryWhileBusy calls ask, and retries a busy server after Retry-After, or 1, 2, 4 s and so on. ctx must have a deadline.
 func retryWhileBusy(ctx context.Context, ask func() error) error {
-	end, _ := ctx.Deadline()
+	end := queue.Deadline(ctx)
 	for attempt := 0; ; attempt++ {
 		err := ask()
 		no := AsRefusal(err)

@@ -1,0 +1,145 @@
+package queue
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"caucus/ml"
+)
+
+const (
+	// A guest is shed if it would wait longer than maxGuestWait, or if maxWaiting requests are ahead of it. The first
+	// minWaiting requests stay however long they wait, so that a model that is merely slow still answers.
+	maxGuestWait = 2 * time.Second
+	maxWaiting   = 512
+	minWaiting   = 8
+
+	// Merging stops at so many rows, and before the call is expected to take so long: it cannot be interrupted.
+	maxMergedRows = 1000
+	maxMergedTime = time.Second
+
+	// For planning, a request without a deadline gets one of these. A guest without one is a teammate before 0.9.0.
+	assumedTimeout      = time.Hour
+	assumedGuestTimeout = 1500 * time.Millisecond
+)
+
+func newRequest(ctx context.Context, model ml.Model, rows []ml.Row) *request {
+	r := &request{ctx: ctx, model: model, rows: rows, isGuest: IsGuest(ctx), arrived: time.Now()}
+	r.isAlone = !isRowWise(model)
+	r.result = make(chan result, 1)
+	switch deadline, ok := ctx.Deadline(); {
+	case ok:
+		r.deadline = deadline
+	case r.isGuest:
+		r.deadline = r.arrived.Add(assumedGuestTimeout)
+	default:
+		r.deadline = r.arrived.Add(assumedTimeout)
+	}
+	return r
+}
+
+func byDeadline(a, b *request) int { return a.deadline.Compare(b.deadline) }
+
+// insert puts r in its place among the waiting requests.
+func (q *Queue) insert(r *request) {
+	isAheadOf := func(other *request) bool {
+		if r.isGuest != other.isGuest {
+			return other.isGuest
+		}
+		return r.arrived.Before(other.arrived)
+	}
+	i := len(q.waiting)
+	for i > 0 && isAheadOf(q.waiting[i-1]) {
+		i--
+	}
+	q.waiting = slices.Insert(q.waiting, i, r)
+}
+
+// takeBatch removes the requests for the next call: the first one that can meet its deadline, and those that can share its
+// call. Guests that it passes over are shed. If nobody can meet the deadline, the estimate may be outdated, so it takes the
+// request with the most time left.
+func (q *Queue) takeBatch(now time.Time) []*request {
+	next := slices.IndexFunc(q.waiting, func(r *request) bool { return q.canFinish(r, now) })
+	if next < 0 {
+		r := slices.MaxFunc(q.waiting, byDeadline)
+		q.waiting = slices.DeleteFunc(q.waiting, func(other *request) bool { return other == r })
+		return []*request{r}
+	}
+	first := q.waiting[next]
+	batch := []*request{first}
+	rows := len(first.rows)
+	budget := min(maxMergedTime, first.deadline.Sub(now)/2)
+	var left []*request
+	for i, r := range q.waiting {
+		mayShare := i > next && !first.isAlone && !r.isAlone && r.model == first.model
+		sharedRows := rows + len(r.rows)
+		sharedBudget := min(budget, r.deadline.Sub(now)/2)
+		switch {
+		case i == next:
+		case i < next && r.isGuest:
+			q.shed(r)
+		case mayShare && sharedRows <= maxMergedRows && q.pace.perRow()*time.Duration(sharedRows) <= sharedBudget:
+			batch = append(batch, r)
+			rows = sharedRows
+			budget = sharedBudget
+		default:
+			left = append(left, r)
+		}
+	}
+	q.waiting = left
+	return batch
+}
+
+// shedExcess sheds the guests whose turn would come too late.
+func (q *Queue) shedExcess(now time.Time) {
+	kept := q.waiting[:0]
+	turn := now // the earliest time at which the model can take the next request
+	for _, r := range q.waiting {
+		isLate := turn.Sub(r.arrived) > maxGuestWait || !q.canFinish(r, turn)
+		isExcess := len(kept) >= maxWaiting || len(kept) >= minWaiting && isLate
+		if r.isGuest && isExcess {
+			q.shed(r)
+			continue
+		}
+		kept = append(kept, r)
+		if r.isAlone { // a row in a shared call may cost next to nothing
+			turn = turn.Add(q.pace.atLeast(len(r.rows)) / time.Duration(concurrency(r.model)))
+		}
+	}
+	clear(q.waiting[len(kept):])
+	q.waiting = kept
+}
+
+func (q *Queue) shed(r *request) {
+	q.stats.Shed++
+	r.result <- result{err: ErrBusy}
+}
+
+// canFinish reports whether a call for r that begins at start is expected to leave as much time to spare as it takes. Without
+// that margin, an overloaded model would always get the request that is about to expire.
+func (q *Queue) canFinish(r *request, start time.Time) bool {
+	return r.deadline.Sub(start) >= 2*q.pace.atLeast(len(r.rows))
+}
+
+// pace estimates the duration of a call from the last two. It trusts the faster one, so that one stall sheds nobody.
+type pace [2]timing
+
+type timing struct {
+	call, perRow time.Duration
+}
+
+func (p *pace) observe(rows int, took time.Duration) {
+	latest := timing{call: took, perRow: took / time.Duration(rows)}
+	if p[0] == (timing{}) {
+		p[0] = latest
+	}
+	*p = pace{latest, p[0]}
+}
+
+func (p *pace) perRow() time.Duration { return min(p[0].perRow, p[1].perRow) }
+
+// atLeast returns a lower bound for a call: more rows take no less time, and fewer rows no less than their share.
+func (p *pace) atLeast(rows int) time.Duration {
+	return min(p[0].call, p[1].call, p.perRow()*time.Duration(rows))
+}

@@ -1,0 +1,267 @@
+package queue_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"caucus/ml"
+	"caucus/node/queue"
+)
+
+// server is an external model that predicts a row's first value. Like a notebook, it finishes a call whose client has left.
+// A negative value makes it reject the whole call.
+type server struct {
+	perCall, perRow time.Duration
+	slots           int
+	isRowWise       bool
+	abstains        bool // it rejects a call with abstentions instead of an error
+
+	mu            sync.Mutex
+	calls         []int // the rows of each call
+	running, peak int
+	idleSince     time.Time
+}
+
+func (*server) Card() ml.Card      { return ml.Card{} }
+func (s *server) Concurrency() int { return s.slots }
+func (s *server) IsRowWise() bool  { return s.isRowWise }
+
+func (s *server) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	s.mu.Lock()
+	s.calls = append(s.calls, len(rows))
+	s.running++
+	s.peak = max(s.peak, s.running)
+	s.mu.Unlock()
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		time.Sleep(s.perCall + s.perRow*time.Duration(len(rows)))
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.running--
+		s.idleSince = time.Now()
+	}()
+	select {
+	case <-done:
+		return s.answer(rows)
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (s *server) answer(rows []ml.Row) (predictions []ml.Prediction, _ error) {
+	for _, row := range rows {
+		x, _ := row[0].Number()
+		if x < 0 && s.abstains {
+			return slices.Repeat([]ml.Prediction{{Abstain: fmt.Sprint("bad value ", x)}}, len(rows)), nil
+		}
+		if x < 0 {
+			return nil, fmt.Errorf("bad value %v", x)
+		}
+		predictions = append(predictions, ml.Prediction{Number: x})
+	}
+	return predictions, nil
+}
+
+var errWrongAnswer = errors.New("the prediction is that of another row")
+
+// ask returns nil if the model's predictions for the values arrive in time.
+func ask(ctx context.Context, q *queue.Queue, s *server, timeout time.Duration, values ...float64) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var rows []ml.Row
+	for _, x := range values {
+		rows = append(rows, ml.Row{ml.Number(x)})
+	}
+	predictions, err := q.Predict(ctx, s, rows)
+	for i, p := range predictions {
+		if p.Abstain != "" {
+			return errors.New(p.Abstain)
+		}
+		if p.Number != values[i] {
+			return errWrongAnswer
+		}
+	}
+	return err
+}
+
+// inOrder starts n requests at one instant, and returns their errors.
+func inOrder(n int, request func(i int) error) []error {
+	errs := make([]error, n)
+	var all sync.WaitGroup
+	for i := range n {
+		all.Go(func() { errs[i] = request(i) })
+		synctest.Wait()
+	}
+	all.Wait()
+	return errs
+}
+
+func count(errs []error, target error) (n int) {
+	for _, err := range errs {
+		if errors.Is(err, target) {
+			n++
+		}
+	}
+	return n
+}
+
+func run(t *testing.T, name string, test func(*testing.T, *queue.Queue)) {
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			test(t, queue.New(t.Context()))
+			time.Sleep(48 * time.Hour) // lets the server finish
+		})
+	})
+}
+
+func TestMerging(t *testing.T) {
+	for name, c := range map[string]struct {
+		model *server
+		calls []int
+	}{
+		"waiting requests share a call":          {&server{perCall: time.Millisecond, isRowWise: true}, []int{2, 8}},
+		"only a row-wise model gets merged rows": {&server{perCall: time.Millisecond}, []int{2, 2, 2, 2, 2}},
+		"a merged call takes a second at most":   {&server{perRow: time.Second / 4, isRowWise: true}, []int{2, 4, 4}},
+	} {
+		run(t, name, func(t *testing.T, q *queue.Queue) {
+			errs := inOrder(5, func(i int) error { return ask(t.Context(), q, c.model, time.Minute, float64(i), 9) })
+			if err := errors.Join(errs...); err != nil || !slices.Equal(c.model.calls, c.calls) {
+				t.Errorf("calls of %v rows, want %v; %v", c.model.calls, c.calls, err)
+			}
+			if got, want := q.Stats(), (queue.Stats{Calls: uint64(len(c.calls)), Rows: 10}); got != want {
+				t.Errorf("stats %+v, want %+v", got, want)
+			}
+		})
+	}
+}
+
+func TestABadRowFailsOnlyItsOwnRequest(t *testing.T) {
+	for name, abstains := range map[string]bool{"the call fails": false, "the model abstains on all rows": true} {
+		run(t, name, func(t *testing.T, q *queue.Queue) {
+			s := &server{perCall: time.Millisecond, isRowWise: true, abstains: abstains}
+			values := []float64{1, 2, -3, 4, -5}
+			errs := inOrder(len(values), func(i int) error { return ask(t.Context(), q, s, time.Second, values[i]) })
+			if got, want := fmt.Sprint(errs), "[<nil> <nil> bad value -3 <nil> bad value -5]"; got != want {
+				t.Errorf("got %s, want %s", got, want)
+			}
+		})
+	}
+}
+
+func TestCancellation(t *testing.T) {
+	run(t, "abandoned requests neither reach the model nor free its slots", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 10 * time.Second, slots: 2}
+		for range 3 {
+			inOrder(20, func(int) error { return ask(t.Context(), q, s, time.Second, 1) })
+		}
+		synctest.Wait()
+		if len(s.calls) != 2 || q.Stats().Waiting != 0 {
+			t.Errorf("%d calls, %+v", len(s.calls), q.Stats())
+		}
+	})
+	run(t, "a shared call goes on for the caller that is left", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 100 * time.Millisecond, isRowWise: true}
+		leaving, leave := context.WithCancel(t.Context())
+		time.AfterFunc(150*time.Millisecond, leave)
+		callers := []context.Context{t.Context(), leaving, t.Context()}
+		errs := inOrder(3, func(i int) error { return ask(callers[i], q, s, time.Second, 1, 2) })
+		if !errors.Is(errs[1], context.Canceled) || errs[2] != nil || len(s.calls) != 2 {
+			t.Errorf("%v after calls of %v rows", errs, s.calls)
+		}
+	})
+	for name, values := range map[string][]float64{"a hung row": {1}, "a hung batch": {1, 2}} {
+		run(t, name+" does not keep its slot", func(t *testing.T, q *queue.Queue) {
+			s := &server{perCall: 24 * time.Hour}
+			inOrder(2, func(i int) error { return ask(t.Context(), q, s, time.Second+time.Duration(i)*time.Minute, values...) })
+			synctest.Wait()
+			if len(s.calls) != 2 {
+				t.Errorf("%d calls, want 2", len(s.calls))
+			}
+		})
+	}
+}
+
+func TestShedding(t *testing.T) {
+	run(t, "guests are shed, and the owner overtakes them", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 50 * time.Millisecond}
+		errs := inOrder(300, func(i int) error {
+			if i < 200 {
+				return ask(queue.AsGuest(t.Context()), q, s, 30*time.Second, 1)
+			}
+			return ask(t.Context(), q, s, 5200*time.Millisecond, 1)
+		})
+		if count(errs[:200], queue.ErrBusy) != 199 || count(errs[200:], nil) != 100 || q.Stats().Shed != 199 {
+			t.Errorf("%+v: %v", q.Stats(), errs)
+		}
+	})
+	run(t, "a slow model answers a few guests", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 3 * time.Second}
+		errs := inOrder(8, func(int) error { return ask(queue.AsGuest(t.Context()), q, s, 30*time.Second, 1) })
+		if err := errors.Join(errs...); err != nil {
+			t.Error(err)
+		}
+	})
+	run(t, "a model that needs most of the timeout keeps answering", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 1400 * time.Millisecond}
+		for range 4 {
+			if err := ask(queue.AsGuest(t.Context()), q, s, 1500*time.Millisecond, 1); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+	run(t, "the queue of a frozen model is bounded", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: time.Hour, isRowWise: true}
+		errs := inOrder(600, func(int) error { return ask(queue.AsGuest(t.Context()), q, s, time.Second, 1) })
+		if shed := count(errs, queue.ErrBusy); shed != 600-1-512 {
+			t.Errorf("%d were shed", shed)
+		}
+	})
+}
+
+func TestAnOverloadedModelWorksForClientsThatStillWait(t *testing.T) {
+	const perRow, duration = 50 * time.Millisecond, 6 * time.Second
+	for name, c := range map[string]struct {
+		isGuest, isRowWise bool
+		timeout            time.Duration
+	}{
+		"guests":                     {true, false, 1500 * time.Millisecond},
+		"guests with a long timeout": {true, false, 30 * time.Second},
+		"guests, merged":             {true, true, 1500 * time.Millisecond},
+		"owners":                     {false, false, 1500 * time.Millisecond},
+		"owners, merged":             {false, true, 1500 * time.Millisecond},
+		"owners with a long timeout": {false, true, 30 * time.Second},
+	} {
+		run(t, name, func(t *testing.T, q *queue.Queue) {
+			s := &server{perRow: perRow, isRowWise: c.isRowWise}
+			ctx, cancel := context.WithCancel(t.Context())
+			end := time.Now().Add(duration)
+			time.AfterFunc(duration, cancel)
+			if c.isGuest {
+				ctx = queue.AsGuest(ctx)
+			}
+			answers := make(chan struct{}, duration/perRow)
+			inOrder(200, func(i int) error {
+				time.Sleep(time.Duration(i) * 5 * time.Millisecond)
+				for tick := time.Tick(time.Second); ctx.Err() == nil; <-tick {
+					if ask(ctx, q, s, c.timeout, float64(i)) == nil {
+						answers <- struct{}{}
+					}
+				}
+				return nil
+			})
+			time.Sleep(time.Minute)
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			if late := s.idleSince.Sub(end); len(answers) < cap(answers)*3/4 || late > time.Second || s.peak > 1 {
+				t.Errorf("%d of %d answers, %d calls at once, idle after %v", len(answers), cap(answers), s.peak, late)
+			}
+		})
+	}
+}
