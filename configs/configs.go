@@ -86,6 +86,7 @@ type Node struct {
 	config    node.Config
 	join      unsplitList
 	tokenFile string
+	weights   []string // NAME=WEIGHT pairs
 	Service   Service
 }
 
@@ -117,6 +118,9 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 		c.PublicURL = link.URL
 	}
 	var err error
+	if c.Weights, err = api.ParseFixedWeights(n.weights); err != nil {
+		return c, fmt.Errorf("--weights: %w", err)
+	}
 	if c.Join, err = identity.FindLinks(strings.Join(n.join, ",")); err != nil {
 		return c, LinkError{err}
 	}

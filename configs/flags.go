@@ -90,6 +90,7 @@ func table(m *Model, n *Node) []setting {
 		{"here", &c.Here, inExport | backedUp, "Predict locally, with your model and lent models; never send inputs or labelled rows to peers"},
 		{"members-only", &c.MembersOnly, inExport | backedUp, "Refuse predictions to clients without a password, here and on teammates' nodes"},
 		{"labels-from", &c.LabelsFrom, 0, "Also learn vote weights from the labelled rows of these members: `NAMES`, or \"members\" for all"},
+		{"weights", &n.weights, 0, "Fix the vote weights as `NAME=WEIGHT` pairs, such as knn=2,svm=1; unnamed members get 1, 0 excludes one, and --weights= learns them again"},
 		{"trust", &c.Trust, 0, "Take the out-of-fold predictions of these members at face value, and never mute them for disagreeing with the team: `NAMES`, or \"members\" for all"},
 		{"allow-origin", &c.Origins, 0, "Allow cross-origin (CORS) requests from `ORIGINS`, such as https://ana.github.io; * allows all"},
 		{"config", new(""), selectsNode | filePath, "Read settings from the YAML `FILE`"},

@@ -21,6 +21,7 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/uploads"
+	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/server"
 	"caucus/node/team"
@@ -58,6 +59,7 @@ type Config struct {
 	Uploads     *uploads.Store               // files uploaded from the web UI; nil means the store in the state directory
 	LabelsFrom  []string                     // whose labelled rows to learn from: "me", "members" (all), or members' names
 	Trust       []string                     // members whose out-of-fold predictions count at face value, in the form of LabelsFrom
+	Weights     api.FixedWeights             // vote weights that replace the learned ones; may be empty
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
 	HiddenTest  hiddentest.Config            // the node's hidden test, and the training table that it gives to members or got from one
 	CoreOnly    bool                         // start no add-ons

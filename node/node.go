@@ -153,6 +153,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
 	n.team.SetTrusted(c.Trust)
+	n.team.SetFixedWeights(c.Weights)
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
 	n.recent = consensus.NewRecent(n.cluster)
 	return nil

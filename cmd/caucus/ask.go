@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/csv"
 	"errors"
 	"fmt"
 	"net"
@@ -117,9 +118,27 @@ func countingFlags(cmd *cobra.Command, o *api.Options) {
 	})
 }
 
+// overrulingFlags declares the flags with which one request overrules the node's choice of weights and models.
+func overrulingFlags(cmd *cobra.Command, o *api.Options) {
+	const help = "Fix the vote weights as `NAME=WEIGHT` pairs, such as knn=2,svm=1; unnamed members get 1, and 0 excludes one"
+	var pairs []string
+	cmd.Flags().Func("weights", help, func(text string) error {
+		more, err := csv.NewReader(strings.NewReader(text)).Read()
+		if err != nil {
+			return errors.New("write the weights as knn=2,svm=0.5")
+		}
+		pairs = append(pairs, more...)
+		o.Weights, err = api.ParseFixedWeights(pairs)
+		return err
+	})
+	cmd.Flags().BoolVar(&o.Live, "live", false,
+		"Query the models of online members instead of matching their lent predictions by id, as for edited rows")
+}
+
 // checkOptions rejects options that an older node would silently ignore. It fetches only the node's card, and sends no row.
 func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
-	if !o.Here && o.For != api.ForMe {
+	overrules := len(o.Weights) > 0 || o.Live
+	if !o.Here && o.For != api.ForMe && !overrules {
 		return nil
 	}
 	card, err := c.Card(ctx)
@@ -132,6 +151,8 @@ func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
 		return fmt.Errorf("the node %s is too old for --here: it would send your input to all members. %s", card.Name, advice)
 	case o.For == api.ForMe && caucus.CompareVersions(card.Version, "0.3.0") < 0:
 		return fmt.Errorf("the node %s is too old for --for me: it always predicts as with --for anyone. %s", card.Name, advice)
+	case overrules && caucus.CompareVersions(card.Version, "0.9.0") < 0:
+		return fmt.Errorf("the node %s is too old for --weights and --live: it would ignore them. %s", card.Name, advice)
 	}
 	return nil
 }

@@ -87,6 +87,7 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 	}
 	fileFlags(cmd, &file)
 	countingFlags(cmd, &o)
+	overrulingFlags(cmd, &o)
 	cmd.Flags().BoolVar(&o.Here, "here", false, "Predict locally, with your model and lent models; never send the input to peers")
 	cmd.Flags().BoolVar(&o.Why, "why", false, "Also show which features drive the prediction")
 	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "Fail if fewer than `N` members vote")

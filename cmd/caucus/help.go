@@ -20,7 +20,7 @@ var serveGroups = []struct{ title, flags string }{
 	{"Privacy", "drop groups here members-only"},
 	{"Offline members", "answers id allow-guessing with"},
 	{"Competitions", "hand-out test new-contest yes"},
-	{"Training and weighting", "as sheet ignore params for labels-from trust"},
+	{"Training and weighting", "as sheet ignore params for labels-from weights trust"},
 	{"Existing models", "model-file upstream reply reply-probabilities reply-values reply-decimal llm llm-model llm-key-file feature-names label-names"},
 	{"Network", "listen public-url nearby allow-origin token-file"},
 	{"Running as a service", "log-format log-level drain-timeout metrics-token-file"},

@@ -73,6 +73,9 @@ type Options struct {
 
 	Patient    bool `json:"patient,omitempty" description:"without timeout, wait for slow models as long as allowed (since 0.8.0)"`
 	NoExternal bool `json:"no_external,omitempty" description:"fail with status 409 rather than query a model server or language model (since 0.8.0)"`
+
+	Weights FixedWeights `json:"weights,omitempty" description:"fixed vote weights by member name, as in scikit-learn's VotingClassifier; unnamed members get 1, and 0 excludes one (since 0.9.0)"`
+	Live    bool         `json:"live,omitempty" description:"query the models of online members instead of matching their lent predictions by id (since 0.9.0)"`
 }
 
 // MaxWait is the longest time that a request waits for votes.

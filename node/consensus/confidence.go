@@ -18,7 +18,7 @@ func (r *Round) doubt(row int, t tally) string {
 	switch loss := r.missingColumnsDoubt(t); {
 	case t.counted == 0:
 		return "nobody voted"
-	case r.isMinorityOf(len(r.voters) + r.justGone):
+	case r.isMinorityOf(r.expected() + r.justGone):
 		return "too few members voted"
 	case loss != "":
 		return loss

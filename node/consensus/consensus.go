@@ -45,6 +45,9 @@ type Options struct {
 	MatchIDs   bool          // look lent predictions up by id, too; only for clients with the password, as ids are easy to guess
 	OnVote     func(api.Vote)
 
+	Weights api.FixedWeights // replaces the view's weights; see View.WithWeights
+	Live    bool             // match no lent prediction by id if its lender can be asked
+
 	NotJoined      bool // the node has failed to join its team; the reply's first note then warns of that
 	WeightsPending bool // the wait for the learned weights has timed out; a note then warns of that
 }
@@ -96,6 +99,8 @@ type arrival struct {
 func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *Round {
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
+	view = view.WithWeights(o.Weights)
+	o.Method = MethodOf(view, o)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
 	r.ids = func() []string { return nil }
 	if o.MatchIDs && view.Self.RowIDs != nil {
@@ -193,6 +198,9 @@ func (r *Round) awaitVotes(arrivals <-chan *arrival, start time.Time) {
 // answerer chooses whether to ask m's node or the local copy of its model in this round, or returns why neither is asked.
 func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
+	if r.excludes(m) {
+		return m, "its weight is 0"
+	}
 	if o.Here {
 		m, whyNot = r.LocalVoter(m)
 	} else if o.OutOfFold && m.AnsweredBy(nil).CanVote() {
@@ -250,7 +258,10 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 // prepare chooses who answers for v's member, and reports whether to ask. If not, v says why.
 func (r *Round) prepare(v *voter, given []ml.Row) bool {
 	m, whyNot := r.answerer(v.Member)
-	m, found := r.beyondAnswers(m, given)
+	var found lookup
+	if !r.excludes(m) {
+		m, found = r.beyondAnswers(m, given)
+	}
 	switch {
 	case whyNot != "":
 		*v = voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}

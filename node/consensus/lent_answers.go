@@ -29,7 +29,8 @@ func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, fo
 	}
 	matched, canAskNode := m, !r.options.Here && m.AnsweredBy(nil).CanVote()
 	// An edited row keeps its id. So ids are not used for made-up variants, nor for a single row that the member can predict.
-	if !r.options.Internal && (r.isBatch() || !canAskNode) {
+	prefersLive := r.options.Live || !r.isBatch()
+	if !r.options.Internal && (!prefersLive || !canAskNode) {
 		matched, found.otherRows = m.MatchedByID(rows, r.ids(), r.Self.Profile)
 	}
 	answers := matched.Model.(team.Answers)
@@ -106,7 +107,11 @@ func (r *Round) onlyByIDNote() []string {
 		return nil
 	}
 	const text = "lent predictions of %s were matched only by %s, since your feature values differ. They are for the original rows, and ignore your edits"
-	return []string{fmt.Sprintf(text, withAnd(names), r.Self.IDColumn())}
+	note := fmt.Sprintf(text, withAnd(names), r.Self.IDColumn())
+	if r.isBatch() && !r.options.Live && !r.options.Here {
+		note += ". While a lender is online, you can query its live model instead (--live)"
+	}
+	return []string{note}
 }
 
 // isOnScoreboard reports whether the leaderboard's ensemble counts m's out-of-fold predictions.

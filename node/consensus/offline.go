@@ -23,7 +23,7 @@ func (r *Round) away() (names []string, justGone int) {
 		isListed := slices.ContainsFunc(r.Members, func(other *team.Member) bool { return other.ID == m.ID || other.Name == m.Name })
 		isRecent := m.Since.Format(time.DateOnly) >= yesterday
 		isExpected := m.NeverMet && m.Profile == nil || m.SharesTask() && (!m.Left || isRecent || m.IsLender())
-		if !isExpected || isListed || slices.Contains(names, m.Name) {
+		if !isExpected || isListed || m.IsExcluded() || slices.Contains(names, m.Name) {
 			continue
 		}
 		names = append(names, m.Name)

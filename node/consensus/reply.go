@@ -29,7 +29,7 @@ func (r *Round) countOutcome(outcome string) (n int) {
 
 // status returns the api.Status constant for a prediction. voted is the number of members that voted on it.
 func (r *Round) status(tie bool, voted int) string {
-	switch invited := len(r.voters); {
+	switch invited := r.expected(); {
 	case voted == 0:
 		return api.StatusUnsure
 	case invited == 1:
@@ -60,6 +60,9 @@ func (r *Round) Status() string {
 
 // reason returns the sentence that explains the voters' weights to the user.
 func (r *Round) reason() string {
+	if r.IsFixed() {
+		return api.FixedReason
+	}
 	if r.options.Method == api.Auto || r.options.Method == api.Learnt {
 		return r.Trust.Reason
 	}

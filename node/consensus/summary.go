@@ -46,6 +46,7 @@ func (r *Round) tieInWords(t tally) string {
 	}
 	rule := "class order"
 	switch ballots := r.ballots(0); {
+	case r.IsFixed(): // as in scikit-learn
 	case r.options.Method == api.Majority:
 		rule = majorityTieRule(ballots, tied, t.Label)
 	case vote.TieBreaker(ballots) == t.Label:
@@ -133,7 +134,8 @@ func (r *Round) labelsInWords(c *api.Consensus, t tally, names map[string][]stri
 			isPlainWin = isPlainWin && len(names[label]) < n && weights[label] <= weights[c.Label]
 		}
 	}
-	if isPlainWin || others == "" || c.Method == api.Majority || t.Tie {
+	isOneVoteEach := c.Method == api.Majority && !r.IsFixed()
+	if isPlainWin || others == "" || isOneVoteEach || t.Tie {
 		return text + others
 	}
 	return text + r.whyItWins(c, t, others)
@@ -163,6 +165,8 @@ func (r *Round) whyItWins(c *api.Consensus, t tally, others string) string {
 		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Swapped && !(v.Doubt.OtherCodes && r.combiner.IsPersonal())
 	}
 	switch v := c.Votes[heaviest]; {
+	case r.IsFixed() && (c.Agreement > 0.5 || c.Method == api.Majority):
+		return others + ", but the votes for " + c.Label + " have more of the fixed weight"
 	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
 		return others + ", but their class labels seem to mean something else"
 	case c.Anyone != nil:

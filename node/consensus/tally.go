@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"caucus/node/api"
+	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
@@ -15,6 +16,29 @@ type tally struct {
 	counted int         // number of votes cast
 	weights []float64   // each voter's share of the prediction; they add up to 1
 	exact   bool        // a custom model voted alone, so the probabilities are its own, with all digits
+}
+
+// MethodOf returns the method that counts a request's votes. Fixed weights leave a choice only between hard voting
+// (api.Majority) and soft voting.
+func MethodOf(v *team.View, o Options) string {
+	isFixed := v.IsFixed() || len(o.Weights) > 0
+	if isFixed && o.Method != api.Majority {
+		return api.Soft
+	}
+	return o.Method
+}
+
+// excludes reports whether m is left out of the round, since its weight is 0. An evaluation still scores such a member.
+func (r *Round) excludes(m *team.Member) bool { return m.IsExcluded() && !r.options.OutOfFold }
+
+// expected returns the number of voters whose vote the prediction should have.
+func (r *Round) expected() (n int) {
+	for _, v := range r.voters {
+		if !r.excludes(v.Member) {
+			n++
+		}
+	}
+	return n
 }
 
 // count weighs the votes for one row and combines them.
@@ -108,7 +132,8 @@ func (r *Round) decided() bool {
 	}
 	ballots := r.ballots(0)
 	result := r.countVotes(ballots)
-	if r.options.Method == api.Majority || result.Label < 0 {
+	isOneVoteEach := r.options.Method == api.Majority && !r.IsFixed()
+	if isOneVoteEach || result.Label < 0 {
 		return result.Decided(pending)
 	}
 	for l := range r.Labels { // try the worst case: all pending voters choose the same label

@@ -42,6 +42,13 @@ func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Valu
 	if given.Wait != "" && given.Wait != "all" {
 		return o, fmt.Errorf("wait=%s is unknown: leave it out, or use wait=all", given.Wait)
 	}
+	v := s.viewFor(c, s.Team.Now()).Asked // so a client without the password cannot probe for hidden members
+	if err := v.CheckWeights(given.Weights); err != nil {
+		return o, fmt.Errorf("weights: %w", err)
+	}
+	o.Weights = given.Weights
+	o.Live = given.Live
+	o.Method = consensus.MethodOf(v, o)
 	err := s.setTimeouts(c, given, &o)
 	return o, err
 }

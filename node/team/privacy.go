@@ -52,6 +52,7 @@ func (v *View) addPublicView(f Facts) {
 	f.Cards, f.Copies = maps.Clone(f.Cards), maps.Clone(f.Copies)
 	maps.DeleteFunc(f.Copies, func(id identity.ID, _ *Copy) bool { return hidden[id] })
 	maps.DeleteFunc(f.Cards, func(id identity.ID, _ *Profile) bool { return hidden[id] })
+	f.isPublic = true
 	f.CopyNotes = nil // they may name hidden members
 	if hidden[f.Trust.Best] {
 		f.Trust.Reason = "the weights were fitted on labelled rows"

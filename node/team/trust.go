@@ -39,6 +39,7 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 // PoolID).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
 	f := weight.Factors{Trust: t.In(m.ID, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
+	f.Fixed = m.Fixed
 	for _, other := range team {
 		if m.PoolID != 0 && other.PoolID == m.PoolID {
 			f.TrustCap = min(f.TrustCap, t.Learnt(other.ID))
@@ -125,6 +126,7 @@ func (v *View) Formula() weight.Formula {
 	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Margin: v.Trust.Margin}
 	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnValidation.SelfWeight, v.OwnValidation.Spread, v.OwnValidation.FromGroupMeans
 	f.Fading = v.OwnValidation.Fading
+	f.IsFixed = v.IsFixed()
 	for _, m := range v.Voters {
 		if m.CanVote() && m.Number != nil {
 			f.TargetRange = max(f.TargetRange, m.Number.Max-m.Number.Min)

@@ -35,6 +35,9 @@ type Facts struct {
 	Trusted       *Named        // the members of --trust; may be nil
 
 	queue *queue.Queue // for this node's model
+
+	Fixed    api.FixedWeights // the weights of --weights
+	isPublic bool             // the facts omit teammates with --members-only
 }
 
 // A View is an immutable snapshot of the team, with everything precomputed that does not depend on the request.
@@ -55,6 +58,8 @@ type View struct {
 	Fingerprint   uint64                   // changes with the voters, their models and the labelled rows
 	Similarity    func() *similarity.Index // finds the available voters whose data resembles a row; built lazily, as it is often unused
 	Findings      func() []api.Difference  // mismatches between the members' tables; built lazily
+
+	Fixed api.FixedWeights // the weights that the user has fixed, by --weights or for one request; see Member.Fixed
 
 	Schema *Profile // the columns that requests have: those of this node's model, or those saved in a Packed model
 	Asked  *View    // the view to ask: this one or, if this node's model is Packed and votes alone, the packed team's
@@ -85,6 +90,7 @@ func Build(f Facts) *View {
 	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnValidation: f.OwnValidation, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	v.Notes, v.isTrainingRow = slices.Clone(f.CopyNotes), f.IsTrainingRow
+	v.Fixed = f.Fixed
 	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
 		uses[m.Name]++
@@ -101,6 +107,7 @@ func Build(f Facts) *View {
 		if uses[m.Name] > 1 {
 			m.Name += " (" + m.ID.Short() + ")"
 		}
+		m.Fixed = m.fixedWeight(f.Fixed)
 		m.Factors = f.Trust.Factors(m, m.Doubt, v.Members)
 		if m.OtherTask != "" {
 			if m.Copy != nil && m.Copy.Mailed {
@@ -129,8 +136,11 @@ func Build(f Facts) *View {
 	v.Asked, v.Schema = v, cmp.Or(f.Schema, v.Self.Profile)
 	if packed, ok := v.Self.Model.(Packed); ok {
 		if v.Schema = packed.View().Schema; len(v.Voters) == 1 {
-			v.Asked = packed.View()
+			v.Asked = packed.View().WithWeights(f.Fixed)
 		}
+	}
+	if v.IsFixed() && !f.isPublic { // the note could name a hidden member
+		v.Asked.addWeightsNote(f.Fixed)
 	}
 	v.usual = v.usualNumbers()
 	v.addPublicView(f)
@@ -165,6 +175,7 @@ func (v *View) addAway(f Facts) {
 	here := slices.DeleteFunc(slices.Clone(v.Voters), func(m *Member) bool { return !m.CanVote() })
 	for _, where := range f.Away {
 		m := f.member(where)
+		m.Fixed = m.fixedWeight(f.Fixed)
 		v.Away = append(v.Away, m)
 		if m.SharesTask() && m.Groups != nil && !slices.ContainsFunc(here, func(h *Member) bool { return h.ID == m.ID }) {
 			v.missed = append(v.missed, m)

@@ -120,6 +120,11 @@ func Winner(ballots []Ballot, weights, scores []float64) Result {
 	return r
 }
 
+// MostProbable is Winner without decision thresholds. A tie goes to the first label.
+func MostProbable(ballots []Ballot, weights, scores []float64) Result {
+	return result(ballots, weights, scores, -1)
+}
+
 // result implements Winner. The parameter best is the index of the label that wins a tie, or -1 for the first tied label.
 func result(ballots []Ballot, weights, scores []float64, best int) Result {
 	if len(ballots) == 0 {

@@ -29,7 +29,7 @@ import (
 const (
 	name    = "caucus team"  // file name in the gzip header, which marks a packed team
 	format  = "caucus model" // same as in single-model files, so that an older release recognises the file and asks for an update
-	version = 5              // newest format; Write uses the oldest one that can hold the team
+	version = 6              // newest format; Write uses the oldest one that can hold the team
 
 	// Limits on the memory that an untrusted file can use.
 	maxSize   = 60 << 20 // bytes of JSON
@@ -43,7 +43,8 @@ type file struct {
 	Trust   team.Trust        `json:"trust"`
 	Columns []ml.Column       `json:"columns"` // the packing node's columns, which give the order of values sent without names
 	LeftOut []int             `json:"left_out,omitempty"`
-	Members []json.RawMessage `json:"members"` // when the file is loaded, the first member plays the local node (View.Self)
+	Fixed   api.FixedWeights  `json:"weights,omitempty"` // replaces Trust; since version 6
+	Members []json.RawMessage `json:"members"`           // when the file is loaded, the first member plays the local node (View.Self)
 }
 
 type member struct {
@@ -90,9 +91,16 @@ func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
 	}
 	if v.Schema.IsPictures() {
-		minVersion = version
+		minVersion = 5
 	}
 	f := file{Format: format, Version: minVersion, Trust: v.Trust, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
+	if v.IsFixed() {
+		if err := f.fixWeights(v, ids); err != nil {
+			return nil, err
+		}
+		out.Learnt = false
+		out.Notes = append(out.Notes, "the pack keeps this node's fixed weights (--weights)")
+	}
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
 		f.Trust.Reason, f.Trust.Margin = "the weights were fitted on labelled rows", 0
 	}
@@ -115,6 +123,24 @@ func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 	var err error
 	out.File, err = f.encode()
 	return out, err
+}
+
+// fixWeights saves the fixed weights of the packed members, which are the keys of ids. Releases before 0.9.0 would ignore
+// them, so they must refuse the file.
+func (f *file) fixWeights(v *team.View, ids map[identity.ID]identity.ID) error {
+	f.Version = 6
+	f.Fixed = api.FixedWeights{}
+	hasWeight := false
+	for _, m := range v.Members {
+		if ids[m.ID] != "" {
+			f.Fixed[m.Name] = *m.Fixed
+			hasWeight = hasWeight || !m.IsExcluded()
+		}
+	}
+	if !hasWeight {
+		return errors.New("every model that can be packed has the weight 0: change the node's fixed weights (--weights)")
+	}
+	return nil
 }
 
 // countUnlisted returns how many categories a model file reveals beyond the columns of its card.

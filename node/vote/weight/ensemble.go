@@ -18,6 +18,7 @@ type Formula struct {
 	Skew        float64 // class imbalance: see [Skew]
 	Margin      float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
 	TargetRange float64 // maximum minus minimum of the training targets; 0 if unknown
+	IsFixed     bool    // the user has fixed the ballots' weights, so no fitted parameter applies
 
 	SelfWeight     float64   // share of the prediction reserved for this node's vote: see ValidationSet.FitSelfWeight
 	Spread         ml.Spread // margin of error on this node's rows
@@ -33,6 +34,8 @@ func (f Formula) Ensemble(ballots []vote.Ballot) vote.Result {
 	switch {
 	case len(ballots) == 0:
 		return vote.Result{Label: -1, Shares: make([]float64, f.Labels)}
+	case f.IsFixed:
+		return f.fixedMean(ballots)
 	case f.Labels == 0:
 		return f.number(ballots, weights, trimmedWeights(pooled(ballots, weights), weights), 0)
 	}

@@ -15,6 +15,7 @@
 //
 // The self weight is the share of the prediction reserved for this node's own vote. Teammates with the same table and credible
 // out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on labelled rows: a [ValidationSet].
+// Weights that the user has fixed replace all of this by a plain weighted mean: see [Factors.Fixed].
 // constants.go has the tuned constants, and package similarity builds the Space from model cards.
 package weight
 
@@ -31,12 +32,18 @@ type Factors struct {
 	OwnRowScore float64 // this field and the next two are copied to the vote.Ballot
 	Foreignness float64
 	OtherCodes  bool
-	CopyID      int // see ShareAmongCopies; only api.Auto uses it
+
+	Fixed  *float64 // the weight that the user has chosen; if set, it replaces all other factors, with every method
+	CopyID int      // see ShareAmongCopies; only api.Auto uses it
 }
 
 // Weigh returns b with its Weight set for a voting method, such as api.Auto. Live predictions and evaluations both use it.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	b.Weight, b.OwnRowScore, b.Foreignness, b.OtherCodes = 1, f.OwnRowScore, f.Foreignness, f.OtherCodes
+	if f.Fixed != nil {
+		b.Weight = *f.Fixed
+		return b
+	}
 	if b.MissingLoss > 0 && f.TrustCap > 0 {
 		f.Trust = min(f.Trust, f.TrustCap)
 	}
@@ -57,12 +64,18 @@ type Combiner struct {
 }
 
 // IsPersonal reports whether this node's own vote may get extra weight in the prediction.
-func (c Combiner) IsPersonal() bool { return c.Method == api.Auto && c.For != api.ForAnyone }
+func (c Combiner) IsPersonal() bool {
+	return c.Method == api.Auto && c.For != api.ForAnyone && !c.IsFixed
+}
 
 // Anyone returns the ensemble's neutral prediction, in which this node's own vote gets no extra weight.
 func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
 	switch {
-	case c.Labels == 0 || c.Method == api.Auto:
+	case c.IsFixed && isWeightless(ballots): // only an evaluation has votes of excluded members
+		return vote.Result{Label: -1, Shares: make([]float64, c.Labels), Weights: make([]float64, len(ballots))}
+	case c.IsFixed && c.Labels > 0 && c.Method == api.Majority:
+		return c.fixedMajority(ballots)
+	case c.Labels == 0 || c.Method == api.Auto || c.IsFixed:
 		return c.Ensemble(ballots)
 	case c.Method == api.Majority:
 		return vote.Majority(ballots, c.Labels)

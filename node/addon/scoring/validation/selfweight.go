@@ -112,6 +112,7 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
 		byOthers := m.Doubt.Swapped && v.OwnValidation.Doubts[m.ID].Text == ""
 		stopped := byOthers || own.Doubts[m.ID].Swapped || own.Doubts[m.ID].OtherCodes
 		factors[j].Trust = r.Trust.In(m.ID, compare.Doubt{Swapped: stopped})
+		factors[j].Fixed = m.Fixed
 		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
 		switch {
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
@@ -121,7 +122,7 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
 			apart, otherTable = true, otherTable || m.Match < team.SameGroups
 		}
 	}
-	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew}
+	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew, IsFixed: v.IsFixed()}
 	labelled := r.withStandIns(r.Labelled)
 	figures, onMeans := all, len(r.Means) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
 	if len(labelled) >= weight.MinRows {
@@ -141,7 +142,8 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
 	if onMeans {
 		f.Power, own.FromGroupMeans = 0, apart
 	}
-	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.MinRows || v.Self.Number != nil) {
+	mayFavourSelf := apart && !v.IsFixed() && !isSilenced(r.Trust.Learnt(v.Self.ID))
+	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
 		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
 	}
 	set := r.validationSet(vote.Answer, figures, 1, factors)
