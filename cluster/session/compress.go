@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/flate"
 	"io"
+	"net"
 	"sync"
 )
 
@@ -14,6 +15,13 @@ const deflated = 0x80
 
 // minDeflated is the smallest body, in bytes, that is compressed. Liveness probes and votes on single rows are smaller.
 const minDeflated = 512
+
+// isSameMachine reports whether both ends of conn are on this machine, where compression would only cost time.
+func isSameMachine(conn net.Conn) bool {
+	own, _, _ := net.SplitHostPort(conn.LocalAddr().String())
+	peer, _, _ := net.SplitHostPort(conn.RemoteAddr().String())
+	return peer == own || net.ParseIP(peer).IsLoopback()
+}
 
 // compressors are reused, since each takes about 1 MB.
 var compressors = sync.Pool{New: func() any {

@@ -30,7 +30,7 @@ func (m *Manager) dial(ctx context.Context, url string, s *session) (identity.ID
 	if err != nil {
 		return "", 0, err
 	}
-	s.compresses = reach.IsTunnel(url)
+	s.compresses = reach.IsTunnel(url) || !isSameMachine(conn)
 	number, err := m.start(ctx, conn, s)
 	if err != nil {
 		err = fmt.Errorf("no session with the node at %s: %w", url, err)

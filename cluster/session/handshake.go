@@ -39,7 +39,7 @@ var ErrOtherTeam = fmt.Errorf("%w", ErrToken)
 // which only lets them read each other's name and version in the certificates, and say who must update.
 const (
 	protocol        = "caucus-1"
-	protocolDeflate = "caucus-1-deflate" // since 0.7.0; offered when dialling through a tunnel or relay, to save traffic
+	protocolDeflate = "caucus-1-deflate" // since 0.7.0; offered when dialling another machine
 	hello           = "caucus-hello"
 	firstRelease    = "0.1.0" // assumed for a peer whose certificate has no version
 )

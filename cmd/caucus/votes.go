@@ -57,6 +57,8 @@ func outcomeText(v api.Vote) string {
 		return "not needed"
 	case v.Down:
 		return "down"
+	case v.Skipped:
+		return "skipped as slow"
 	}
 	texts := map[string]string{api.Abstain: "abstained", api.Timeout: "timed out", api.Error: "failed", api.NotAsked: "not queried"}
 	return cmp.Or(texts[v.Outcome], v.Outcome)

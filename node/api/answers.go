@@ -16,6 +16,7 @@ const (
 	Timeout = "timeout"
 	Offline = "offline"
 	Error   = "error"
+	Busy    = "busy" // the member's model is overloaded, and has shed this guest's request
 
 	NotAsked = "not asked" // the row had to stay on this machine, and the member has not lent its model
 )
@@ -63,7 +64,7 @@ type Options struct {
 	Method  string `json:"method,omitempty" query:"method" enum:"auto,majority,soft,learnt" description:"auto (default): weight by similarity and learned weight; learnt: by learned weight; soft, majority: equal weights"`
 	Quorum  int    `json:"quorum,omitempty" query:"quorum" description:"fail with status 503 if fewer members vote"`
 	Timeout string `json:"timeout,omitempty" query:"timeout" description:"how long to wait for votes, such as 2s; at most 1m, or 1h with the password"`
-	Wait    string `json:"wait,omitempty" query:"wait" enum:"all" description:"all: wait for every vote, even if the class is already decided"`
+	Wait    string `json:"wait,omitempty" query:"wait" enum:"all" description:"all: wait for every vote, even if the class is already decided or a member is slow"`
 	For     string `json:"for,omitempty" query:"for" enum:"me,anyone" description:"me: the row is like this node's data, so its vote gets the full self weight; anyone: no self weight"`
 	Why     bool   `json:"why,omitempty" description:"explain the prediction for one row: vary each feature, and report the effect"`
 	Here    bool   `json:"here,omitempty" query:"here" description:"predict locally and never send the input to peers; only models on the node's machine vote"`
@@ -154,7 +155,7 @@ type Vote struct {
 	Node          string             `json:"node" description:"id of the member"`
 	Name          string             `json:"name" description:"name of the member"`
 	Model         string             `json:"model" description:"model type, such as randforest"`
-	Outcome       string             `json:"outcome" enum:"ok,abstain,timeout,offline,error,not asked" description:"ok if the member voted, else why not; not asked: the row had to stay on this machine"`
+	Outcome       string             `json:"outcome" enum:"ok,abstain,timeout,offline,error,busy,not asked" description:"ok if the member voted, else why not; not asked: the row had to stay on this machine"`
 	Reason        string             `json:"reason,omitempty" description:"why the member did not vote, as a sentence"`
 	Down          bool               `json:"down,omitempty" description:"it did not vote because its model server is down (since 0.8.0)"`
 	Prediction    *float64           `json:"prediction,omitempty" description:"regression: the predicted value"`
@@ -165,6 +166,7 @@ type Vote struct {
 	Read          *float64           `json:"read,omitempty" description:"fraction of the model's input that the row supplied; absent if complete"`
 	Lacks         []string           `json:"lacks,omitempty" description:"up to three important features that are missing in the row, the most important first"`
 	Needed        *bool              `json:"needed,omitempty" description:"false if the node stopped waiting, because this vote could not change the class"`
+	Skipped       bool               `json:"skipped,omitempty" description:"the node stopped waiting, because the member missed the timeout of an earlier request (since 0.9.0)"`
 	Copy          time.Time          `json:"copy,omitzero" description:"if a lent model voted for the member: when it was lent"`
 	MS            float64            `json:"ms,omitempty" description:"latency of the vote in milliseconds"`
 }
@@ -207,7 +209,7 @@ type BatchVote struct {
 	Node        string     `json:"node" description:"id of the member"`
 	Name        string     `json:"name" description:"name of the member"`
 	Model       string     `json:"model" description:"model type, such as randforest"`
-	Outcome     string     `json:"outcome" enum:"ok,abstain,timeout,offline,error,not asked" description:"ok if the member voted on any row, else why not"`
+	Outcome     string     `json:"outcome" enum:"ok,abstain,timeout,offline,error,busy,not asked" description:"ok if the member voted on any row, else why not"`
 	Reason      string     `json:"reason,omitempty" description:"why the member did not vote, as a sentence"`
 	Down        bool       `json:"down,omitempty" description:"it did not vote because its model server is down (since 0.8.0)"`
 	Labels      []int      `json:"labels,omitempty" description:"classification, per row: index into classes; -1 if the member abstained"`

@@ -20,6 +20,8 @@ func (r *Round) doubt(row int, t tally) string {
 		return "nobody voted"
 	case r.isMinorityOf(r.expected() + r.justGone):
 		return "too few members voted"
+	case r.skippedDoubt(row) != "":
+		return r.skippedDoubt(row)
 	case loss != "":
 		return loss
 	case r.expert != "":

@@ -1,6 +1,7 @@
 // Package consensus sends a request to all members, and combines their votes into one prediction. Start reading at [Ask].
 //
 //	consensus.go, tally.go  ask all members, and pass their votes to package weight
+//	slow.go                 when a round stops waiting
 //	reply.go, summary.go    the answer as JSON, and in words
 //	table.go                the answers for a CSV file
 //	recent.go, gossip.go    the latest rounds of the whole team, and how they spread
@@ -18,6 +19,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/queue"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -78,6 +80,7 @@ type voter struct {
 	reason    string
 	down      bool          // it did not vote, and its model server is down
 	notNeeded bool          // the round ended early, since this vote could not change the label
+	skipped   bool          // the round ended early, since this member is slow
 	ballots   []vote.Ballot // one for each row, if the outcome is api.OK
 	took      time.Duration
 	lacks     []string // the model's columns that no row has a value for, the most important first
@@ -137,7 +140,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
 	r.notes = slices.Concat(r.joinNote(), r.pendingNote(), r.awayNote(), r.notLentNotes(), r.onlyByIDNote(),
-		r.missingColumnsNotes(), r.findingNotes(), r.notes)
+		r.busyNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Internal {
 		if r.Consensus = r.consensus(); o.Explain {
@@ -165,7 +168,7 @@ func (r *Round) timeoutFor(m *team.Member) time.Duration {
 	return r.timeout()
 }
 
-// awaitVotes waits for the votes. Whenever none arrives for a while, it stops early if the label is already decided.
+// awaitVotes waits for the votes. Whenever none arrives for a while, it stops early if it can.
 func (r *Round) awaitVotes(arrivals <-chan *arrival, start time.Time) {
 	quiet := time.NewTimer(gracePeriod)
 	defer quiet.Stop()
@@ -182,15 +185,9 @@ func (r *Round) awaitVotes(arrivals <-chan *arrival, start time.Time) {
 			}
 			quiet.Reset(wait)
 		case <-quiet.C:
-			if r.options.WaitAll || len(arrivals) > 0 || !r.decided() {
-				continue
+			if len(arrivals) == 0 && r.stopEarly(time.Since(start)) {
+				return
 			}
-			for i, v := range r.voters {
-				if v.outcome == "" {
-					r.voters[i] = voter{Member: v.Member, outcome: api.Timeout, notNeeded: true, reason: "not needed: its vote cannot change the prediction", took: time.Since(start)}
-				}
-			}
-			return
 		}
 	}
 }
@@ -228,12 +225,13 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 		return
 	}
 	m := v.Member
-	if m.InProcess {
-		limited = ctx
-	}
 	start := time.Now()
-	ballots, err := m.Vote(limited, given, r.timeoutFor(m))
+	ballots, err := r.timedVote(ctx, limited, m, given)
 	switch v.ballots, v.took = ballots, time.Since(start); {
+	case errors.Is(err, queue.ErrBusy):
+		v.outcome, v.reason = api.Busy, err.Error()
+	case errors.Is(err, team.ErrWentOffline):
+		v.outcome, v.reason = api.Offline, err.Error()
 	case errors.Is(err, context.DeadlineExceeded) || err != nil && limited.Err() != nil:
 		v.outcome, v.reason = api.Timeout, "no response within "+v.took.Round(100*time.Millisecond).String()
 	case err != nil:
@@ -284,7 +282,7 @@ func (r *Round) Notes() []string { return r.notes }
 // of a model server is one.
 func (r *Round) Failures(yield func(name, outcome string) bool) {
 	for _, v := range r.voters {
-		hasFailed := v.outcome == api.Error || v.outcome == api.Abstain || v.outcome == api.Timeout && !v.notNeeded
+		hasFailed := slices.Contains([]string{api.Error, api.Abstain, api.Busy, api.Timeout}, v.outcome) && !v.notNeeded
 		if hasFailed && !yield(v.Name, v.outcome) {
 			return
 		}

@@ -115,7 +115,7 @@ func (r *Round) votes(t tally) []api.Vote {
 		out := &votes[i]
 		*out = api.Vote{
 			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason, Down: v.down,
-			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime,
+			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime, Skipped: v.skipped,
 		}
 		if v.notNeeded {
 			out.Needed = new(bool)

@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/queue"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -78,6 +79,8 @@ func voteAlone(ctx context.Context, view *team.View, m *team.Member, rows []ml.R
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("%s did not respond in time", m.Name)
+	case errors.Is(err, queue.ErrBusy):
+		return nil, fmt.Errorf("%s: %w. Try again in a second", m.Name, err)
 	case err != nil:
 		return nil, fmt.Errorf("%s failed to predict: %w", m.Name, err)
 	}

@@ -253,6 +253,7 @@ var outcomeInWords = map[string]string{
 	api.Offline:  "is offline",
 	api.Timeout:  "timed out",
 	api.Abstain:  "abstains",
+	api.Busy:     "is busy",
 	api.NotAsked: "was not queried",
 }
 
@@ -266,6 +267,8 @@ func nonVotersText(silent []api.Vote) string {
 			why = "was not needed"
 		} else if v.Down {
 			why = "is down"
+		} else if v.Skipped {
+			why = "was skipped as slow"
 		}
 		parts = append(parts, v.Name+" "+why)
 	}

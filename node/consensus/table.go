@@ -28,7 +28,8 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 	if err != nil {
 		return nil, err
 	}
-	o.WaitAll, o.Batch, table.Pictures = true, true, q.Pictures
+	o.Batch = true
+	table.Pictures = q.Pictures
 	var text strings.Builder
 	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma(), exact: q.Exact}
 	w.Comma = table.Separator()

@@ -114,23 +114,23 @@ func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
 	return r.combiner.Personal(ballots, r.combiner.Anyone(ballots))
 }
 
-// decided reports whether the pending votes can no longer change the winning label. It is false for more than one row.
-func (r *Round) decided() bool {
-	if r.Rows.Len() != 1 || len(r.Labels) == 0 {
+// decided reports whether the votes that are pending, or were skipped, cannot change the winning label of a row.
+func (r *Round) decided(row int) bool {
+	if len(r.Labels) == 0 {
 		return false
 	}
 	pending, mayHaveThreshold := 0.0, false
 	for i, v := range r.voters {
-		if v.outcome != "" {
+		if v.outcome != "" && !v.skipped {
 			continue
 		}
-		if isOwnSide := i == 0 || v.PoolID != 0 && v.PoolID == r.Self.PoolID; isOwnSide && r.ownRowScore(0)*r.OwnValidation.SelfWeight > 0 {
+		if isOwnSide := i == 0 || v.PoolID != 0 && v.PoolID == r.Self.PoolID; isOwnSide && r.ownRowScore(row)*r.OwnValidation.SelfWeight > 0 {
 			return false
 		}
-		pending += r.weighed(0, i, vote.Ballot{}).Weight
+		pending += r.weighed(row, i, vote.Ballot{}).Weight
 		mayHaveThreshold = mayHaveThreshold || v.CanVote() && !v.IsBuiltIn()
 	}
-	ballots := r.ballots(0)
+	ballots := r.ballots(row)
 	result := r.countVotes(ballots)
 	isOneVoteEach := r.options.Method == api.Majority && !r.IsFixed()
 	if isOneVoteEach || result.Label < 0 {

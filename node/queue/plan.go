@@ -19,9 +19,9 @@ const (
 	maxMergedRows = 1000
 	maxMergedTime = time.Second
 
-	// For planning, a request without a deadline gets one of these. A guest without one is a teammate before 0.9.0.
-	assumedTimeout      = time.Hour
-	assumedGuestTimeout = 1500 * time.Millisecond
+	// For planning, a request without a deadline gets one of these. It is from a teammate before 0.9.0.
+	assumedBatchTimeout = time.Hour
+	assumedRowTimeout   = 1500 * time.Millisecond
 )
 
 func newRequest(ctx context.Context, model ml.Model, rows []ml.Row) *request {
@@ -31,10 +31,10 @@ func newRequest(ctx context.Context, model ml.Model, rows []ml.Row) *request {
 	switch deadline, ok := ctx.Deadline(); {
 	case ok:
 		r.deadline = deadline
-	case r.isGuest:
-		r.deadline = r.arrived.Add(assumedGuestTimeout)
+	case len(rows) == 1:
+		r.deadline = r.arrived.Add(assumedRowTimeout)
 	default:
-		r.deadline = r.arrived.Add(assumedTimeout)
+		r.deadline = r.arrived.Add(assumedBatchTimeout)
 	}
 	return r
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/gin-gonic/gin"
 	"golang.org/x/sync/semaphore"
+
+	"caucus/node/queue"
 )
 
 // Limits of a request. The "public" ones are for clients without the password. In memory, a request takes up to about 200
@@ -32,6 +34,7 @@ func (s *Server) limit(c *gin.Context) {
 	var cost int64
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
+		c.Request = c.Request.WithContext(queue.AsGuest(c.Request.Context()))
 		budget = s.guestBytes
 		cost = s.guestCost(c)
 	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {

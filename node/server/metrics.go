@@ -41,7 +41,7 @@ var (
 	}
 	votesMetric = metric{
 		"caucus_votes_total", "counter",
-		"Each member's outcome in those rounds: ok, abstain, timeout, offline, error or not asked.",
+		"Each member's outcome in those rounds: ok, abstain, timeout, offline, error, busy or not asked.",
 		[]string{"member", "outcome"},
 	}
 	membersMetric = metric{
@@ -59,6 +59,18 @@ var (
 		"Mean absolute error of a member on labelled rows. Only in regression.",
 		[]string{"member"},
 	}
+	queueMetric = metric{
+		"caucus_model_queue_depth", "gauge",
+		"Requests that wait for this node's external model.", nil,
+	}
+	batchMetric = metric{
+		"caucus_model_batch_rows", "summary",
+		"Rows per call of that model, after merging. The sum divided by the count is the mean batch size.", nil,
+	}
+	shedMetric = metric{
+		"caucus_model_shed_requests_total", "counter",
+		"Guests' requests that were refused because that model was busy.", nil,
+	}
 	recordsMetric = metric{
 		"caucus_gossip_records_total", "counter",
 		"Gossiped rounds received from peers, by result: accepted, duplicate, invalid or rate_limited.",
@@ -72,7 +84,7 @@ var (
 
 	allMetrics = []metric{
 		requestsMetric, durationsMetric, roundsMetric, roundSecondsMetric, votesMetric,
-		membersMetric, weightMetric, errorMetric, recordsMetric, buildMetric,
+		membersMetric, weightMetric, errorMetric, queueMetric, batchMetric, shedMetric, recordsMetric, buildMetric,
 	}
 )
 
@@ -86,7 +98,11 @@ func (m metric) histogram() *prometheus.HistogramVec {
 
 // sample returns the current value of a metric that is read at each scrape.
 func (m metric) sample(kind prometheus.ValueType, value float64, labels ...string) prometheus.Metric {
-	return prometheus.MustNewConstMetric(prometheus.NewDesc(m.name, m.help, m.labels, nil), kind, value, labels...)
+	return prometheus.MustNewConstMetric(m.description(), kind, value, labels...)
+}
+
+func (m metric) description() *prometheus.Desc {
+	return prometheus.NewDesc(m.name, m.help, m.labels, nil)
 }
 
 // metrics collects what GET /metrics serves. No feature values are in it.
@@ -110,7 +126,7 @@ func newMetrics(s *Server) *metrics {
 		votes:        votesMetric.counter(),
 	}
 	m.registry.MustRegister(m.requests, m.durations, m.rounds, roundSeconds, m.votes,
-		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters),
+		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters), prometheus.CollectorFunc(s.queueMetrics),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -140,6 +156,13 @@ func (s *Server) gossipCounters(values chan<- prometheus.Metric) {
 	for result, n := range counts {
 		values <- recordsMetric.sample(prometheus.CounterValue, float64(n), result)
 	}
+}
+
+func (s *Server) queueMetrics(values chan<- prometheus.Metric) {
+	stats := s.Team.Queue.Stats()
+	values <- queueMetric.sample(prometheus.GaugeValue, float64(stats.Waiting))
+	values <- prometheus.MustNewConstSummary(batchMetric.description(), stats.Calls, float64(stats.Rows), nil)
+	values <- shedMetric.sample(prometheus.CounterValue, float64(stats.Shed))
 }
 
 // gauges reads the gauges at each scrape.

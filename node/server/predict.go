@@ -1,6 +1,7 @@
 package server
 
 import (
+	"errors"
 	"net/http"
 
 	"github.com/gin-gonic/gin"
@@ -9,6 +10,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
+	"caucus/node/queue"
 	"caucus/node/team"
 )
 
@@ -34,6 +36,8 @@ func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here 
 	id := c.Param("id")
 	one, err := consensus.AskOne(c.Request.Context(), v, id, asked, here)
 	switch {
+	case errors.Is(err, queue.ErrBusy):
+		return nil, problem(http.StatusServiceUnavailable, err.Error())
 	case err != nil && here:
 		return nil, problem(http.StatusBadRequest, err.Error())
 	case err != nil && id != "" && v.Member(identity.ID(id)) == nil:

@@ -39,15 +39,15 @@ func sendJSON(c *gin.Context, status int, contentType string, body any) error {
 	}
 	c.Header("Content-Type", contentType)         // replaces the type that a failed handler may have set
 	c.Header("X-Content-Type-Options", "nosniff") // replies quote their input with < and > unescaped
+	if status == http.StatusServiceUnavailable {
+		c.Header("Retry-After", "1")
+	}
 	c.Data(status, contentType, text)
 	return nil
 }
 
 func sendProblem(c *gin.Context, err error) {
 	problem := asProblem(err)
-	if problem.Status == http.StatusServiceUnavailable {
-		c.Header("Retry-After", "1")
-	}
 	c.Abort()
 	if sendJSON(c, problem.Status, errorType(c), problem) != nil { // a vote has a number that JSON lacks
 		c.Status(problem.Status)

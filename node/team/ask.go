@@ -37,6 +37,7 @@ func givenVotes(_ context.Context, body []byte) (string, int) {
 const (
 	baseTimeout   = 1500 * time.Millisecond // default time to wait for a member; its model card or the request may override it
 	timeoutPerRow = 5 * time.Millisecond    // added for each row of a batch: a Flask model server needs that
+	longWait      = 5 * time.Second         // a longer wait ends early if the member goes offline
 )
 
 // Timeout returns how long to wait for the slowest voter to predict the given number of rows.
@@ -64,14 +65,13 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 		return m.queue.Predict(ctx, m.Model, rows)
 	}
-	if len(m.Columns) == 1 && m.Columns[0].Picture { // like TakesFile, but without copying the large card onto the stack
+	if m.takesFile() {
 		requested := timeout
-		timeout = cmp.Or(timeout, max(m.timeout, pictureTimeout(len(rows))))
 		predict = func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 			return m.predictFiles(ctx, rows, requested)
 		}
 	}
-	timeout = cmp.Or(timeout, m.timeout, baseTimeout+time.Duration(len(rows))*timeoutPerRow)
+	timeout = cmp.Or(timeout, m.DefaultTimeout(len(rows)))
 	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > timeout) { // no new timer if ctx ends soon enough
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
@@ -161,7 +161,7 @@ func abstain(rows int, why string) []ml.Prediction {
 
 // remote is an ml.Model that asks another member over the network.
 type remote struct {
-	cluster   *cluster.Cluster
+	team      *Team
 	id        identity.ID
 	card      Card
 	outOfFold bool
@@ -177,14 +177,40 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	if r.card.Format == 0 {
 		topic = topicPredict
 	}
+	var timeout time.Duration
+	if deadline, ok := ctx.Deadline(); ok {
+		timeout = max(0, time.Until(deadline))
+	}
+	if timeout > longWait {
+		var stop context.CancelFunc
+		ctx, stop = r.team.whileOnline(ctx, r.id)
+		defer stop()
+	}
+	reply, err := r.team.Cluster.Ask(ctx, r.id, topic, r.encode(ctx, rows, timeout))
+	switch {
+	case err != nil:
+		return nil, cmp.Or(context.Cause(ctx), err)
+	case string(reply) == busyReply && len(rows) > 0:
+		return nil, queue.ErrBusy
+	}
+	return DecodePredictions(reply, len(rows))
+}
+
+// encode writes a request in the member's format.
+func (r *remote) encode(ctx context.Context, rows []ml.Row, timeout time.Duration) []byte {
 	if r.card.Format < 8 {
 		rows = withEscapesOf(r.card.Columns, rows)
 	}
-	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows, r.outOfFold, r.card.TakesOriginals()))
-	if err != nil {
-		return nil, err
+	isExternal := r.card.TakesOriginals()
+	if r.card.Format < 9 {
+		return encodeRows(rows, r.outOfFold, isExternal)
 	}
-	return DecodePredictions(reply, len(rows))
+	q := voteRequest{rows: rows, outOfFold: r.outOfFold}
+	if isExternal { // a built-in model has no queue
+		q.isGuest = len(rows) == 1 && queue.IsGuest(ctx)
+		q.timeout = timeout
+	}
+	return q.encode(isExternal)
 }
 
 // voteHandler returns the handler that answers another member's remote.Predict. unweighted is for callers on release 0.1.0,
@@ -192,7 +218,8 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.Now().Self
-		rows, outOfFold, err := decodeRows(question)
+		q, err := decodeRequest(question)
+		rows := q.rows
 		switch {
 		case err != nil:
 			return nil, err
@@ -206,15 +233,17 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 				notebook.RestoreMarkers(rows)
 			}
 		}
-		predictions, err := t.Queue.Predict(ctx, own.model, rows)
+		predictions, err := t.predictFor(ctx, q, own.model)
 		switch {
 		case errors.Is(err, queue.ErrBusy):
+			return []byte(busyReply), nil
+		case errors.Is(err, errExpired):
 			return nil, err
-		case err != nil && outOfFold:
+		case err != nil && q.outOfFold:
 			return nil, errDown
 		case err != nil:
 			predictions = abstain(len(rows), err.Error())
-		case outOfFold && own.lookUp != nil:
+		case q.outOfFold && own.lookUp != nil:
 			own.lookUp(from, rows, predictions)
 		}
 		own.redactReasons(own.model, predictions)
@@ -225,4 +254,24 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 		}
 		return EncodePredictions(predictions), nil
 	}
+}
+
+var errExpired = errors.New("its model did not respond in time")
+
+// predictFor asks this node's model on behalf of a teammate. Releases before 0.9.0 know no busy outcome, and do not say who
+// their client is, so their requests are never shed.
+func (t *Team) predictFor(ctx context.Context, q voteRequest, model ml.Model) ([]ml.Prediction, error) {
+	if q.isGuest {
+		ctx = queue.AsGuest(ctx)
+	}
+	if q.timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, q.timeout)
+		defer cancel()
+	}
+	predictions, err := t.Queue.Predict(ctx, model, q.rows)
+	if err != nil && ctx.Err() != nil {
+		return nil, errExpired
+	}
+	return predictions, err
 }

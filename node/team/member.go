@@ -64,6 +64,7 @@ type Profile struct {
 	version    uint32
 	builtIn    bool     // caches IsBuiltIn, which is too slow to call for each vote
 	keys       []string // ml.LabelKey of each label
+	paces      *[2]Pace // see Member.Pace
 
 	original *Profile // the profile before inUnitOf converted its target to this node's unit; nil if unconverted
 	factor   float64  // multiplies the model's predictions to convert them to this node's unit
@@ -106,8 +107,9 @@ type Card struct {
 }
 
 // CardFormat is the current value of Card.Format. Release 0.1.0 sends neither Format nor Groups, and 0.2.0 sends 2. Since
-// format 4, cards are redacted for privacy. Since format 8, a vote request may carry the original text of its cells.
-const CardFormat = 8
+// format 4, cards are redacted for privacy. Since format 8, a vote request may carry the original text of its cells. Format 9
+// has the requests of request.go.
+const CardFormat = 9
 
 // NewProfile builds a profile from a model card, which may be untrusted input. model makes the member's predictions.
 func NewProfile(card Card, version uint32, model ml.Model) *Profile {
@@ -122,6 +124,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	card.Order = card.Order[:min(len(card.Order), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
 	p.builtIn = p.IsBuiltIn()
+	p.paces = new([2]Pace)
 	p.Importance = weight.ImportanceOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))

@@ -21,12 +21,16 @@ import (
 //
 // Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
 // protocol buffers. Releases before 0.5.0 ignore that final byte. Releases before 0.8.0 cannot read originals.
+// Since format 9, rows travel as in request.go.
 
 // The first byte of a value.
 const (
 	numberValue = 1 << iota
 	textValue
 	hasOriginal
+	decimalValue // since format 9: a zigzag varint follows, and the byte's higher bits count its decimal places
+
+	placesShift = 4
 )
 
 // The flags of a prediction.
@@ -43,27 +47,22 @@ const maxValues = 4 << 20
 
 var errTruncated = errors.New("the message is truncated")
 
-func encodeRows(rows []ml.Row, outOfFold, withOriginals bool) []byte {
-	columns := 0
-	if len(rows) > 0 {
-		columns = len(rows[0])
+func widthOf(rows []ml.Row) int {
+	if len(rows) == 0 {
+		return 0
 	}
+	return len(rows[0])
+}
+
+// encodeRows writes a request for a member before format 9.
+func encodeRows(rows []ml.Row, outOfFold, withOriginals bool) []byte {
+	columns := widthOf(rows)
 	b := make([]byte, 0, 10+12*len(rows)*columns)
 	b = protowire.AppendVarint(b, uint64(len(rows)))
 	b = protowire.AppendVarint(b, uint64(columns))
 	for _, row := range rows {
 		for _, value := range row {
-			tag := flag(withOriginals && value.HasOriginal(), hasOriginal)
-			if x, ok := value.Number(); ok {
-				b = appendNumber(append(b, tag|numberValue), x)
-			} else if text, ok := value.Text(); ok {
-				b = protowire.AppendString(append(b, tag|textValue), text)
-			} else {
-				b = append(b, tag)
-			}
-			if tag == hasOriginal {
-				b = protowire.AppendString(b, value.Original())
-			}
+			b = appendValue(b, value, withOriginals, false)
 		}
 	}
 	if outOfFold {
@@ -72,38 +71,75 @@ func encodeRows(rows []ml.Row, outOfFold, withOriginals bool) []byte {
 	return b
 }
 
+func appendValue(b []byte, value ml.Value, withOriginal, withDecimals bool) []byte {
+	tag := flag(withOriginal && value.HasOriginal(), hasOriginal)
+	if x, ok := value.Number(); ok {
+		if digits, places, ok := asDecimal(x); ok && withDecimals {
+			b = protowire.AppendVarint(append(b, tag|decimalValue|places<<placesShift), protowire.EncodeZigZag(digits))
+		} else {
+			b = appendNumber(append(b, tag|numberValue), x)
+		}
+	} else if text, ok := value.Text(); ok {
+		b = protowire.AppendString(append(b, tag|textValue), text)
+	} else {
+		b = append(b, tag)
+	}
+	if tag == hasOriginal {
+		b = protowire.AppendString(b, value.Original())
+	}
+	return b
+}
+
 func decodeRows(b []byte) (_ []ml.Row, outOfFold bool, _ error) {
 	r := reader{rest: b}
-	n, columns := r.count(1), r.count(1)
+	rows, err := r.emptyRows(r.count(1), r.count(1))
+	if err != nil {
+		return nil, false, err
+	}
+	whole := string(b)
+	for _, row := range rows {
+		for j := range row {
+			row[j] = r.value(whole)
+		}
+	}
+	return rows, len(r.rest) > 0, r.err
+}
+
+// emptyRows allocates the rows for the values that follow, unless the message cannot hold so many.
+func (r *reader) emptyRows(n, columns int) ([]ml.Row, error) {
 	if columns == 0 || n > len(r.rest)/columns { // each value has a byte at least
-		return nil, false, errTruncated
+		return nil, errTruncated
 	}
 	if n > maxValues/columns {
-		return nil, false, fmt.Errorf("%d rows with %d features are too many: send fewer per request", n, columns)
+		return nil, fmt.Errorf("%d rows with %d features are too many: send fewer per request", n, columns)
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
-	texts := string(b) // allocate once: all text values are slices of this string
-	text := func() string {
-		size := len(next(&r, protowire.ConsumeBytes))
-		end := len(b) - len(r.rest)
-		return texts[end-size : end]
-	}
-	for i := range values {
-		tag := next(&r, protowire.ConsumeVarint)
-		switch tag &^ hasOriginal {
-		case numberValue:
-			values[i] = ml.Number(r.number())
-		case textValue:
-			values[i] = ml.Text(text())
-		}
-		if tag&hasOriginal != 0 {
-			values[i] = values[i].WithOriginal(text())
-		}
-	}
 	for i := range rows {
 		rows[i] = values[i*columns : (i+1)*columns]
 	}
-	return rows, len(r.rest) > 0, r.err
+	return rows, nil
+}
+
+// value reads one value. whole is the entire message: all texts are slices of it, which saves allocations.
+func (r *reader) value(whole string) (v ml.Value) {
+	text := func() string {
+		size := len(next(r, protowire.ConsumeBytes))
+		end := len(whole) - len(r.rest)
+		return whole[end-size : end]
+	}
+	tag := next(r, protowire.ConsumeVarint)
+	switch places := tag >> placesShift; {
+	case tag&^hasOriginal == numberValue:
+		v = ml.Number(r.number())
+	case tag&^hasOriginal == textValue:
+		v = ml.Text(text())
+	case tag&decimalValue != 0 && places < uint64(len(powersOfTen)):
+		v = ml.Number(float64(protowire.DecodeZigZag(next(r, protowire.ConsumeVarint))) / powersOfTen[places])
+	}
+	if tag&hasOriginal != 0 {
+		v = v.WithOriginal(text())
+	}
+	return v
 }
 
 // EncodePredictions writes predictions for another member.

@@ -35,7 +35,7 @@ def _argument(flag: re.Match[str]) -> str:
 
 def warn_about(url: str, reply: dict[str, Any]) -> None:
     """Show the notes of a reply that this node has not given before. Show all while votes or weights are missing."""
-    lost = [vote for vote in reply["votes"] if vote["outcome"] in ("offline", "timeout", "error")]
+    lost = [vote for vote in reply["votes"] if vote["outcome"] in ("offline", "timeout", "error", "busy")]
     notes = [f"the vote of {vote['name']} is missing: {vote.get('reason', vote['outcome'])}" for vote in lost]
     notes += reply.get("notes", [])  # one of these names who was not invited
     for note in notes:

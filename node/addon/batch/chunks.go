@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"caucus/ml/table"
+	"caucus/node/api"
 )
 
 const (
@@ -12,15 +13,31 @@ const (
 	// A rest of the file that is below both limits joins the last chunk. Alone, it would be too short to show that its ids
 	// belong to another table than a teammate's lent predictions.
 	restRows, restBytes = 500, 1 << 17
+
+	// A model server may need a minute for a full chunk, so chunks double from this size, and progress shows at once. It is
+	// above every ml.Card.MaxRows: a model with such a limit gets all of a file, or none of it.
+	firstExternalRows = 128
 )
 
 // A chunker divides the input into requests.
 type chunker struct {
 	in       *table.Reader
 	isImages bool
+	rows     int // of the next chunk
 
 	ahead     string // lines that begin the next chunk
 	aheadRows int
+}
+
+func newChunker(in *table.Reader, card api.Card) *chunker {
+	c := &chunker{in: in, isImages: card.IsPictures(), rows: chunkRows}
+	switch {
+	case card.External && card.ID != "":
+		c.rows = restRows
+	case card.External:
+		c.rows = firstExternalRows
+	}
+	return c
 }
 
 // next returns the next chunk as CSV with a header, and its row count, which is 0 at the end of the file.
@@ -29,18 +46,20 @@ func (c *chunker) next() (text string, rows int, err error) {
 		return c.in.Part(picturesPerRequest, chunkBytes)
 	}
 	header, _, _ := c.in.Part(0, 0) // reads no row, so it cannot fail
-	part, rows, err := c.in.Part(chunkRows-c.aheadRows, chunkBytes-len(c.ahead))
+	part, rows, err := c.in.Part(c.rows-c.aheadRows, chunkBytes-len(c.ahead))
 	if err != nil {
 		return "", 0, err
 	}
 	text, rows = header+c.ahead+strings.TrimPrefix(part, header), c.aheadRows+rows
 
-	ahead, aheadRows, err := c.in.Part(restRows, restBytes)
+	shortRest := min(restRows, c.rows)
+	c.rows = min(2*c.rows, chunkRows)
+	ahead, aheadRows, err := c.in.Part(shortRest, restBytes)
 	if err != nil {
 		return "", 0, err
 	}
 	lines := strings.TrimPrefix(ahead, header)
-	if aheadRows < restRows && len(ahead) < restBytes {
+	if aheadRows < shortRest && len(ahead) < restBytes {
 		c.ahead, c.aheadRows = "", 0
 		return text + lines, rows + aheadRows, nil
 	}

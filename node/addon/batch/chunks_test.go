@@ -7,35 +7,52 @@ import (
 	"testing"
 
 	"caucus/ml/table"
+	"caucus/node/api"
 )
 
 func TestNoChunkIsAShortRest(t *testing.T) {
-	const header = "id,\"long\nname\"\n"
 	for total, want := range map[int][]int{
 		40: {40}, 5000: {5000}, 5040: {5040}, 5500: {5000, 500}, 10_499: {5000, 5499}, 11_000: {5000, 5000, 1000},
 	} {
-		var lines, got strings.Builder
-		for id := range total {
-			fmt.Fprintf(&lines, "%d,x\n", id)
-		}
-		in, err := table.Open(strings.NewReader(header+lines.String()), table.Layout{Clean: true})
+		checkChunks(t, api.Card{}, total, want)
+	}
+}
+
+func TestAModelServerGetsSmallChunksFirst(t *testing.T) {
+	for total, want := range map[int][]int{
+		255: {255}, 256: {128, 128}, 1000: {128, 256, 616}, 14_000: {128, 256, 512, 1024, 2048, 4096, 5000, 936},
+	} {
+		checkChunks(t, api.Card{External: true}, total, want)
+	}
+	t.Run("but enough rows to check their ids", func(t *testing.T) {
+		checkChunks(t, api.Card{External: true, ID: "id"}, 3000, []int{500, 1000, 1500})
+	})
+}
+
+func checkChunks(t *testing.T, card api.Card, total int, want []int) {
+	t.Helper()
+	const header = "id,\"long\nname\"\n"
+	var lines, got strings.Builder
+	for id := range total {
+		fmt.Fprintf(&lines, "%d,x\n", id)
+	}
+	in, err := table.Open(strings.NewReader(header+lines.String()), table.Layout{Clean: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var sizes []int
+	for chunks := newChunker(in, card); ; {
+		text, rows, err := chunks.next()
 		if err != nil {
 			t.Fatal(err)
 		}
-		var sizes []int
-		for chunks := (chunker{in: in}); ; {
-			text, rows, err := chunks.next()
-			if err != nil {
-				t.Fatal(err)
-			}
-			if rows == 0 {
-				break
-			}
-			sizes = append(sizes, rows)
-			got.WriteString(text[strings.Index(text, "name")+len("name\"\n"):])
+		if rows == 0 {
+			break
 		}
-		if !slices.Equal(sizes, want) || got.String() != lines.String() {
-			t.Errorf("%d rows: chunks of %v, want %v; the same lines: %v", total, sizes, want, got.String() == lines.String())
-		}
+		sizes = append(sizes, rows)
+		got.WriteString(text[strings.Index(text, "name")+len("name\"\n"):])
+	}
+	if !slices.Equal(sizes, want) || got.String() != lines.String() {
+		t.Errorf("%d rows: chunks of %v, want %v; the same lines: %v", total, sizes, want, got.String() == lines.String())
 	}
 }

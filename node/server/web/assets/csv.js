@@ -57,8 +57,13 @@ async function decode(file) {
   return text.includes("\n") ? text : text.replaceAll("\r", "\n"); // of an old Mac program
 }
 
-/** pieces cuts a table into smaller ones, and says after each how much of the text is done, from 0 to 1. */
-export function* pieces(text, most = mostRows) {
+/**
+ * pieces cuts a table into smaller ones, and says after each how much of the text is done, from 0 to 1.
+ * @param {string} text
+ * @param {number} [most] rows in a piece
+ * @param {number} [size] rows in the first piece; each next one has twice as many
+ */
+export function* pieces(text, most = mostRows, size = most) {
   // A line break in quotes does not end a row. With tabs, a quote is just a character.
   const row = text.slice(0, text.indexOf("\n")).includes("\t") ? /[^\n]*\n?/y : /(?:[^"\n]+|"[^"]*"?)*\n?/y;
   const next = () => row.exec(text)[0];
@@ -66,7 +71,8 @@ export function* pieces(text, most = mostRows) {
   if (!text.slice(row.lastIndex).trim()) yield [header, 1]; // the node says what is wrong with it
   while (row.lastIndex < text.length) {
     const start = row.lastIndex;
-    for (let rows = 0; rows < most && row.lastIndex < Math.min(start + mostText, text.length); rows++) next();
+    for (let rows = 0; rows < Math.min(size, most) && row.lastIndex < Math.min(start + mostText, text.length); rows++) next();
+    size *= 2;
     const piece = text.slice(start, row.lastIndex);
     if (piece.trim()) yield [header + piece, row.lastIndex / text.length];
   }

@@ -1,11 +1,12 @@
 // A whole file: every row gets an ensemble prediction.
 import { call } from "./api.js";
 import { parse, pieces, read, takeChoices } from "./csv.js";
-import { banner, bar, byId, count, el, fill, labels, prose, rowCount, sentence, table, tag, warnings, whole } from "./dom.js";
+import { banner, bar, byId, count, el, fill, labels, prose, rowCount, sentence, table, tag, task, warnings, whole } from "./dom.js";
 import { grouped } from "./number.js";
 
 const large = 50e6; // bytes; with 60 MB, the browser needed 500 MB of memory
 const picturesAtOnce = 16;
+const firstExternalRows = 500; // a model server may need a minute for a full piece; fewer rows cannot show wrong ids
 const shownRows = 10;
 const shownNotes = 12;
 
@@ -24,7 +25,7 @@ async function score(file) {
   try {
     const { csv: text, forms, mark, notes, pictures } = await read(file);
     Object.assign(result, { notes: notes ?? [], parts: mark ? ["\ufeff"] : [] });
-    for (const [csv, done] of pieces(text, pictures && picturesAtOnce)) {
+    for (const [csv, done] of pieces(text, pictures && picturesAtOnce, task.external ? firstExternalRows : undefined)) {
       const theirs = pictures?.slice(result.rows, result.rows + picturesAtOnce);
       const reply = await call("/consensus/table", { csv, forms, pictures: theirs, members: result.members, patient: true, for: byId("file-for").value });
       if (mine !== last) return;

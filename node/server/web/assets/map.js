@@ -153,7 +153,7 @@ function chooseFromCard() {
   return { best: usable.sort((a, b) => (columns[b].tells ?? 0) - (columns[a].tells ?? 0)), keep: true };
 }
 
-const isLate = ({ votes }) => votes.some((vote) => vote.outcome === "timeout");
+const isLate = ({ votes }) => votes.some((vote) => vote.outcome === "timeout" || vote.outcome === "busy");
 
 async function askAll([x, y], keep, most, budget = false) {
   const axes = [x, y].map((i) => ({ column: i, ...makeAxis(columns[i], asked[i]) }));

@@ -1,0 +1,103 @@
+package consensus
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/vote"
+)
+
+// A member that misses its default timeout is slow. Later rounds still ask it, but skip its vote unless that comes soon after
+// the others. One such vote at a time runs on after its round, and if it meets the timeout, the member is no longer slow.
+//
+// A request that sets a timeout, or is patient, neither marks nor skips a member.
+
+// timedVote asks m, and records whether it is slow. limited is ctx with the round's timeout.
+func (r *Round) timedVote(ctx, limited context.Context, m *team.Member, rows []ml.Row) ([]vote.Ballot, error) {
+	timeout := r.timeoutFor(m)
+	if m.InProcess {
+		return m.Vote(ctx, rows, timeout)
+	}
+	pace := m.Pace(len(rows) > 1)
+	if timeout == 0 && pace.BeginLateVote() {
+		defer pace.EndLateVote()
+		limited = context.WithoutCancel(ctx)
+	}
+	start := time.Now()
+	ballots, err := m.Vote(limited, rows, timeout)
+	isLate := time.Since(start) >= m.DefaultTimeout(len(rows))
+	hasRoundExpired := limited.Err() == context.DeadlineExceeded && ctx.Err() == nil
+	switch {
+	case err == nil && !isLate:
+		pace.SetSlow(false)
+	case err != nil && timeout == 0 && (isLate || hasRoundExpired):
+		pace.SetSlow(true)
+	}
+	return ballots, err
+}
+
+// onlySlowArePending reports whether the round may skip all the votes that it still waits for. It never ends without a vote.
+func (r *Round) onlySlowArePending() bool {
+	mustWait := func(v voter) bool {
+		if v.outcome != "" {
+			return false
+		}
+		return v.Profile == nil || v.InProcess || r.timeoutFor(v.Member) != 0 || !v.Pace(r.Rows.Len() > 1).IsSlow()
+	}
+	return !slices.ContainsFunc(r.voters, mustWait) && r.Counted() > 0
+}
+
+// stopEarly gives the pending voters an outcome, and returns true, if the round need not wait for them.
+func (r *Round) stopEarly(waited time.Duration) bool {
+	stopped := voter{outcome: api.Timeout, took: waited}
+	switch {
+	case r.options.WaitAll:
+		return false
+	case r.Rows.Len() == 1 && !r.Rows.FromFile && r.decided(0):
+		stopped.notNeeded = true
+		stopped.reason = "not needed: its vote cannot change the prediction"
+	case r.onlySlowArePending():
+		stopped.skipped = true
+		stopped.reason = "it missed the timeout of an earlier request. To wait for it, use wait=all or a timeout"
+	default:
+		return false
+	}
+	for i, v := range r.voters {
+		if v.outcome == "" {
+			stopped.Member = v.Member
+			r.voters[i] = stopped
+		}
+	}
+	return true
+}
+
+// skippedDoubt names the skipped members if their votes could change the prediction for a row. In regression, any vote could.
+func (r *Round) skippedDoubt(row int) string {
+	names := r.namesOf(func(v *voter) bool { return v.skipped })
+	if names == nil || r.decided(row) {
+		return ""
+	}
+	return "the prediction could change with " + withAnd(names) + ", skipped as slow"
+}
+
+// busyNote names the members that have shed a batch. Clients before 0.9.0 show notes, but ignore that outcome.
+func (r *Round) busyNote() []string {
+	names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy })
+	if names == nil || !r.isBatch() {
+		return nil
+	}
+	return []string{"too busy to vote: " + withAnd(names) + ". Try again later, or send the password to wait in line"}
+}
+
+func (r *Round) namesOf(matches func(*voter) bool) (names []string) {
+	for i := range r.voters {
+		if matches(&r.voters[i]) {
+			names = append(names, r.voters[i].Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,94 @@
+package team
+
+import (
+	"math"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"caucus/ml"
+)
+
+// Since format 9, a vote request has this layout. The older one in wire.go never has 0 columns, which tells them apart.
+//
+//	how many rows, 0, the sum of its flags, its timeout in milliseconds or 0, how many columns, then the values
+//
+// The values are in column order, and short decimals are integers. Both make a table compress much better. The reply to a
+// request that was shed has no predictions.
+
+// The flags of a request.
+const (
+	isOutOfFold = 1 << iota
+	isFromGuest
+)
+
+// A voteRequest asks a member for its predictions.
+type voteRequest struct {
+	rows      []ml.Row
+	outOfFold bool
+	isGuest   bool          // the member may shed the request
+	timeout   time.Duration // how long the sender waits; 0 if it does not say
+}
+
+// busyReply is the reply to a request that was shed.
+const busyReply = "\x00"
+
+func (q voteRequest) encode(withOriginals bool) []byte {
+	columns := widthOf(q.rows)
+	b := make([]byte, 0, 24+5*len(q.rows)*columns)
+	b = protowire.AppendVarint(b, uint64(len(q.rows)))
+	b = append(b, 0, flag(q.outOfFold, isOutOfFold)|flag(q.isGuest, isFromGuest))
+	b = protowire.AppendVarint(b, uint64((q.timeout + time.Millisecond - 1).Milliseconds()))
+	b = protowire.AppendVarint(b, uint64(columns))
+	for j := range columns {
+		for _, row := range q.rows {
+			b = appendValue(b, row[j], withOriginals, true)
+		}
+	}
+	return b
+}
+
+// decodeRequest reads a request in either layout.
+func decodeRequest(b []byte) (q voteRequest, err error) {
+	r := reader{rest: b}
+	n := r.count(1)
+	if r.count(1) != 0 {
+		q.rows, q.outOfFold, err = decodeRows(b)
+		return q, err
+	}
+	flags := next(&r, protowire.ConsumeVarint)
+	q.outOfFold = flags&isOutOfFold != 0
+	q.isGuest = flags&isFromGuest != 0
+	q.timeout = time.Duration(min(next(&r, protowire.ConsumeVarint), math.MaxInt32)) * time.Millisecond
+	columns := r.count(1)
+	if q.rows, err = r.emptyRows(n, columns); err != nil {
+		return q, err
+	}
+	whole := string(b)
+	for j := range columns {
+		for _, row := range q.rows {
+			row[j] = r.value(whole)
+		}
+	}
+	return q, r.err
+}
+
+// powersOfTen has the divisor for each number of decimal places that a short decimal may have.
+var powersOfTen = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6}
+
+// asDecimal returns x as digits / 10^places, if that gives back exactly x.
+func asDecimal(x float64) (digits int64, places byte, ok bool) {
+	places = byte(len(powersOfTen) - 1)
+	if !(math.Abs(x) < 1e9) { // also NaN; below that, digits is exact as a float64
+		return 0, 0, false
+	}
+	digits = int64(math.RoundToEven(x * powersOfTen[places]))
+	if math.Float64bits(float64(digits)/powersOfTen[places]) != math.Float64bits(x) {
+		return 0, 0, false
+	}
+	for places > 0 && digits%10 == 0 {
+		digits /= 10
+		places--
+	}
+	return digits, places, true
+}

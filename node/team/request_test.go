@@ -1,0 +1,60 @@
+package team
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"testing"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+func TestARequestKeepsItsRowsAndOptions(t *testing.T) {
+	sent := voteRequest{outOfFold: true, isGuest: true, timeout: 1500 * time.Millisecond, rows: []ml.Row{
+		{ml.ParseCell("01067"), ml.ParseCell(" pro"), ml.Number(-5.125)},
+		{ml.Value{}.WithOriginal("NA"), table.Bool(false), ml.Number(math.Pi)},
+	}}
+	message := sent.encode(true)
+	if got, err := decodeRequest(message); err != nil || !reflect.DeepEqual(got, sent) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	for end := range len(message) {
+		if _, err := decodeRequest(message[:end]); err == nil {
+			t.Errorf("a message that ends after %d bytes is accepted", end)
+		}
+	}
+	t.Run("a released node is no guest", func(t *testing.T) {
+		got, err := decodeRequest(encodeRows(sent.rows, true, true))
+		if err != nil || !reflect.DeepEqual(got, voteRequest{rows: sent.rows, outOfFold: true}) {
+			t.Errorf("got %+v, %v", got, err)
+		}
+	})
+}
+
+func FuzzANumberArrivesExactly(f *testing.F) {
+	for _, x := range []float64{0, math.Copysign(0, -1), 5.1, -0.000001, 1e-7, 0.30000000000000004, 999999999.999999, 1e9, 1e300} {
+		f.Add(x)
+	}
+	f.Fuzz(func(t *testing.T, x float64) {
+		for _, x := range []float64{x, math.Round(x) / 1000} {
+			sent := voteRequest{rows: []ml.Row{{ml.Number(x)}}}
+			if got, err := decodeRequest(sent.encode(false)); err != nil || fmt.Sprintf("%#v", got) != fmt.Sprintf("%#v", sent) {
+				t.Errorf("%v arrives as %v, %v", x, got.rows, err)
+			}
+		}
+	})
+}
+
+func FuzzARequestHasNoMoreValuesThanBytes(f *testing.F) {
+	rows := []ml.Row{{ml.Number(0.5), ml.ParseCell("007")}, {ml.Text("red"), {}}}
+	f.Add(voteRequest{rows: rows}.encode(true))
+	f.Add(encodeRows(rows, true, true))
+	f.Add([]byte("\x01\x00\x00\x00\x01\x78\x02")) // seven decimal places
+	f.Fuzz(func(t *testing.T, message []byte) {
+		if q, _ := decodeRequest(message); len(q.rows)*widthOf(q.rows) > len(message) || q.timeout < 0 {
+			t.Errorf("%d rows, timeout %v", len(q.rows), q.timeout)
+		}
+	})
+}

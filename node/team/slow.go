@@ -1,0 +1,73 @@
+package team
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"caucus/cluster/identity"
+)
+
+// A Pace remembers whether a member's latest vote missed the default timeout, so that a frozen member costs that timeout only
+// once. It starts afresh with each new model card.
+type Pace struct {
+	isSlow      atomic.Bool
+	hasLateVote atomic.Bool
+}
+
+// Pace returns the member's pace with batches, or with single rows. A model may be quick enough for only one of them.
+func (m *Member) Pace(isBatch bool) *Pace {
+	if isBatch {
+		return &m.paces[1]
+	}
+	return &m.paces[0]
+}
+
+// IsSlow reports what SetSlow was last told.
+func (p *Pace) IsSlow() bool { return p.isSlow.Load() }
+
+// SetSlow records whether a vote has missed the default timeout.
+func (p *Pace) SetSlow(isSlow bool) {
+	if p.IsSlow() != isSlow { // a write on every vote would make the cores compete for the memory
+		p.isSlow.Store(isSlow)
+	}
+}
+
+// BeginLateVote reports whether a slow member's vote may outlast its round, to show if the member has recovered. Only one may
+// at a time, until EndLateVote.
+func (p *Pace) BeginLateVote() bool { return p.IsSlow() && p.hasLateVote.CompareAndSwap(false, true) }
+
+// EndLateVote undoes a successful BeginLateVote.
+func (p *Pace) EndLateVote() { p.hasLateVote.Store(false) }
+
+// DefaultTimeout returns how long to wait for the member's vote on some rows, unless the request says otherwise.
+func (m *Member) DefaultTimeout(rows int) time.Duration {
+	if m.takesFile() {
+		return max(m.timeout, pictureTimeout(rows))
+	}
+	if m.timeout > 0 {
+		return m.timeout
+	}
+	return baseTimeout + time.Duration(rows)*timeoutPerRow
+}
+
+// takesFile is like TakesFile, but does not copy the large card onto the stack.
+func (m *Member) takesFile() bool { return len(m.Columns) == 1 && m.Columns[0].Picture }
+
+// ErrWentOffline is the error of a vote whose member went offline meanwhile.
+var ErrWentOffline = errors.New("it went offline before it voted")
+
+// whileOnline returns a context that ends with the cause ErrWentOffline when a member goes offline. Without it, a patient
+// request would go on dialling a frozen node.
+func (t *Team) whileOnline(ctx context.Context, id identity.ID) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		t.Await(ctx, func(v *View) bool {
+			m := v.Member(id)
+			return m == nil || !m.Online
+		})
+		cancel(ErrWentOffline)
+	}()
+	return ctx, func() { cancel(nil) }
+}
