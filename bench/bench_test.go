@@ -82,6 +82,7 @@ func TestSpeed(t *testing.T) {
 		all, one    float64
 	}{{1, 1.35, 0.83}, {32, 2.05, 0.85}} {
 		compare(t, fmt.Sprintf("/consensus against three requests at once, %d connections", c.connections), nodes[0]+"/consensus"+row, bare+"/"+row, c.connections, c.all)
+		compareWithWrk(t, nodes[0]+"/consensus"+row, bare+"/"+row, c.connections)
 		compare(t, fmt.Sprintf("/predict against an empty handler, %d connections", c.connections), nodes[0]+"/predict"+row, handler+"/predict"+row, c.connections, c.one)
 	}
 }
@@ -183,6 +184,28 @@ func compare(t *testing.T, what, ours, baseline string, connections int, want fl
 		ratios = append(ratios, rate(t, ours, connections)/rate(t, baseline, connections))
 	}
 	judge(t, what, ratios, want)
+}
+
+// compareWithWrk prints the ratios under another load generator. It takes less of the CPU than Go's client does.
+func compareWithWrk(t *testing.T, ours, baseline string, connections int) {
+	if _, err := exec.LookPath("wrk"); err != nil {
+		t.Error("this measurement needs wrk: apt-get install wrk")
+		return
+	}
+	rate := func(url string) (perSecond float64) {
+		report := output(t, "wrk", "-t1", fmt.Sprint("-c", connections), "-d1s", strings.Replace(url, "localhost", "127.0.0.1", 1))
+		_, figure, _ := strings.Cut(report, "Requests/sec:")
+		if _, err := fmt.Sscan(figure, &perSecond); err != nil || strings.Contains(report, "Non-2xx") {
+			t.Fatalf("wrk reports:\n%s", report)
+		}
+		return perSecond
+	}
+	var ratios []float64
+	for range 7 {
+		ratios = append(ratios, rate(ours)/rate(baseline))
+	}
+	slices.Sort(ratios)
+	fmt.Printf("%-58s %.2f times (%.2f to %.2f)\n", "the same with wrk", ratios[3], ratios[0], ratios[6])
 }
 
 // judge prints the median of some ratios, and fails if it is a tenth below what is wanted.
