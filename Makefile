@@ -38,7 +38,7 @@ test-python: ## install the Python package and test it; needs uv: make test-pyth
 	python/tools/stack $(STACK) uv pip install --quiet --reinstall-package caucus .
 	python/tools/stack $(STACK) pytest -p no:cacheprovider --durations=5 -m "$(MARKS_$(STACK))" -k "$(ONLY)"
 
-pretrained: ## run the manual's pretrained network with real weights; downloads PyTorch, some gigabytes
+pretrained: ## run the manual's pretrained networks with real weights; downloads PyTorch, some gigabytes
 	$(MAKE) test-python STACK=pretrained
 
 python-lock: ## pin the newest versions for make test-python and make pretrained

@@ -102,7 +102,7 @@ func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
 }
 
 func (c Config) evaluationConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
-	_, isNotebook := c.Model.(*upstream.Server)
+	_, isNotebook := c.Model.(upstream.Monitored)
 	return evaluate.Config{
 		Table: c.Table, HeldOut: heldOut,
 		File: c.File, Labelled: labelled.TrainingRows, Test: test, Credits: c.lendsModel() && !isNotebook, For: c.For, Here: c.Here,

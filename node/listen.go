@@ -33,7 +33,7 @@ func listen(c Config) (net.Listener, error) {
 			ports = append(ports, strconv.Itoa(next))
 		}
 		called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool { return isOwnLink(l, c.Folder, string(last)) })
-		if server, ok := c.Model.(*upstream.Server); ok {
+		if server, ok := c.Model.(upstream.Monitored); ok {
 			called = append(called, identity.Link{URL: server.Origin()})
 		}
 		ports = slices.DeleteFunc(ports, func(port string) bool {

@@ -79,7 +79,7 @@ func (c Config) Export(key *identity.Key) ([]byte, error) {
 
 // PrivacyFacts returns the facts for the report on what data leaves this node, as far as they are known before it starts.
 func (c Config) PrivacyFacts() privacy.Facts {
-	_, isServer := c.Model.(*upstream.Server)
+	_, isServer := c.Model.(upstream.Monitored)
 	f := privacy.Facts{
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
 		RareLabels: privacy.RareLabels(c.Table, c.MinRows), Server: isServer, HasTable: c.Table != nil,

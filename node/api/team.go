@@ -77,6 +77,7 @@ type Card struct {
 	Role     string `json:"role,omitempty" enum:"teacher,student" description:"teacher if this node hands out a table, student if it got one (since 0.7.0)"`
 	External bool   `json:"external,omitempty" description:"a voter is a model server or language model, so each row may cost a request (since 0.8.0)"`
 	ID       string `json:"id_column,omitempty" description:"the column by which rows are matched with teammates (--id, since 0.8.0)"`
+	Columnar bool   `json:"columnar,omitempty" description:"POST /consensus also takes the Python package's binary tables (since 0.9.0)"`
 	ml.Card
 	Classes []string    `json:"classes" description:"the classes of all members; the prediction of /consensus is an index into this list"`
 	Others  []ml.Column `json:"others,omitempty" description:"features that only teammates use: first those that are constant here, then optional ones with empty set; needs the password"`

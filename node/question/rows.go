@@ -37,6 +37,15 @@ var errNoLabels = errors.New("this model's classes are unknown: the node has fou
 // Read parses the rows of a request: lists in this node's column order, or values by name. own is this node's model card,
 // and names is the index of its column names.
 func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
+	r, err := arrange(own, names, features)
+	if err == nil {
+		r.markPercentages(own.Columns, names)
+	}
+	return r, err
+}
+
+// arrange puts each value of a request into its column.
+func arrange(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	if !own.Predicts() {
 		return Rows{}, errNoLabels
 	}
@@ -59,8 +68,8 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 		}
 		lists, given = lists || f.ByName == nil, given+len(f.List)+len(f.ByName)
 	}
-	if len(features)*len(own.Columns) > 2*given+spareCells {
-		return Rows{}, fmt.Errorf("the rows have only a few of the %d features: send at most %d such rows per request", len(own.Columns), spareCells/len(own.Columns))
+	if err := checkDensity(own, len(features), given); err != nil {
+		return Rows{}, err
 	}
 	if ownNames {
 		r.fill(features)
@@ -75,8 +84,16 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 			return Rows{}, fmt.Errorf("the model has %d unnamed features: send the values as a list, in training order. %s", len(names.List), nameFeatures)
 		}
 	}
-	r.markPercentages(own.Columns, names)
 	return r, nil
+}
+
+// checkDensity refuses rows that would be padded with too many missing values. given is the number of their values.
+func checkDensity(own ml.Card, rows, given int) error {
+	if width := len(own.Columns); rows*width > 2*given+spareCells {
+		const text = "the rows have only a few of the %d features: send at most %d such rows per request"
+		return fmt.Errorf(text, width, spareCells/width)
+	}
+	return nil
 }
 
 // dropUnusedColumns accepts a row with a value for every column of the training file, and keeps those that the model uses.

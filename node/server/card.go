@@ -29,6 +29,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
 	reply.Role, reply.ID = v.Role, v.Self.IDColumn()
 	reply.External = v.Asked.HasExternalVoter()
+	reply.Columnar = !card.IsPictures()
 	reply.Here, reply.Choice = s.Here, v.Asked.OwnValidation.Choice != ""
 	if isOwner && !card.IsPictures() { // clients without the password must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)

@@ -47,6 +47,9 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		if s.HasPassword(c.Request) { // owner only: knowing which rows a model was trained on reveals who is in its data
 			batch.Trained = r.Trained()
 		}
+		if isColumnar(c) {
+			return nil, sendColumnar(c, batch)
+		}
 		return batch, nil
 	}
 	return r.Consensus, nil

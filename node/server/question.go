@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"net/http"
 	"net/url"
 	"slices"
@@ -22,6 +23,9 @@ import (
 
 // questionRows parses a prediction request, and returns it with the rows to predict.
 func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
+	if isColumnar(c) {
+		return s.columnarRows(c, v)
+	}
 	if q, err = s.readQuestion(c, v); err != nil {
 		return q, asked, err
 	}
@@ -87,7 +91,7 @@ func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (qu
 		return s.pictureRows(c, v, features)
 	}
 	if len(features) > 1 && !s.HasPassword(c.Request) {
-		if err := checkSize(features, v.Self.Card.Card); err != nil {
+		if err := checkSize(len(features), namesIn(features), v.Self.Card.Card); err != nil {
 			return question.Rows{}, err
 		}
 	}
@@ -108,22 +112,33 @@ const (
 )
 
 // checkSize refuses rows from a client without the password if they are too many, or would need too much memory as a table.
-func checkSize(features []api.Features, card ml.Card) error {
-	names := map[string]bool{}
+func checkSize(rows int, names iter.Seq[string], card ml.Card) error {
+	seen := map[string]bool{}
 	width := 0
-	for _, f := range features {
-		for name := range f.ByName {
-			if !names[name] {
-				names[name] = true
-				width += cellBytes + len(name)
-			}
+	for name := range names {
+		if !seen[name] {
+			seen[name] = true
+			width += cellBytes + len(name)
 		}
 	}
 	width = max(width, cellBytes*len(card.Columns), cellBytes*len(card.Labels), 1)
-	if limit := min(maxPublicRows, maxPublicTableBytes/width); len(features) > limit {
-		return tooManyRows(len(features), limit)
+	if limit := min(maxPublicRows, maxPublicTableBytes/width); rows > limit {
+		return tooManyRows(rows, limit)
 	}
 	return nil
+}
+
+// namesIn yields the feature names of each row.
+func namesIn(features []api.Features) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, f := range features {
+			for name := range f.ByName {
+				if !yield(name) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func tooManyRows(n, limit int) error {

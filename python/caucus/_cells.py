@@ -25,6 +25,23 @@ MISSING = {  # as table.IsMissing in ml/table
 }
 TRUTH = {"true": 1, "false": 0}
 
+Columns = Sequence[Sequence[Any]]  # a table, as the values of each feature
+
+
+def transpose(table: Sequence[Sequence[Any]]) -> Columns:
+    """Return the columns of rows, or the rows of columns."""
+    return list(zip(*table))
+
+
+def rows_at(columns: Columns, places: Sequence[int]) -> Columns:
+    """Return the columns of some rows, whose places must be ascending."""
+    return columns if len(places) == len(columns[0]) else [[values[place] for place in places] for values in columns]
+
+
+def is_missing(value: Any) -> bool:
+    """Return whether a plain value is None, or a text such as NA."""
+    return value is None or isinstance(value, str) and value.strip().lower() in MISSING
+
 
 def names_of(X: Any) -> list[Any] | None:
     """Return the names of the columns, or None if X has none."""
@@ -144,10 +161,31 @@ class Column:
         if isinstance(value, str) and value.strip().lower() in MISSING:
             return math.nan
         try:
-            return _exact(TRUTH.get(value.strip().lower(), value) if isinstance(value, str) else value)
+            number = _exact(TRUTH.get(value.strip().lower(), value) if isinstance(value, str) else value)
+            return number if number == number else math.nan  # only this one object equals itself in a list or a tuple
         except ValueError:
             kind = "True or False" if self.is_bool else "a number"
             raise ValueError(f"{self.card['name']} must be {kind}, not '{value:.40}'") from None
+
+    def read_all(self, values: Sequence[Any]) -> Sequence[Any]:
+        """Return what read does for each of some plain values, which have None for NaN."""
+        kinds = set(map(type, values))
+        if not self.is_text and kinds == {float}:
+            return values
+        if not self.is_text and kinds == {float, type(None)}:
+            return [math.nan if value is None else value for value in values]
+        if kinds <= {str, type(None)}:
+            return _map_distinct(self.read, values)
+        return list(map(self.read, values))  # 1 and True are equal, but other texts
+
+    def has_gaps(self, values: Sequence[Any]) -> bool:
+        """Return whether some of what read has returned may be missing."""
+        return math.nan in values if self.is_text else math.isnan(sum(values))
+
+    def cells(self, values: Sequence[Any]) -> list[Any]:
+        """Return what cell does for each value."""
+        is_float = type(self._example) is float and type(self._gap) is float and not self.is_text and not self._cells
+        return list(map(float, values)) if is_float else _map_distinct(self.cell, values)
 
     def cell(self, value: Any) -> Any:
         """Return what read has returned as X would have it."""
@@ -186,6 +224,12 @@ class Column:
             return kind.fromisoformat(iso) if kind is datetime.time else text
         except ValueError:
             raise ValueError(f"{self.card['name']} must be a {kind.__name__}, not '{text:.40}'") from None
+
+
+def _map_distinct(function: Callable[[Any], Any], values: Sequence[Any]) -> list[Any]:
+    """Map the values, with one call for all that are equal."""
+    results = {value: function(value) for value in set(values)}
+    return list(map(results.__getitem__, values))
 
 
 def _category_key(text: str) -> str:

@@ -51,7 +51,7 @@ class Classifier(Team):
             The classes; None for a row on which all members abstain. If no row of a batch gets a vote,
             it raises `RuntimeError`.
         """
-        return array(self._ask(X)[0])
+        return array(self._labels(X))
 
     def predict_proba(self, X):
         """Predict the class probabilities of each row.
@@ -66,7 +66,7 @@ class Classifier(Team):
         array of shape (n_samples, n_classes)
             The ensemble's probabilities, in the order of `classes_`.
         """
-        return array(self._ask(X)[1])
+        return array(self._probabilities(X))
 
     def score(self, X, y, sample_weight=None):
         """Return the ensemble's accuracy.
@@ -83,7 +83,7 @@ class Classifier(Team):
         float
             The accuracy, from 0 to 1.
         """
-        labels = Classifier(self.node, for_=self.for_, here=self.here, timeout=self.timeout).fit(X, y)._ask(X)[0]
+        labels = Classifier(self.node, for_=self.for_, here=self.here, timeout=self.timeout).fit(X, y)._labels(X)
         truth = answers_of(y)[0]
         weights = weights_of(sample_weight, len(labels), len(truth))
         return sum(weight for a, b, weight in zip(labels, truth, weights) if a == b) / sum(weights)
@@ -96,19 +96,23 @@ class Classifier(Team):
         node = self._find()
         return array(sorted(self._values(node, node.ask("/card")["classes"])))
 
-    def _ask(self, X):
-        labels, shares = [], []
-        for node, reply in self._replies(X):
-            values = self._values(node, reply["classes"])
-            columns = self.labels_ or sorted(values)
-            for row in reply["results"]:
-                labels.append(None if row["prediction"] is None else values[row["prediction"]])
-                of = dict(zip(values, row["shares"]))
-                known = [of.get(value, 0) for value in columns]
-                is_complete = abs(sum(known) - 1) < 1e-6  # else y lacks a class, or an older node has rounded
-                total = 1 if is_complete else sum(known) or 1
-                shares.append([share / total for share in known])
-        return labels, shares
+    def _labels(self, X):
+        labels = []
+        for node, reply, columns in self._replies(X):
+            values = dict(enumerate(self._values(node, reply["classes"])))
+            labels += map(values.get, columns[0])
+        return labels
+
+    def _probabilities(self, X):
+        shares = []
+        for node, reply, columns in self._replies(X):
+            of = dict(zip(self._values(node, reply["classes"]), columns[1:]))
+            zeros = [0.0] * len(columns[0])
+            for known in zip(*(of.get(value, zeros) for value in self.labels_ or sorted(of))):
+                total = sum(known)
+                is_complete = abs(total - 1) < 1e-6  # else y lacks a class, or an older node has rounded
+                shares.append(list(known) if is_complete or not total else [share / total for share in known])
+        return shares
 
     def _values(self, node: Any, classes: list[str]) -> list[Any]:
         """Return the labels of the team as y has them, such as the number 1 for "1"."""

@@ -56,6 +56,12 @@ def is_nullable(column: Any) -> bool:
     return bool(library_of(column))
 
 
+def numpy_dtype(column: Any) -> Any:
+    """Return the type of a pandas column that is a plain NumPy array of numbers or booleans, else None."""
+    is_array = library_of(column) == "pandas" and isinstance(column.dtype, sys.modules["numpy"].dtype)
+    return column.dtype if is_array and column.dtype.kind in "biuf" else None
+
+
 def series_like(column: Any, values: Sequence[Any], as_float: bool = False) -> Any:
     """Return values as a column of the same library, and of the same type unless as_float is set."""
     name = library_of(column)

@@ -1,7 +1,6 @@
 """Gets the votes that a model gives for its own rows while they are held out (see node/addon/scoring/heldout)."""
 
 import contextlib
-import copy
 import importlib
 import math
 import os
@@ -229,10 +228,8 @@ def _deal(voter: Any, units: list[int] | None) -> list[list[int]]:
 
 def _votes_of(voter: Any, answers: list[Any], shares: list[Any] | None, classes: list[Any]) -> list[Vote]:
     """Read what a clone says, in the way of the model itself."""
-    clone = copy.copy(voter)
-    clone.label_of, clone.shares_of = lambda _: answers, voter.shares_of and (lambda _: shares)
     labels = [] if voter.number or not voter.shares_of else voter.named(classes)  # it may lack a rare one
-    return [_as_vote(voter, vote, labels or voter.labels) for vote in clone.votes_on(None)]
+    return [_as_vote(voter, vote, labels or voter.labels) for vote in voter.read_votes(answers, shares)]
 
 
 def _as_vote(voter: Any, said: dict[str, Any], labels: list[str]) -> Vote:

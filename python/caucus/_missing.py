@@ -4,7 +4,7 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ._cells import Column
+from ._cells import Column, Columns
 
 MAX_PROBES = 100  # calls of the model to find out which columns it rejects
 
@@ -13,23 +13,25 @@ class Imputer:
     """Finds out where a model takes missing values, by trying each column when it first has one.
 
     example: a row that the model can predict
-    predict: returns a vote for each row. A rejection is an exception, or a vote with an error
+    predict: returns a vote for each row of a table. A rejection is an exception, or a vote with an error
     """
 
-    def __init__(self, columns: list[Column], example: list[Any], predict: Callable[[list[list[Any]]], Any]) -> None:
+    def __init__(self, columns: list[Column], example: list[Any], predict: Callable[[Columns], Any]) -> None:
         self._columns, self._example, self._predict = columns, example, predict
         self._accepts = {index: True for index, column in enumerate(columns) if column.has_missing}
 
-    def fill(self, rows: list[list[Any]]) -> list[list[Any]]:
-        """Return the rows with a typical value in place of each missing value that the model rejects."""
-        fills = self.fill_values({index for row in rows for index, value in enumerate(row) if value != value})
-        if not fills:
-            return rows
-        return [[x if x == x else fills.get(index, x) for index, x in enumerate(row)] for row in rows]
+    def fill(self, table: Columns) -> Columns:
+        """Return the table with a typical value in place of each missing value that the model rejects."""
+        return _filled(table, self.fill_values(self._with_new_gaps(table)))
 
-    def fill_all(self, rows: list[list[Any]]) -> list[list[Any]]:
-        """Return the rows with missing values only in columns that had some in training."""
-        return [[x if x == x else column.fill_value for column, x in zip(self._columns, row)] for row in rows]
+    def fill_all(self, table: Columns) -> Columns:
+        """Return the table with missing values only in columns that had some in training."""
+        return _filled(table, {index: self._columns[index].fill_value for index in self._with_new_gaps(table)})
+
+    def _with_new_gaps(self, table: Columns) -> list[int]:
+        """Return the indexes of the columns that have missing values here, but had none in training."""
+        pairs = enumerate(zip(self._columns, table))
+        return [index for index, (column, values) in pairs if not column.has_missing and column.has_gaps(values)]
 
     def fill_values(self, indexes: Iterable[int]) -> dict[int, Any]:
         """Return the fill value of each of these columns in which the model rejects a missing value."""
@@ -42,8 +44,16 @@ class Imputer:
         return {index: self._columns[index].fill_value for index in asked if not self._accepts.get(index)}
 
     def _probe(self, indexes: set[int]) -> bool:
-        row = [math.nan if index in indexes else x for index, x in enumerate(self._example)]
+        table = [[math.nan if index in indexes else x] for index, x in enumerate(self._example)]
         try:
-            return "error" not in self._predict([row])[0]
+            return "error" not in self._predict(table)[0]
         except Exception:  # models raise what they like
             return False
+
+
+def _filled(table: Columns, fills: dict[int, Any]) -> Columns:
+    """Return the table with the missing values of some columns replaced. fills is by the index of a column."""
+    filled = list(table)
+    for index, fill in fills.items():
+        filled[index] = [x if x == x else fill for x in table[index]]
+    return filled

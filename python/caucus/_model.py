@@ -1,34 +1,40 @@
 """Lets any fitted model answer like a Caucus node."""
 
 import functools
+import itertools
 import math
 import statistics
 import sys
+from collections.abc import Sequence
 from typing import Any
 
 from ._agreement import label_orders_of
 from ._answers import answers_of, as_list, target_name
-from ._cells import Column, as_asked, cells_of, names_of, plain, rows_of, word
+from ._cells import Column, Columns, as_asked, cells_of, is_missing, names_of, plain, rows_at, rows_of, transpose, word
 from ._frames import is_frame, select
 from ._ids import pick, sample_indexes
 from ._lend import NotLentError, make_copy, stores_strings
+from ._library import argmax_of
 from ._missing import Imputer
 from ._number import classes_of, errors_of, is_number, number_card, says_places
-from ._prepare import KEEP_ORDER, Prepare
+from ._prepare import KEEP_ORDER, Prepare, RowWisePrepare
 from ._proof import doubt, is_same_vote
+from ._row_wise import decide_row_wise
 from ._scores import Scores
 from ._table import Tables, count_of, null_of, step_of
 
 SAMPLE_CELLS = 1_000_000
+SLOW_PREPARE = 0.25  # seconds for one call on its sample
 MAX_BATCHES = 8  # each pattern of missing integers is one call of the model
 
 
 class Model:
     """A fitted model with its card, which says what it predicts and from what (see ml/card.go)."""
 
-    def __init__(self, model, X, y=None, columns=None, labels=None, test=None, as_=None, prepare=None, ids=None):
+    def __init__(self, model, X, y=None, columns=None, labels=None, test=None, as_=None, prepare=None, ids=None,
+                 rowwise=None):
         self.model = model
-        self.prepare = None if prepare is None else Prepare(prepare, X, y)
+        self.prepare = None if prepare is None else (RowWisePrepare if rowwise else Prepare)(prepare, X, y)
         if self.prepare:
             X = select(X, self.prepare.features)
         self.label_of, self.shares_of = _predict_method(model), getattr(model, "predict_proba", None)
@@ -53,7 +59,7 @@ class Model:
         self.sample, self.sample_ids = pick(rows, self.sample_indexes), ids and pick(ids, self.sample_indexes)
         self.trial_rows = rows[:: 1 + len(rows) // 10]
         self.imputer = Imputer(self.columns, self.read(rows[0]), self.vote)
-        self.trained = {self.row_hash(self.read(row)) for row in rows}
+        self.trained = set(self.row_hashes(self.read_all(transpose(rows))))
 
         truth, one_hot = answers_of([] if y is None else y)
         right = pick(truth, self.indexes) if len(truth) == count else []  # else y only tells the labels
@@ -62,9 +68,9 @@ class Model:
         labels = [] if labels is None else as_list(labels)
         step = 1 + len(rows) // 100
         try:
-            tried = self.answers(self.table([self.read(row) for row in rows[::step]]))
+            tried = self.answers(self.table(self.read_all(transpose(rows[::step]))))
         except Exception:  # it need not judge every row, but the first one
-            tried = self.answers(self.table([self.read(rows[0])]))
+            tried = self.answers(self.table(self.read_all(transpose(rows[:1]))))
         said = list(zip(tried, right[::step] or [None] * len(tried)))
         self.number = number_card(truth) if not labels and is_number(model, truth, said, as_) else None
         classes = one_hot or classes_of(model) or sorted(set(truth)) or labels
@@ -99,15 +105,25 @@ class Model:
             self.card["patience_s"] = 60
             print("The output of prepare depends on other rows, as a scaler's does, so it gets one row at a time.")
             print("That is slow for large files: move such steps into a Pipeline with your model.")
+        elif self.prepare and rowwise is None and self.prepare.seconds > SLOW_PREPARE:
+            extra, seconds = len(self.prepare.sample), self.prepare.seconds
+            print(f"For each request, prepare also gets {extra:,} training rows, which takes {seconds:.1f} s.")
+            print("If it and the model treat each row independently, add rowwise=True.")
         self.right, sample = right, right and pick(right, self.sample_indexes)
         self.sample_answers = [x if math.isfinite(x) else None for x in sample] if self.number else self.named(sample)
         self.scores = None if self.number else self.find_scores(tried, right[::step])
-        self.vote([self.read(rows[0])])  # if the model does not work, people should see it now
+        self.vote(self.read_all(transpose(rows[:1])))  # if the model does not work, people should see it now
         self.own_step = 1 + len(rows) // (10 if "patience_s" in self.card else 200)
         self.own_votes = []
         self.doubt = doubt(pick(X, self.indexes[:: self.own_step]), self.tables, self.try_on)
+        self.card["row_wise"] = decide_row_wise(self, rowwise)
         if test is not None:
             self.measure(self.predict(rows_of(_with_columns_of(X, test[0]))), answers_of(test[1])[0])
+
+    def forget_rows(self) -> None:
+        """Treat X as having shown only what a row looks like: the model was not trained on it."""
+        self.sample, self.trained = [], set()
+        del self.card["rows"]
 
     def try_on(self, table: Any) -> list[dict[str, Any]]:
         """Return the votes for each own_step-th row of X, and keep them to compare held-out votes with."""
@@ -129,53 +145,62 @@ class Model:
     def read(self, row):
         return [column.read(value) for column, value in zip(self.columns, row)]
 
-    def row_hash(self, row: list[Any]) -> int:
-        """Identify a training row, also if a node has sent a text such as ? as a missing value."""
-        return hash(tuple(self.imputer.fill_all([row])[0]))
+    def read_all(self, table: Columns) -> Columns:
+        return [column.read_all(values) for column, values in zip(self.columns, table)]
+
+    def row_hashes(self, table: Columns) -> list[int]:
+        """Identify training rows, also if a node has sent a text such as ? as a missing value."""
+        return list(map(hash, zip(*self.imputer.fill_all(table))))
 
     def predict(self, rows):
         """Return the vote for each row, or an error if the model cannot judge it."""
-        fixed = [self.fixed_vote(row) for row in rows]
-        others = iter(self.predict_each([row for row, vote in zip(rows, fixed) if not vote]))
+        return self.predict_columns(transpose(rows)) if rows else []
+
+    def predict_columns(self, table: Columns) -> list[dict[str, Any]]:
+        """Return what predict does, for plain values by column."""
+        if not self.fixed_votes:
+            return self.predict_each(table)
+        fixed = [self.fixed_vote(row) for row in zip(*table)]
+        others = iter(self.predict_each(rows_at(table, [place for place, vote in enumerate(fixed) if not vote])))
         return [vote or next(others) for vote in fixed]
 
     def fix_votes(self, rows: list[Any], votes: list[dict[str, Any]]) -> None:
         """Give these votes whenever one of these rows is asked."""
-        for row, vote in zip(rows, votes):
-            row = self.read(list(map(as_asked, row)))
-            self.fixed_votes[tuple(row)] = {**_if_finite(vote), "trained": self.row_hash(row) in self.trained}
+        table = self.read_all(transpose([list(map(as_asked, row)) for row in rows]))
+        self.fixed_votes.update(zip(zip(*table), self.finished(table, votes)))
 
-    def fixed_vote(self, row: list[Any]) -> dict[str, Any] | None:
+    def fixed_vote(self, row: Sequence[Any]) -> dict[str, Any] | None:
         try:
-            return self.fixed_votes.get(tuple(self.read(row))) if self.fixed_votes else None
+            return self.fixed_votes.get(tuple(self.read(row)))
         except ValueError:  # predict_each reports the invalid value
             return None
 
-    def predict_each(self, rows: list[Any]) -> list[Any]:
-        """Return what predict does, with each row prepared as if it were alone."""
-        votes = self.votes_or_errors(rows, self.imputer.fill)
+    def predict_each(self, table: Columns) -> list[Any]:
+        """Return what predict_columns does, with each row prepared as if it were alone."""
+        votes = self.votes_or_errors(table, self.imputer.fill)
         # A model may accept a missing value in some rows only.
-        failed = [place for place, vote in enumerate(votes) if "error" in vote and None in rows[place]]
-        again = self.votes_or_errors([rows[place] for place in failed], self.imputer.fill_all)
-        for place, vote in zip(failed, again):
+        failed = [place for place, vote in enumerate(votes) if "error" in vote]
+        failed = [place for place in failed if any(is_missing(values[place]) for values in table)]
+        for place, vote in zip(failed, self.votes_or_errors(rows_at(table, failed), self.imputer.fill_all)):
             votes[place] = vote
         return votes
 
-    def votes_or_errors(self, rows: list[Any], fill: Any) -> list[dict[str, Any]]:
+    def votes_or_errors(self, table: Columns, fill: Any) -> list[dict[str, Any]]:
+        count = len(table[0])
         try:
-            return self.vote(fill([self.read(row) for row in rows]))
+            return self.vote(fill(self.read_all(table))) if count else []
         except Exception as e:  # models raise what they like
-            if len(rows) <= 1:
-                return [{"error": str(e)}]
-        size = max(1, len(rows) // 8)  # narrow down the rejected rows
-        parts = [rows[start:start + size] for start in range(0, len(rows), size)]
+            if count == 1:
+                return [{"error": str(e) or type(e).__name__}]
+        size = max(1, count // 8)  # narrow down the rejected rows
+        parts = [[values[start:start + size] for values in table] for start in range(0, count, size)]
         return [vote for part in parts for vote in self.votes_or_errors(part, fill)]
 
     def make_copy(self) -> bytes:
         """Return a file that says the same as the model, or raise NotLentError."""
         if self.prepare:
             raise NotLentError("prepare is Python code, and runs only in this notebook. Lend predictions: lend=test")
-        example = self.table([[column.typical for column in self.columns]])
+        example = self.table([[column.typical] for column in self.columns])
         fills = self.imputer.fill_values(range(len(self.columns)))
         missing = [None if column.names else fills.get(index) for index, column in enumerate(self.columns)]
         copy = make_copy(self.model, example, missing)
@@ -187,8 +212,10 @@ class Model:
 
     def answers(self, table: Any) -> list[Any]:
         """Return what the model says of each row: a label, a number, or a list of them."""
-        answers = self.read_output(self.label_of(table))
-        return [x[0] if isinstance(x, list) and len(x) == 1 else x for x in answers]
+        return self.read_answers(self.label_of(table))
+
+    def read_answers(self, output: Any) -> list[Any]:
+        return [x[0] if isinstance(x, list) and len(x) == 1 else x for x in self.read_output(output)]
 
     def read_output(self, output: Any) -> list[Any]:
         """Return the model's output as a list. The columns of a data frame are matched to the classes by name."""
@@ -206,45 +233,64 @@ class Model:
             return None
         return Scores([[x] for x in answers], [label == self.labels[1] for label in self.named(y)])
 
-    def vote(self, rows):
-        votes = [None] * len(rows)
-        for places in self.batches(rows):
-            for place, vote in zip(places, self.votes_on(self.table([rows[place] for place in places]))):
-                votes[place] = {**_if_finite(vote), "trained": self.row_hash(rows[place]) in self.trained}
+    def vote(self, table: Columns) -> list[dict[str, Any]]:
+        """Return a vote for each row of the values that read_all has returned."""
+        votes = [None] * len(table[0])
+        for places in self.batches(table):
+            said = self.votes_on(self.table(rows_at(table, places)))
+            if len(said) < len(places):
+                raise ValueError(f"the model returns {len(said)} predictions for {len(places)} rows")
+            for place, vote in zip(places, said):
+                votes[place] = vote
+        return self.finished(table, votes)
+
+    def finished(self, table: Columns, votes: list[dict[str, Any]]) -> list[dict[str, Any]]:
+        """Turn votes with NaN or infinity into errors, and note in each whether it is on a training row."""
+        numbers = [vote.get("probabilities") or [vote.get("prediction", 0)] for vote in votes]
+        if not math.isfinite(sum(itertools.chain.from_iterable(numbers))):
+            votes = list(map(_if_finite, votes))
+        for vote, key in zip(votes, self.row_hashes(table)):
+            vote["trained"] = key in self.trained
         return votes
 
-    def batches(self, rows: list[Any]) -> list[list[int]]:
+    def batches(self, table: Columns) -> list[Sequence[int]]:
         """Return the indexes of the rows for each call. Many calls become one if the model takes 3.0 for 3."""
-        batches = self.tables.batches(rows)
+        batches = self.tables.batches(table)
         if len(batches) <= MAX_BATCHES:
             return batches
-        known = [self.read(row) for row in self.sample[:: 1 + len(self.sample) // 200]]
+        known = self.read_all(transpose(self.sample[:: 1 + len(self.sample) // 200]))
+        unfit = rows_at(table, [batch[0] for batch in batches])
         try:
-            as_floats = self.votes_on(self.table(known + [rows[batch[0]] for batch in batches]))
+            as_floats = self.votes_on(self.table([[*a, *b] for a, b in zip(known, unfit)]))
             is_same = all(map(is_same_vote, self.votes_on(self.table(known)), as_floats))
         except Exception:  # models raise what they like
             return batches
-        return [list(range(len(rows)))] if is_same else batches
+        return [range(len(table[0]))] if is_same else batches
 
     def votes_on(self, table: Any) -> list[dict[str, Any]]:
         """Return a vote for each row of a table that the model takes."""
-        answers, votes = self.answers(table), []
+        shares = self.shares_of(table) if self.shares_of and not self.number else None
+        answers = None if shares is None or self.scores else argmax_of(self.model, shares)
+        return self.read_votes(self.label_of(table) if answers is None else answers, shares)
+
+    def read_votes(self, answers: Any, shares: Any) -> list[dict[str, Any]]:
+        """Return a vote for each row, from the outputs of predict and of predict_proba, which may be None."""
+        answers = self.read_answers(answers)
         if self.number:
             return [{"prediction": float(x)} for x in answers]
-        shares = self.read_output(self.shares_of(table)) if self.shares_of else [None] * len(answers)
-        for answer, p in zip(answers, shares):
-            if self.scores:
-                p = self.scores.probabilities(answer if isinstance(answer, list) else [answer])
-                answer = self.labels[p.index(max(p))]
-            if answer not in self.meant:
-                raise ValueError(f"the model predicts {answer!r}, which is none of its classes: {self.labels[:20]}")
-            label = self.says.get(answer, self.meant[answer])
-            votes.append({"label": label, "probabilities": [float(x) for x in p or []]})
-        return votes
+        if self.scores:
+            shares = [self.scores.probabilities(x if isinstance(x, list) else [x]) for x in answers]
+            answers = [self.labels[p.index(max(p))] for p in shares]
+        else:
+            shares = self.read_output(shares) if self.shares_of else [None] * len(answers)
+        for answer in (answer for answer in dict.fromkeys(answers) if answer not in self.meant):
+            raise ValueError(f"the model predicts {answer!r}, which is none of its classes: {self.labels[:20]}")
+        labels = self.meant | self.says
+        return [{"label": labels[x], "probabilities": list(map(float, p or ()))} for x, p in zip(answers, shares)]
 
-    def table(self, rows):
-        """Return rows as a table of the kind that the model was fitted on."""
-        return self.prepared(self.tables(rows))
+    def table(self, table: Columns) -> Any:
+        """Return the values that read_all has returned as a table of the kind that the model was fitted on."""
+        return self.prepared(self.tables(table))
 
     def prepared(self, table: Any) -> Any:
         """Return a table like X as the model takes it."""

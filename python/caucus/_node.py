@@ -10,6 +10,7 @@ import urllib.request
 from html import escape
 from typing import Any
 
+from . import _columnar as columnar
 from ._advice import forget, in_python
 from ._copies import save
 from ._scoreboard import Scoreboard, question_of
@@ -35,6 +36,8 @@ class Node(contextlib.AbstractContextManager):
         Base URL of its HTTP API.
     password : str
         Bearer token for that API.
+    rowwise : bool
+        Whether the shared model gets the requests of several clients in one call.
     """
 
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
@@ -45,10 +48,12 @@ class Node(contextlib.AbstractContextManager):
         self._child, self._server, self._folder, self._unnamed = child, server, name, False
         self._inputs: list[str] = []
         self._not_lent = ""
+        self._folds: Any = None
+        self.rowwise = False
 
     def _state(self) -> dict[str, Any]:
         """Return what a copy needs to ask the same node. It cannot close it."""
-        of_original = "_child", "_server", "_folder", "_unnamed", "_inputs", "_not_lent"
+        of_original = "_child", "_server", "_folds", "_folder", "_unnamed", "_inputs", "_not_lent"
         return {name: value for name, value in vars(self).items() if name not in of_original}
 
     def __getstate__(self) -> dict[str, Any]:
@@ -145,10 +150,9 @@ class Node(contextlib.AbstractContextManager):
         if self in shared:
             shared.remove(self)
             forget(self.url)
-            self._server.folds.close()
+            self._folds.close()
             self._child.close()
-            self._server.shutdown()
-            self._server.server_close()
+            self._server.close()
 
     def ask(self, path, question=None):
         """Call the node's HTTP API with its password.
@@ -165,22 +169,33 @@ class Node(contextlib.AbstractContextManager):
         dict or list
             The decoded reply. An error reply raises `RuntimeError`.
         """
+        return json.loads(self._send(path, question and json.dumps(question).encode(), _socket_timeout(question)))
+
+    def _ask_columnar(self, columns: Any, meta: dict[str, Any]) -> tuple[list[list[Any]], dict[str, Any]]:
+        """Send a table to /consensus, and return the columns and the meta of the reply."""
+        body = columnar.encode(columns, meta)
+        return columnar.decode(self._send("/consensus", body, _socket_timeout(meta), columnar.CONTENT_TYPE))
+
+    def _send(self, path: str, body: bytes | None, timeout: float | None, content_type: str = "") -> bytes:
         if self._fingerprint:
             self._find_password()
-            self._request("/members")  # a public route would take a wrong password for that of a guest
+            # A public route would take a wrong password for that of a guest.
+            self._request("/members", None, _socket_timeout(None), "")
             self._fingerprint = ""
-        return self._request(path, question)
+        return self._request(path, body, timeout, content_type)
 
-    def _request(self, path: str, question: Any = None) -> Any:
+    def _request(self, path: str, body: bytes | None, timeout: float | None, content_type: str) -> bytes:
         bearer = Secret("Bearer " + self.password.strip())
         if not (bearer.isascii() and bearer.isprintable()):  # the error of http.client would quote it
             raise ValueError('the password has an invalid character: copy it again from "caucus invite --password"')
         headers = {"Authorization": bearer, "ngrok-skip-browser-warning": "1"}
-        request = urllib.request.Request(self.url + path, question and json.dumps(question).encode(), headers)
+        if content_type:
+            headers["Content-Type"] = content_type
+        request = urllib.request.Request(self.url + path, body, headers)
         opener = _DIRECT if self.url.startswith(LOCAL) else urllib.request.build_opener()
         try:
-            with opener.open(request, timeout=_socket_timeout(question)) as reply:
-                return json.load(reply)
+            with opener.open(request, timeout=timeout) as reply:
+                return reply.read()
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
             text = json.loads(text)["error"] if text.startswith("{") else f"{self.url} is not a Caucus node: {e}"

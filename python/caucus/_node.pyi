@@ -16,6 +16,7 @@ class Node(AbstractContextManager[Node]):
     url: str
     password: str
     name: str
+    rowwise: bool
     labels: Mapping[str, Any]
     def __init__(
         self,

@@ -7,6 +7,7 @@ itself. So asked rows stand behind a fixed sample of the training rows, and only
 import collections
 import math
 import random
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -37,8 +38,15 @@ class Prepare:
         made = self.made = self._call(train)
         self.is_sparse = hasattr(made, "toarray")  # then a fitted encoder made it, which takes each row by itself
         self.sample = take(train, _telling([train] if self.is_sparse else [train, made]))
-        self.prepared_sample = None if self.is_sparse else self._behind_sample(self.sample, [])
         self._takes_floats: dict[Any, bool] = {}  # by the name of a column of integers
+        self.reorders = False
+        self.seconds = 0.0  # what the sample adds to each call
+        self._try_sample()
+
+    def _try_sample(self) -> None:
+        start = time.perf_counter()
+        self.prepared_sample = self._call(self.sample) if self.is_sparse else self._behind_sample(self.sample, [])
+        self.seconds = time.perf_counter() - start
         self.reorders = not self.is_sparse and self._does_reorder()
 
     def __call__(self, rows: Any) -> Any:
@@ -198,6 +206,20 @@ class Prepare:
                 if kind.name == "category":
                     made[name] = frames.series_like(self.made[name], made[name].tolist())
         return made
+
+
+class RowWisePrepare(Prepare):
+    """Runs a function that treats each row independently, as its owner has declared. It gets only the asked rows."""
+
+    def _try_sample(self) -> None:
+        pass
+
+    def __call__(self, rows: Any) -> Any:
+        made = self.of(rows)
+        return made if self.is_sparse else self._with_known_categories(self._with_model_columns(made))
+
+    def goes_row_by_row(self) -> bool:
+        return False
 
 
 def _with_floats(frame: Any, name: Any) -> Any:

@@ -4,7 +4,7 @@ import math
 from collections.abc import Callable
 from typing import Any
 
-from ._cells import as_asked, cells_of, rows_of
+from ._cells import as_asked, cells_of, rows_of, transpose
 from ._table import Tables
 
 ADVICE = "Convert that column to plain numbers or strings, and refit the model"
@@ -24,7 +24,7 @@ def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) 
         return ""
     rows = [[column.read(as_asked(value)) for column, value in zip(tables.columns, row)] for row in rows_of(X)]
     try:
-        asked = votes(tables(rows))
+        asked = votes(tables(transpose(rows)))
         wrong = [place for place, pair in enumerate(zip(direct, asked)) if not is_same_vote(*pair)]
         problem = f"The model's votes differ from its predictions for {len(wrong)} of {len(rows)} rows of X."
     except Exception as e:  # models raise what they like

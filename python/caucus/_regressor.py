@@ -50,10 +50,10 @@ class Regressor(Team):
             it raises `RuntimeError`.
         """
         numbers = []
-        for _, reply in self._replies(X):
+        for _, reply, columns in self._replies(X):
             if reply["classes"]:
                 raise ValueError("the team's task is classification: use caucus.Classifier")
-            numbers += [math.nan if row["prediction"] is None else row["prediction"] for row in reply["results"]]
+            numbers += [math.nan if x is None else x for x in columns[0]]
         return array(numbers)
 
     def score(self, X: Any, y: Any, sample_weight: Any = None) -> float:

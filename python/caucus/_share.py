@@ -1,12 +1,7 @@
 """Starts a node for a fitted model."""
 
 import base64
-import contextlib
-import http.server
-import json
 import os
-import socketserver
-import threading
 import warnings
 from typing import Any
 
@@ -15,6 +10,7 @@ from ._child import Child
 from ._copies import LentRows, await_copies, is_table, paths_of, tell_holders, with_flag
 from ._drift import check_prepare
 from ._held_out import HeldOut
+from ._huggingface import PLACEHOLDER_TEXTS, TextPipeline, adapt
 from ._ids import training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
@@ -22,13 +18,14 @@ from ._node import Node, shared
 from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed
 from ._secrets import Secret
+from ._server import Server
 from ._thread import copy_settings, doubt_in_thread
 
 
 def share(
     model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
     here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None,
-    id: str | None = None, **settings,
+    id: str | None = None, rowwise: bool | None = None, **settings,
 ):
     """Serve a fitted model as a member of a team, until the node is closed or Python exits.
 
@@ -36,7 +33,7 @@ def share(
     ----------
     model : estimator or callable
         Anything with `predict`, or a function from rows to predictions or probabilities.
-        For images, a function that takes one PIL image.
+        For images, a function that takes one PIL image. Or a Hugging Face pipeline that classifies texts or images.
     X : DataFrame, array, sparse matrix, list or path, optional
         The training rows. They stay on this machine. Teammates get the model card (features, ranges and classes)
         and centroids of groups of rows; `groups=0` sends no centroids.
@@ -73,6 +70,10 @@ def share(
     id : str, optional
         The column or index of `X` that identifies a row. Members that set it match lent and out-of-fold predictions
         by id, so each may preprocess differently. Whoever guesses an id can read your prediction for it.
+    rowwise : bool, optional
+        True declares that the model and `prepare` treat each row independently, which is checked on a few rows.
+        Then waiting requests are merged into one call, and `prepare` gets only the input rows. By default, only
+        known classes of scikit-learn, XGBoost, LightGBM and CatBoost without `prepare` are; see `Node.rowwise`.
     **settings
         Other flags of `caucus serve`, such as `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
@@ -84,6 +85,10 @@ def share(
         The running node. It replaces an earlier node of this process with the same name.
     """
     join = join and Secret(join)
+    model = adapt(model, y)
+    has_placeholders = X is None and isinstance(model, TextPipeline)
+    if has_placeholders:
+        X, columns = PLACEHOLDER_TEXTS, ["text"] if columns is None else columns
     if isinstance(lend, (str, os.PathLike)) and os.path.splitext(lend)[1]:
         raise ValueError(f'lend takes rows, not a file name: lend=pandas.read_csv("{lend}")')
     if are_pictures(X) and is_table(lend):
@@ -92,17 +97,19 @@ def share(
     if id is not None and prepare is None:
         X = without_unused_id(model, X, id)
     if are_pictures(X):
-        voter = PictureModel(model, X, labels, y=y, columns=columns, test=test, prepare=prepare)
+        voter = PictureModel(model, X, labels, y=y, columns=columns, test=test, prepare=prepare, rowwise=rowwise)
         settings["data"] = X
     else:
-        voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare, ids)
+        voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare, ids, rowwise)
     voter.card["facts"] = facts_if_missed(voter)
     apply_settings = copy_settings()
     voter.doubt = doubt_in_thread(voter, apply_settings) or voter.doubt
+    if has_placeholders:
+        voter.forget_rows()
     folds = HeldOut(voter, X, y, held_out)
     copy, not_lent = b"", ""
     lent_rows = LentRows(lend, X, voter.card, id) if is_table(lend) else None
-    if prepare is not None and (drift := check_prepare(voter, lend if lent_rows else None)):
+    if prepare is not None and not rowwise and (drift := check_prepare(voter, lend if lent_rows else None)):
         warnings.warn(drift, stacklevel=2)
     if not lent_rows and lend:
         try:
@@ -112,11 +119,8 @@ def share(
     unnamed, name = not name, name or voter.card["kind"]
     for old in [node for node in shared if node._folder == name]:
         old.close()  # the cell ran again
-    server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), _Handler)
-    server.daemon_threads, server.model, server.lock = True, voter, threading.Lock()
-    server.folds, server.apply_settings = folds, apply_settings
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
+    server = Server(voter, apply_settings)
+    settings.update(upstream=server.url, join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "ids": ids and voter.sample_ids}
     sent["copy"] = base64.b64encode(copy).decode()
     settings.update(here=here, members_only=members_only, id=id)
@@ -127,6 +131,8 @@ def share(
     flags += [f"--child-{what}" for what, line in sent.items() if line]
     child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
     node = Node("", "", name, voter.values, child, server)
+    node._folds = folds
+    node.rowwise = voter.card.get("row_wise", False)
     shared.append(node)
     try:
         started = child.started(*filter(None, sent.values()), more=lent_rows.parts() if lent_rows else ())
@@ -179,21 +185,3 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
         what = "your predictions" if answers else "the model"
         print(f"Your teammates get a copy of {what}. It votes while you are offline, and they can keep it.")
         print(started["in_copy"])
-
-
-class _Handler(http.server.BaseHTTPRequestHandler):
-    """Answers the node: GET /card and POST /predict."""
-
-    def do_POST(self):
-        question = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "null")
-        self.server.apply_settings()  # each question has a new thread
-        with self.server.lock:  # not every model can answer two questions at once
-            model = self.server.model
-            answer = {"predictions": model.predict(question["instances"])} if question else model.card
-        with contextlib.suppress(ConnectionError):  # the node no longer waits, which needs no traceback in the notebook
-            self.send_response(200)
-            self.end_headers()
-            self.wfile.write(json.dumps(answer).encode())
-
-    do_GET = do_POST
-    log_message = lambda *args: None  # else each question prints a line into the notebook

@@ -23,5 +23,6 @@ def share(
     held_out: Any = None,
     with_: _Path | Iterable[_Path] | None = None,
     id: str | None = None,
+    rowwise: bool | None = None,
     **settings: object,
 ) -> Node: ...

@@ -3,10 +3,11 @@
 import collections
 import math
 import sys
+from collections.abc import Sequence
 from typing import Any
 
-from ._cells import Column
-from ._frames import column_names, frame_like, is_frame, is_nullable, library_of
+from ._cells import Column, Columns, transpose
+from ._frames import column_names, frame_like, is_frame, is_nullable, library_of, numpy_dtype
 from ._frames import series_like, series_of, whole_number_range
 
 SPARSE_COLUMNS = 10_000  # a question has a value for each column, also for the zeros
@@ -39,7 +40,7 @@ def null_of(X: Any) -> float | None:
 
 
 class Tables:
-    """Makes tables like X of rows that its columns have read."""
+    """Makes tables like X of the values that its columns have read."""
 
     def __init__(self, X: Any, columns: list[Column]) -> None:
         self.like, self.columns = X[:1], columns
@@ -48,44 +49,56 @@ class Tables:
         ranges = enumerate(map(whole_number_range, self._series))
         self._whole = {place: limits for place, limits in ranges if limits}  # the types without fractions
         self._nullable = [is_nullable(series) for series in self._series]
+        self._dtypes = [numpy_dtype(series) for series in self._series]
+        self._has_one_dtype = is_frame(X) and len(set(map(str, self._dtypes))) == 1 and self._dtypes[0] is not None
 
-    def _unfit(self, row: list[Any]) -> frozenset[int]:
-        """Return the places where the type of X cannot hold the value, such as 2.5 or NaN among whole numbers."""
-        return frozenset(place for place in self._whole if not self._fits(place, row[place]))
+    def _unfit(self, table: Columns) -> dict[int, set[Any]]:
+        """Return by column the values that the type of X cannot hold, such as 2.5 or NaN among whole numbers."""
+        unfit = {place: {x for x in set(table[place]) if not self._fits(place, x)} for place in self._whole}
+        return {place: values for place, values in unfit.items() if values}
 
     def _fits(self, place: int, x: float) -> bool:
         low, high = self._whole[place]
         return self._nullable[place] if x != x else x % 1 == 0 and low <= x <= high
 
-    def batches(self, rows: list[list[Any]]) -> list[list[int]]:
+    def batches(self, table: Columns) -> list[Sequence[int]]:
         """Return the places of rows that can stand in one table. Else one 2.5 would make 3.0 of each 3 above it."""
+        unfit = self._unfit(table)
+        if not unfit:
+            return [range(len(table[0]))]
         places = collections.defaultdict(list)
-        for place, row in enumerate(rows):
-            unfit = self._unfit(row)
-            places[unfit if is_frame(self.like) else bool(unfit)].append(place)  # an array has one type
+        patterns = zip(*([x in values for x in table[column]] for column, values in unfit.items()))
+        for place, pattern in enumerate(patterns):
+            places[pattern if is_frame(self.like) else any(pattern)].append(place)  # an array has one type
         return list(places.values())
 
-    def __call__(self, rows: list[list[Any]]) -> Any:
+    def __call__(self, table: Columns) -> Any:
         X = self.like
-        cells = [[column.cell(value) for column, value in zip(self.columns, row)] for row in rows]
+        cells = [column.cells(values) for column, values in zip(self.columns, table)]
         if self.is_texts:
-            return [row[0] for row in cells]
-        unfit = {place for row in rows for place in self._unfit(row)}
+            return cells[0]
+        unfit = self._unfit(table)
         if library_of(X):
-            return self._frame(rows, cells, unfit)
+            floats = {place: list(map(float, table[place])) for place in unfit}
+            return self._frame([floats.get(place, values) for place, values in enumerate(cells)], set(unfit))
         if hasattr(X, "new_tensor"):  # PyTorch
-            return X.new_tensor(rows)
+            return X.new_tensor(transpose(table))
         if not hasattr(X, "dtype"):
-            return cells
+            return list(map(list, zip(*cells)))
         dtype = float if unfit else X.dtype
         if X.dtype.kind in "SU":  # a new word may be longer, and NaN must not become the text "nan"
-            dtype = object if any(x != x for row in rows for x in row) else X.dtype.kind
-        array = sys.modules["numpy"].array([tuple(row) for row in cells], dtype=dtype)
+            dtype = object if any(x != x for values in table for x in values) else X.dtype.kind
+        array = sys.modules["numpy"].array(transpose(cells), dtype=dtype)
         return type(X)(array) if hasattr(X, "toarray") else array
 
-    def _frame(self, rows: list[list[Any]], cells: list[list[Any]], unfit: set[int]) -> Any:
+    def _frame(self, cells: Columns, unfit: set[int]) -> Any:
+        """Return a data frame, or a single column. Arrays are for speed: a Series takes longer than many models."""
+        if self._has_one_dtype and not unfit:
+            return type(self.like)(sys.modules["numpy"].array(cells, self._dtypes[0]).T, columns=self.like.columns)
         columns = []
-        for place, like in enumerate(self._series):
-            values = [float(row[place]) for row in rows] if place in unfit else [row[place] for row in cells]
-            columns.append(series_like(like, values, as_float=place in unfit))
+        for place, (like, dtype) in enumerate(zip(self._series, self._dtypes)):
+            if dtype is not None and is_frame(self.like):
+                columns.append(sys.modules["numpy"].array(cells[place], float if place in unfit else dtype))
+            else:
+                columns.append(series_like(like, cells[place], as_float=place in unfit))
         return frame_like(self.like, column_names(self.like), columns) if is_frame(self.like) else columns[0]

@@ -12,9 +12,9 @@ from typing import Any
 
 from ._advice import in_python, warn_about, warn_each_time
 from ._answers import answers_of, as_list
-from ._cells import names_of, rows_of
+from ._cells import Columns, rows_of
 from ._child import program, sentence
-from ._ids import ids_in_index
+from ._inputs import InputTable, ask_rows
 from ._node import Node, shared
 from ._pictures import questions_of
 from ._progress import Progress
@@ -73,22 +73,26 @@ class Team:
             raise ValueError(f"timeout is {self.timeout!r}: pass a positive number of seconds, or None to wait")
         return {"timeout": f"{self.timeout:f}".rstrip("0").rstrip(".") + "s"}
 
-    def _requests(self, node: Node, X: Any) -> Iterator[tuple[int, dict[str, Any]]]:
-        """Send the rows in batches, and yield the size of each with its reply."""
+    def _requests(self, node: Node, X: Any) -> Iterator[tuple[dict[str, Any], Columns]]:
+        """Send the rows in batches. Yield the reply to each, and its columns: predictions, then class probabilities."""
         card = node.ask("/card")
         options = self._options(card) | self._wait_options()
-        of_pictures = any(column.get("picture") for column in card["columns"])
-        batches = questions_of(X, bool(node.password)) if of_pictures else _questions_of_table(X, card)
-        with Progress(None if of_pictures else sum(map(len, batches))) as progress:
-            for rows in batches:
-                yield len(rows), node.ask("/consensus", {"instances": rows, **options})
-                progress.done += len(rows)
+        if any(column.get("picture") for column in card["columns"]):
+            total, replies = None, (ask_rows(node, rows, options) for rows in questions_of(X, bool(node.password)))
+        else:
+            table = InputTable(X, card)
+            total, replies = table.count, table.ask(node, options)
+        with Progress(total) as progress:
+            for reply, columns in replies:
+                yield reply, columns
+                progress.done += len(columns[0])
 
-    def _replies(self, X: Any) -> Iterator[tuple[Node, dict[str, Any]]]:
-        """Yield the node, and what it answers for some rows at a time."""
+    def _replies(self, X: Any) -> Iterator[tuple[Node, dict[str, Any], Columns]]:
+        """Yield the node, and what _requests does."""
         node = self._find()
         has_warned = False
-        for count, reply in self._requests(node, X):
+        for reply, columns in self._requests(node, X):
+            count = len(columns[0])
             if reply.get("not_joined"):
                 note = reply["notes"].pop(0)
                 if not has_warned:
@@ -101,7 +105,7 @@ class Team:
             is_fitted = hasattr(self, "n_features_in_")  # as by cross_val_score and score
             if is_fitted and count >= 5 and reply.get("trained", 0) >= 0.95 * count:
                 warnings.warn(TOO_GOOD)
-            yield node, reply
+            yield node, reply, columns
 
     def _find(self) -> Node:
         if self.node or shared:
@@ -147,24 +151,6 @@ class Team:
         if isinstance(state.get("node"), str) and "#" in self.node:  # a link with a secret, which a Node withholds
             state["node"] = Node(self.node)
         return state
-
-
-def _questions_of_table(X: Any, card: dict[str, Any]) -> list[list[Any]]:
-    """Return the rows of a table, some at a time."""
-    names, rows = names_of(X), rows_of(X, infinite=_infinite)
-    nameless = [f"feature{i}" for i in range(len(card["columns"]))]
-    if names and ([column["name"] for column in card["columns"]] != nameless or set(names) & set(nameless)):
-        rows = [dict(zip(names, row)) for row in rows]
-        for row, id in zip(rows, ids_in_index(X, card)):
-            row[card["id_column"]] = id
-    size = 1000
-    if card.get("id_column") and rows:  # equal parts: a short last one could hide another table's ids
-        size = math.ceil(len(rows) / math.ceil(len(rows) / size))
-    return [rows[start : start + size] for start in range(0, len(rows), size)]
-
-
-def _infinite(value: float) -> None:
-    warnings.warn(f"X has the value {value}, which is treated as missing")
 
 
 def weights_of(sample_weight: Any, predictions: int, targets: int) -> list[float]:

@@ -81,3 +81,18 @@ def draw_shapes(folder: str, seed: int) -> list[pathlib.Path]:
         path.parent.mkdir(parents=True, exist_ok=True)
         image.save(path)
     return paths
+
+
+def write_reviews(file: str) -> None:
+    """Write short reviews, whose adjectives tell their class."""
+    random = np.random.default_rng(0)
+    adjectives = {
+        "positive": ["great", "wonderful", "superb", "moving", "clever", "delightful"],
+        "negative": ["dull", "awful", "boring", "clumsy", "terrible", "tedious"],
+    }
+    nouns = ["plot", "cast", "music", "ending", "script", "camera work", "dialogue"]
+    rows = []
+    for sentiment in list(adjectives) * 60:
+        words = [*random.choice(nouns, 2, replace=False), *random.choice(adjectives[sentiment], 2, replace=False)]
+        rows.append(("The {0} was {2}, and I found the {1} {3}.".format(*words), sentiment))
+    pd.DataFrame(rows, columns=["text", "sentiment"]).to_csv(file, index=False)

@@ -32,11 +32,8 @@ NOT_APPLICABLE = {
 class FirstColumn(caucus.Node):
     """Asks a real node about the first column, because the checks make up tables of any width."""
 
-    def ask(self, path: str, question: Any = None) -> Any:
-        if question:
-            rows = [list(row.values()) if isinstance(row, dict) else row for row in question["instances"]]
-            question = {**question, "instances": [row[:1] for row in rows]}
-        return super().ask(path, question)
+    def _ask_columnar(self, columns: Any, meta: dict[str, Any]) -> Any:
+        return super()._ask_columnar(columns[:1], {**meta, "names": None})
 
     def __reduce__(self) -> Any:
         return FirstColumn, (self.url,)

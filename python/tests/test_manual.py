@@ -37,7 +37,17 @@ new = inputs.draw_shapes("new", 1)
 own = head.predict_proba([embed(Image.open(path)) for path in new])
 assert abs(caucus.Classifier(node).predict_proba(new) - own).max() < 1e-4
 assert caucus.Classifier(node).score(new, [path.parent.name for path in new]) > 0.9"""),
+    "docs/guides/text.md": ("""
+inputs.write_reviews("reviews.csv")
+LINK = inputs.serve("reviews.csv", "--label=sentiment")""", """
+new = pd.DataFrame({"text": ["An excellent movie, I adored it.", "A horrible movie, I detested it."]})  # new words
+own = node.ask("/predict", {"instances": new.to_dict("records")})["probabilities"]
+assert abs(head.predict_proba(embed(new)) - own).max() < 1e-4
+assert list(caucus.Classifier(node).predict(new)) == ["positive", "negative"]
+votes = node.ask("/consensus", {"instances": reviews[["text"]][:2].to_dict("records"), "patient": True})["votes"]
+assert [vote["outcome"] for vote in votes] == ["ok"] * 3, votes"""),
 }
+PRETRAINED = "docs/guides/images.md", "docs/guides/text.md"
 PRELUDE = """
 import caucus
 import manual_inputs as inputs
@@ -46,7 +56,7 @@ from manual_inputs import X, X_new, X_test, X_train, columns, model, test, train
 MYPY_CONFIG = """
 [mypy]
 follow_imports = silent
-[mypy-sklearn.*,skl2onnx.*,timm.*,torchvision.*]
+[mypy-sklearn.*,skl2onnx.*,timm.*,torchvision.*,sentence_transformers.*,transformers.*]
 ignore_missing_imports = True
 """
 
@@ -71,7 +81,7 @@ def test_no_page_is_left_out() -> None:
 
 @pytest.mark.usefixtures("share")  # for its directory and environment
 @pytest.mark.parametrize("page", [
-    pytest.param(page, marks=pytest.mark.pretrained if page == "docs/guides/images.md" else ()) for page in PAGES
+    pytest.param(page, marks=pytest.mark.pretrained if page in PRETRAINED else ()) for page in PAGES
 ])
 def test_snippets_run(page: str, tmp_path: pathlib.Path) -> None:
     subprocess.run([sys.executable, write_script(page, tmp_path)], check=True, timeout=900)

@@ -233,6 +233,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	}
 	ctx = withStdin(ctx, stdin, sent.parts, heldOut)
 	model.HereUnsaved = true
+	h.isChild = true
 	own, err := h.openDraft(ctx, config, model, sent)
 	if err != nil {
 		return err

@@ -35,6 +35,7 @@ type Host struct {
 	service      configs.Service
 	metricsToken string
 	events       *slog.Logger // nil without --log-format and --log-level
+	isChild      bool         // a parent process, such as a notebook, has started the node
 }
 
 // lowerGCTarget collects garbage sooner until restore is called. With large tables this saves memory at little cost.

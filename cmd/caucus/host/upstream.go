@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/picture"
+	"caucus/node/addon/bridge"
 	"caucus/node/addon/upstream"
 	"caucus/node/addon/upstream/llm"
 )
@@ -124,12 +125,19 @@ func (h *Host) ShowGuesses(server *upstream.Server, m configs.Model) {
 	}
 }
 
-func (h *Host) openApp(ctx context.Context, m configs.Model, o upstream.Options) (*upstream.Server, error) {
-	server, err := upstream.Open(ctx, m.Upstream, o)
-	if err == nil {
-		h.ShowGuesses(server, m)
+// openApp connects to the model of the parent process, or else to a model server.
+func (h *Host) openApp(ctx context.Context, m configs.Model, o upstream.Options) (upstream.Nameless, error) {
+	if h.isChild && !m.StatesContract() {
+		if model := bridge.Open(ctx, h.Machine, m.Upstream); model != nil {
+			return model, nil
+		}
 	}
-	return server, err
+	server, err := upstream.Open(ctx, m.Upstream, o)
+	if err != nil {
+		return nil, err
+	}
+	h.ShowGuesses(server, m)
+	return server, nil
 }
 
 // DefaultTask returns what a model without a table or a team predicts: the classes of --reply-values, or else Iris.

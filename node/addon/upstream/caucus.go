@@ -14,14 +14,17 @@ func (s *Server) IsCaucus() bool {
 	return f != nil && is[wire.Caucus](f)
 }
 
-// RestoreMarkers changes rows from a node before 0.8.0, which sends a category such as NA as a missing value. The value becomes
-// that category again, in each column that had it in a notebook's training data, and had no missing values.
+// RestoreMarkers calls the function of that name if the server is a notebook.
 func (s *Server) RestoreMarkers(rows []ml.Row) {
-	if !s.IsCaucus() {
-		return
+	if s.IsCaucus() {
+		RestoreMarkers(s.format.Load().Format.(wire.Caucus).Markers, rows)
 	}
-	notebook, _ := s.format.Load().Format.(wire.Caucus)
-	for j, marker := range notebook.Markers {
+}
+
+// RestoreMarkers changes rows from a node before 0.8.0, which sends a category such as NA as a missing value. The value
+// becomes that category again, in each column that has a marker (see wire.Caucus).
+func RestoreMarkers(markers []string, rows []ml.Row) {
+	for j, marker := range markers {
 		for _, row := range rows {
 			if marker != "" && j < len(row) && row[j].IsUnknown() {
 				row[j] = row[j].WithOriginal(marker)

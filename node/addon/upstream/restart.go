@@ -92,6 +92,13 @@ func cardChange(before, after ml.Card) string {
 	return ""
 }
 
+// Monitored is a model in another process, which may go down while its node runs: a Server, or a notebook's model.
+type Monitored interface {
+	Origin() string
+	Monitor(ctx context.Context, onChange func(isDown bool))
+	ForgetOutage()
+}
+
 // IsDown reports whether the server was unreachable at the last request. A server that rejects a request is up.
 func (s *Server) IsDown() bool { return s.base.IsDown() }
 

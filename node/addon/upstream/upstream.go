@@ -145,14 +145,20 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	if f.BatchSize() == 1 && card.Asks != "" {
 		card.MaxRows = 100 // each row costs a request, and tunnels such as ngrok limit requests
 	}
-	fit := countCommon(card.Columns, names.Columns) > 0 || len(names.Columns) == 0
-	if is[wire.OpenInference](f) || isNumbered(card.Columns) { // generic names: compare only the count
-		fit = fit || len(card.Columns) == len(names.Columns)
-	}
-	if !fit {
+	hasGenericNames := is[wire.OpenInference](f) && len(card.Columns) == len(names.Columns)
+	if !hasGenericNames && !CanTakeNames(card, names) {
 		return card
 	}
 	return WithNames(card, names)
+}
+
+// CanTakeNames reports whether the columns of a second model card fit those of card. Of placeholder names, only the count
+// is compared.
+func CanTakeNames(card, names ml.Card) bool {
+	if isNumbered(card.Columns) && len(card.Columns) == len(names.Columns) {
+		return true
+	}
+	return len(names.Columns) == 0 || countCommon(card.Columns, names.Columns) > 0
 }
 
 func sameOrder(a, b []ml.Column) bool {

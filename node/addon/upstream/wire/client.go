@@ -89,6 +89,32 @@ func (c Client) Send(ctx context.Context, address, key string, question any) (re
 	return reply, err
 }
 
+// Post sends body once, and returns a response of up to limit bytes. It is for a server of our own: any other status than
+// 200 is an error.
+func (c Client) Post(ctx context.Context, address, contentType string, body []byte, limit int64) ([]byte, error) {
+	req, err := request(ctx, address, "", rawBody{contentType, body})
+	if err != nil {
+		return nil, err
+	}
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return nil, noAnswer(req, err)
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK || resp.ContentLength < 0 || resp.ContentLength > limit {
+		return nil, Refuse("%s replies with %s and %d bytes", req.URL.Host, resp.Status, resp.ContentLength)
+	}
+	reply := make([]byte, resp.ContentLength)
+	if _, err := io.ReadFull(resp.Body, reply); err != nil {
+		return nil, noAnswer(req, err)
+	}
+	return reply, nil
+}
+
+func noAnswer(req *http.Request, err error) error {
+	return fmt.Errorf("%s does not answer: %s", req.URL.Host, reach.NetworkProblem(err))
+}
+
 func request(ctx context.Context, address, key string, question any) (req *http.Request, err error) {
 	method, contentType, body := http.MethodPost, "application/json", []byte(nil)
 	switch question := question.(type) {
@@ -132,12 +158,12 @@ func (c Client) do(req *http.Request) (*http.Response, []byte, error) {
 	host := req.URL.Host
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
+		return nil, nil, noAnswer(req, err)
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(resp.Body, MaxReply+1))
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
+		return nil, nil, noAnswer(req, err)
 	}
 	if trace := traceOf(req.Context()); trace != nil {
 		trace.record(req, resp.StatusCode, body)

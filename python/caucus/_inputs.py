@@ -1,0 +1,76 @@
+"""Sends a table to /consensus in batches: by columns if the node offers that, and else as JSON rows."""
+
+import math
+import warnings
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ._cells import Columns, cells_of, names_of, plain, transpose
+from ._columnar import as_numbers
+from ._frames import is_frame, series_of, to_list
+from ._ids import ids_in_index
+
+BATCH_ROWS = 1000
+
+Reply = tuple[dict[str, Any], Columns]  # of /consensus, and its columns: the predictions, then each class's probability
+
+
+class InputTable:
+    """The rows to predict, for the node with this reply to GET /card."""
+
+    def __init__(self, X: Any, card: dict[str, Any]) -> None:
+        self._card = card
+        self._columns = _columns_of(X)
+        self.count = len(self._columns[0]) if self._columns else 0
+        self._names = names_of(X)
+        nameless = [f"feature{i}" for i in range(len(card["columns"]))]
+        if [column["name"] for column in card["columns"]] == nameless and set(self._names or []).isdisjoint(nameless):
+            self._names = None
+        if self._names and (ids := ids_in_index(X, card)):
+            self._names.append(card["id_column"])
+            self._columns.append(ids)
+
+    def ask(self, node: Any, options: dict[str, Any]) -> Iterator[Reply]:
+        """Yield the reply for each batch."""
+        size = BATCH_ROWS
+        if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
+            size = math.ceil(self.count / math.ceil(self.count / size))
+        for start in range(0, self.count, size):
+            batch = [values[start : start + size] for values in self._columns]
+            if self._card.get("columnar"):
+                columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
+                yield reply, columns
+                continue
+            rows: list[Any] = [list(map(plain, row)) for row in zip(*batch)]
+            yield ask_rows(node, [dict(zip(self._names, row)) for row in rows] if self._names else rows, options)
+
+
+def ask_rows(node: Any, rows: list[Any], options: dict[str, Any]) -> Reply:
+    """Send rows as JSON."""
+    reply = node.ask("/consensus", {"instances": rows, **options})
+    none = [0.0] * len(reply["classes"])
+    return reply, transpose([[row["prediction"], *(row["shares"] or none)] for row in reply["results"]])
+
+
+def _columns_of(X: Any) -> list[Sequence[Any]]:
+    """Return each column of a table as an array of numbers, or else as a list of plain values."""
+    if is_frame(X) and X.shape[1]:
+        return [_plain_column(to_list(series)) for series in series_of(X)]
+    rows = cells_of(X)
+    for number, row in enumerate(rows, 1):
+        if not row:
+            raise ValueError(f"row {number} of X has no values")
+        if len(row) != len(rows[0]):
+            raise ValueError(f"row {number} of X has {len(row)} values, but row 1 has {len(rows[0])}")
+    return [_plain_column(cells) for cells in zip(*rows)]
+
+
+def _plain_column(cells: Sequence[Any]) -> Sequence[Any]:
+    if numbers := as_numbers(cells):
+        return numbers
+    values = [plain(cell, _infinite) for cell in cells]
+    return as_numbers(values) or values
+
+
+def _infinite(value: float) -> None:
+    warnings.warn(f"X has the value {value}, which is treated as missing")

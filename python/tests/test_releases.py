@@ -1,0 +1,44 @@
+"""The package and the binary work with those of 0.8.0, and all four pairs give the same answers."""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+from typing import Any
+
+import pytest
+
+import caucus
+from caucus._child import program
+
+pytestmark = pytest.mark.current
+
+HERE = pathlib.Path(__file__).resolve().parent
+RELEASE = "c566573b"  # 0.8.0, the last one with JSON rows
+
+
+def answers(packages: pathlib.Path, binary: Any, folder: pathlib.Path) -> Any:
+    folder.mkdir()
+    settings = {"PYTHONPATH": packages, "CAUCUS_BIN": binary, "CAUCUS_STATE_DIR": folder / "state"}
+    environment = os.environ | {name: str(value) for name, value in settings.items()}
+    subprocess.run([sys.executable, HERE / "release_answers.py"], cwd=folder, env=environment, check=True, timeout=900)
+    return json.loads((folder / "answers.json").read_text())
+
+
+@pytest.mark.usefixtures("share")  # for its environment
+def test_packages_and_binaries_of_both_releases_agree(tmp_path: pathlib.Path) -> None:
+    archive = subprocess.check_output(["git", "-C", HERE.parents[1], "archive", RELEASE])
+    subprocess.run(["tar", "-x", "-C", tmp_path], input=archive, check=True)
+    build = "go build -buildvcs=false -tags=nomsgpack -trimpath -o old ./cmd/caucus"  # as tests/e2e does, for the cache
+    subprocess.run(build.split(), cwd=tmp_path, env=os.environ | {"CGO_ENABLED": "0"}, check=True)
+    packages = {"old": tmp_path / "python", "new": pathlib.Path(caucus.__file__).resolve().parents[1]}
+    binaries = {"old": tmp_path / "old", "new": program()}
+
+    expected = answers(packages["old"], binaries["old"], tmp_path / "expected")
+    assert expected["forest"]["trained"] == 7
+    assert {outcome for outcome, *_ in expected["regression"]["alone"]} == {"ok", "abstain"}
+    for package, binary in ("new", "new"), ("new", "old"), ("old", "new"):
+        actual = answers(packages[package], binaries[binary], tmp_path / f"{package}-{binary}")
+        for model in expected:
+            assert actual[model] == expected[model], f"{model}: {package} package, {binary} binary"
