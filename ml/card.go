@@ -72,6 +72,8 @@ type Card struct {
 	PatienceS int    `json:"patience_s,omitempty" description:"timeout of an external model in seconds; absent for the default"`
 	MaxRows   int    `json:"max_rows,omitempty" description:"maximum rows per request to an external model; absent if there is no extra limit"`
 
+	IgnoresInput bool `json:"ignores_input,omitempty" description:"an external model gave the same prediction for every test row, even an invalid one (since 0.9.0)"`
+
 	Least int `json:"least,omitempty" description:"in a redacted card: categories with fewer rows than this are not listed"`
 
 	Dropped []string `json:"-"` // private columns, of which Redacted keeps only the name and the type

@@ -194,7 +194,9 @@ func TestAPoorOutsiderDoesNotSilenceAGoodTeammate(t *testing.T) {
 func testAPoorOutsiderDoesNotSilenceAGoodTeammate(t *simulation.T) {
 	csv := seeds(400, 1)
 	contrary := cells(400, 2, "mass,depth,width,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[1], x[2], kind([4]float64{x[1], 0, 0, 0.5})} })
-	n := runAll(t, t.TempDir(), learner(t, "knn", csv), learner(t, "linear", csv), learner(t, "tree", contrary))[0]
+	asker := learner(t, "knn", csv)
+	asker.Trust = []string{"tree"} // or the audit would mute it, and leave no need for a self weight
+	n := runAll(t, t.TempDir(), asker, learner(t, "linear", csv), learner(t, "tree", contrary))[0]
 	eventually(t, "[held_out held_out ]", func() string { return fmt.Sprint(origins(t, n, 3)) })
 	if e := scoreboard(t, n, 3); n.Worth().SelfWeight < 0.5 || e.Members[1].Counts < e.Members[0].Counts {
 		t.Errorf("the own part is %v: %+v", n.Worth().SelfWeight, e.Members)

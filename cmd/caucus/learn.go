@@ -48,7 +48,7 @@ func labelCommand(a *asker) *cobra.Command {
 		Aliases: []string{"feedback"},
 		Short:   "Add labelled rows, to fit the voting weights",
 		Long: `Add labelled rows, on which the node fits the voting weights. The rows are sent to the members.
-For a row that it was trained on, a model gives its out-of-fold prediction.`,
+For a row that it was trained on, a model gives its out-of-fold prediction. If it has none, only its errors count.`,
 		Example: `  caucus label labelled.csv
   caucus label 5.1 3.5 1.4 0.2 --answer setosa
   caucus label --undo`,
@@ -72,40 +72,11 @@ For a row that it was trained on, a model gives its out-of-fold prediction.`,
 			if (data.file == "") == (answer == "") {
 				return usageError("pass a file with --data, or one row with its true label in --answer")
 			}
-			var url string
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
-				if url = c.URL; data.file != "" {
-					table, err := data.table(ctx, c)
-					if err != nil {
-						return api.Labels{}, err
-					}
-					return c.AddTable(ctx, table)
+			return addLabels(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
+				if data.file != "" {
+					return data.add(ctx, c)
 				}
-				row, err := readRow(args)
-				if err == nil {
-					row, err = withPicture(ctx, c, row, args)
-				}
-				if err != nil {
-					return api.Labels{}, err
-				}
-				return c.AddLabels(ctx, []api.Labelled{{Features: &row, Label: strings.TrimSpace(answer)}})
-			}, func(l api.Labels) {
-				kept := cmp.Or(l.Given[l.Node], l.Used)
-				fmt.Printf("Saved. %s now has %s.", clean(cmp.Or(l.Node, "The node")), countLabelled(kept))
-				if l.Used != kept {
-					fmt.Printf(" It fits its weights on %s.", countRows(l.Used))
-				}
-				if fmt.Println(); !l.Here {
-					leaves := cmp.Or(l.Leaves, "Members can read these rows.")
-					if l.Withheld > 0 {
-						leaves += fmt.Sprintf(" That excludes %d withheld ones.", l.Withheld)
-					}
-					fmt.Printf("%s To undo: %s label --undo%s\n", clean(leaves), programName(), describe.NodeFlag(url))
-				}
-				showWithheld(l, url)
-				if l.Note != "" {
-					say("Note: %s", l.Note)
-				}
+				return addRow(ctx, c, args, answer)
 			})
 		},
 	}
@@ -115,6 +86,69 @@ For a row that it was trained on, a model gives its out-of-fold prediction.`,
 	cmd.Flags().BoolVar(&all, "clear", false, "Delete all labelled rows, after a confirmation")
 	cmd.Flags().BoolVar(&share, "share", false, "Send members the rows that you labelled under --here")
 	return cmd
+}
+
+// add sends the file's rows to the node as labelled rows.
+func (a *labelledFile) add(ctx context.Context, c *api.Client) (api.Labels, error) {
+	table, err := a.table(ctx, c)
+	if err != nil {
+		return api.Labels{}, err
+	}
+	return c.AddTable(ctx, table)
+}
+
+// addRow labels the row that the user has typed.
+func addRow(ctx context.Context, c *api.Client, args []string, answer string) (api.Labels, error) {
+	row, err := readRow(args)
+	if err == nil {
+		row, err = withPicture(ctx, c, row, args)
+	}
+	if err != nil {
+		return api.Labels{}, err
+	}
+	return c.AddLabels(ctx, []api.Labelled{{Features: &row, Label: strings.TrimSpace(answer)}})
+}
+
+// addLabels calls add, and prints what was saved, and what that did to the weights.
+func addLabels(cmd *cobra.Command, a *asker, add func(context.Context, *api.Client) (api.Labels, error)) error {
+	var url string
+	var before, after api.Weights // errors leave them empty, since the rows are saved anyway
+	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
+		url = c.URL
+		if a.json {
+			return add(ctx, c)
+		}
+		before, _ = c.Weights(ctx)
+		l, err := add(ctx, c)
+		if err == nil {
+			after, _ = c.Weights(ctx)
+		}
+		return l, err
+	}, func(l api.Labels) {
+		showSaved(l, url)
+		showWeightChanges(before, after)
+	})
+}
+
+// showSaved says how many labelled rows the node at url has, and who can read them.
+func showSaved(l api.Labels, url string) {
+	kept := cmp.Or(l.Given[l.Node], l.Used)
+	fmt.Printf("Saved. %s now has %s.", clean(cmp.Or(l.Node, "The node")), countLabelled(kept))
+	if l.Used != kept {
+		fmt.Printf(" It fits its weights on %s.", countRows(l.Used))
+	}
+	fmt.Println()
+	if !l.Here {
+		leaves := cmp.Or(l.Leaves, "Members can read these rows.")
+		if l.Withheld > 0 {
+			leaves += fmt.Sprintf(" That excludes %d withheld ones.", l.Withheld)
+		}
+		fmt.Printf("%s To undo: %s label --undo%s\n", clean(leaves), programName(), describe.NodeFlag(url))
+	}
+	showWithheld(l, url)
+	if l.Note != "" {
+		say("Note: %s", l.Note)
+	}
 }
 
 // shareLabels gives the user's consent to send the rows that were labelled under --here.

@@ -1,10 +1,10 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -62,6 +62,7 @@ That row is sent to the members, as with "caucus consensus", but it is not liste
 				} else {
 					showWeights(w, about.Votes)
 				}
+				showNotes(slices.DeleteFunc(w.Notes, func(note string) bool { return slices.Contains(board.Notes, note) }))
 			})
 		},
 	}
@@ -81,15 +82,11 @@ func showWeights(w api.Weights, votes []api.Vote) {
 	}
 	for _, m := range w.Members {
 		row := []string{m.Name}
-		switch {
-		case w.Labels == 0:
-		case m.Error > 0:
-			row = append(row, fmt.Sprintf("MAE %s on %s", errorText(m.Error), countRows(m.Counted)))
-		default:
-			row = append(row, fmt.Sprintf("%d of %d correct", m.Correct, m.Counted))
+		if w.Labels > 0 {
+			row = append(row, labelledScore(m))
 		}
 		if votes == nil {
-			row = append(row, percent(cmp.Or(m.Counts, m.Weight))) // a 0.1.0 node sends only Weight
+			row = append(row, percent(meanWeight(w, m)))
 		}
 		for _, v := range votes {
 			if v.Node == m.Node && v.Outcome == api.OK {
@@ -99,6 +96,65 @@ func showWeights(w api.Weights, votes []api.Vote) {
 		rows = append(rows, row)
 	}
 	printTable(os.Stdout, rows)
+}
+
+// meanWeight returns a member's mean share of a prediction. Without rows, earlier releases send only its learned weight.
+func meanWeight(w api.Weights, m api.MemberWeight) float64 {
+	if slices.ContainsFunc(w.Members, func(other api.MemberWeight) bool { return other.Counts > 0 }) {
+		return m.Counts
+	}
+	return m.Weight
+}
+
+// labelledScore describes how a member did on the labelled rows.
+func labelledScore(m api.MemberWeight) string {
+	bound := m.AtMost
+	switch {
+	case m.Counted > 0 && m.Error > 0:
+		return fmt.Sprintf("MAE %s on %s", errorText(m.Error), countRows(m.Counted))
+	case m.Counted > 0 || bound == nil:
+		return fmt.Sprintf("%d of %d correct", m.Correct, m.Counted)
+	case bound.Error > 0:
+		return fmt.Sprintf("MAE at least %s on %s", errorText(bound.Error), countRows(bound.Counted))
+	}
+	return fmt.Sprintf("at most %d of %d correct", bound.Correct, bound.Counted)
+}
+
+// showWeightChanges prints what new labelled rows have shown: each member's score, its new errors, and how its weight moved.
+func showWeightChanges(before, after api.Weights) {
+	if len(after.Members) < 2 {
+		return
+	}
+	if after.Worth.State == api.Measuring {
+		fmt.Printf("The members are still predicting these rows. To see the new weights: %s weights\n", programName())
+		return
+	}
+	rows := [][]string{{"NAME", "LABELLED ROWS", "WEIGHT"}}
+	for _, m := range after.Members {
+		score := labelledScore(m)
+		weight := percent(meanWeight(after, m))
+		if i := slices.IndexFunc(before.Members, func(old api.MemberWeight) bool { return old.Node == m.Node }); i >= 0 {
+			old := before.Members[i]
+			if earlier := percent(meanWeight(before, old)); earlier != weight {
+				weight += ", was " + earlier
+			}
+			if more := errorCount(m) - errorCount(old); more > 0 && before.Labels > 0 && m.Error == 0 {
+				score += fmt.Sprintf(", %d more wrong", more)
+			}
+		}
+		rows = append(rows, []string{m.Name, score, weight})
+	}
+	fmt.Println()
+	printTable(os.Stdout, rows)
+	showNotes(after.Notes)
+}
+
+// errorCount returns the number of wrong classes among those that labelledScore shows.
+func errorCount(m api.MemberWeight) int {
+	if m.Counted == 0 && m.AtMost != nil && m.AtMost.Error == 0 {
+		return m.AtMost.Counted - m.AtMost.Correct
+	}
+	return m.Counted - m.Correct
 }
 
 func showWorth(w api.Worth) {

@@ -32,6 +32,8 @@ type Weights struct {
 	Off     float64        `json:"off,omitempty" description:"regression: 90th percentile of the ensemble's absolute error"`
 	Members []MemberWeight `json:"members" description:"the weight and score of each voting member"`
 	Worth   Worth          `json:"worth,omitzero" description:"whether the ensemble beats this node's own model on this node's rows"`
+
+	Notes []string `json:"notes,omitempty" description:"who is muted, with the evidence, and whether the team disputes this node's table (since 0.9.0)"`
 }
 
 // MemberWeight says how one member did on the labelled rows.
@@ -43,5 +45,16 @@ type MemberWeight struct {
 	Counts  float64 `json:"counts" description:"mean weight of its vote in a prediction, including similarity and self weight"`
 	Correct int     `json:"correct" description:"number of labelled rows that it predicted correctly"`
 	Counted int     `json:"counted" description:"number of labelled rows that it predicted, and was not trained on"`
+	Error   float64 `json:"error,omitempty" description:"regression: MAE on these rows"`
+
+	AtMost  *UpperBound `json:"at_most,omitempty" description:"its score on the labelled rows that it may have been trained on (since 0.9.0)"`
+	IsMuted bool        `json:"muted,omitempty" description:"it failed the audit or its classes seem swapped, so it has no weight (since 0.9.0)"`
+	CopyOf  string      `json:"copy_of,omitempty" description:"name of a member with which it shares one vote (since 0.9.0)"`
+}
+
+// An UpperBound is a model's score on rows that it may have been trained on. On new rows it does at most this well.
+type UpperBound struct {
+	Correct int     `json:"correct" description:"number of rows that it predicted correctly"`
+	Counted int     `json:"counted" description:"number of rows"`
 	Error   float64 `json:"error,omitempty" description:"regression: MAE on these rows"`
 }

@@ -97,6 +97,8 @@ type Score struct {
 	Note   string  `json:"note,omitempty" description:"a remark about a member, such as why it has no score"`
 	Origin string  `json:"origin,omitempty" enum:"new_row,held_out,reported,confirmed,shared_row,other_rows,group_mean,stand_in,learnt,knows_part,unchecked,other_columns,too_good,refuted" description:"how most of a member's predictions relate to its training data. new_row: a row in neither table. held_out: out-of-fold. reported: out-of-fold according to its owner. confirmed: reported, and confirmed on new rows. shared_row: out-of-fold, on a row that two different tables share. other_rows: trained on another table. group_mean: predicted for a centroid. stand_in: substituted by another model. learnt: trained on the row. knows_part: trained on some of the rows. unchecked: unknown training data. other_columns: needs a column that differs here. too_good: suspected leakage. refuted: much worse on new rows (since 0.6.0)"`
 
+	AtMost *UpperBound `json:"at_most,omitempty" description:"if a member has no score: that on the rows that it may have been trained on (since 0.9.0)"`
+
 	CountsAnyone *float64 `json:"counts_anyone,omitempty" description:"a member's mean weight without self weight, if it differs (since 0.7.0)"`
 
 	AUC      *float64  `json:"auc,omitempty" description:"ROC AUC; with more than two classes, the one-vs-rest macro average"`

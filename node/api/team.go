@@ -57,7 +57,7 @@ type Member struct {
 	Facts    *ml.Facts `json:"facts,omitempty" description:"its baseline score, feature importances and other diagnostics"`
 	Error    float64   `json:"error,omitempty" description:"regression: held-out MAE that the member reports on its own data"`
 	Asks     string    `json:"asks,omitempty" description:"an external host to which the member's model sends input rows"`
-	CopyOf   string    `json:"copy_of,omitempty" description:"name of a member with the same model type and the same training data"`
+	CopyOf   string    `json:"copy_of,omitempty" description:"name of a member with the same model type, training data and predictions; copies share one vote"`
 	Copy     time.Time `json:"copy,omitzero" description:"when the member lent its model to this node"`
 	Measured int       `json:"measured,omitempty" description:"number of members that have scored its model on their own rows"`
 	Notes    []string  `json:"notes,omitempty" description:"warnings about the member"`

@@ -15,6 +15,7 @@ import (
 
 // doubt returns why the prediction for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
 func (r *Round) doubt(row int, t tally) string {
+	warning := r.heaviestVoterDoubt(t)
 	switch loss := r.missingColumnsDoubt(t); {
 	case t.counted == 0:
 		return "nobody voted"
@@ -26,6 +27,8 @@ func (r *Round) doubt(row int, t tally) string {
 		return loss
 	case r.expert != "":
 		return "the member trained on the most similar rows is missing"
+	case warning != "":
+		return warning
 	case len(r.Labels) == 0:
 		return r.doubtAboutNumber(row, t)
 	case t.Label != t.anyone.Label:

@@ -1,9 +1,6 @@
 package consensus
 
 import (
-	"reflect"
-
-	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -21,7 +18,8 @@ func (r *Recent) Members(view *team.View) []api.Member {
 			}
 			out.Accuracy, out.Balanced, out.Asks = m.Accuracy, m.Balanced, m.Asks
 			out.Range, out.Later, out.Facts = m.AccuracyRange(), m.Later, m.Facts
-			if out.CopyOf = sameModel(m, all[i+1:]); m.Number != nil {
+			out.CopyOf = view.CopyOf(m)
+			if m.Number != nil {
 				out.Error = m.Number.Error
 			}
 		}
@@ -35,6 +33,12 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		}
 		if i > 0 && m.SharesTask() {
 			out.Notes = team.UpdateNotes(all[0].Profile, m.Profile)
+		}
+		if note := view.Trust.MutedNote(m); note != "" {
+			out.Notes = append(out.Notes, note)
+		}
+		if note := view.DisputeNote(); note != "" && i == 0 {
+			out.Notes = append(out.Notes, note)
 		}
 		if m.HasNamesake {
 			out.Notes = append(out.Notes, m.NamesakeNote())
@@ -53,22 +57,4 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		list[i] = out
 	}
 	return list
-}
-
-// sameModel names a member in others with the same kind of model and the same training data as m, or returns "".
-func sameModel(m *team.Member, others []*team.Member) string {
-	for _, o := range others {
-		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
-			m.Kind == o.Kind && m.Target == o.Target && m.Lacking(o.Names) == nil && o.Lacking(m.Names) == nil &&
-			(m.TableID != 0 && m.TableID == o.TableID || sameCard(m.Card.Card, o.Card.Card)) {
-			return o.Name
-		}
-	}
-	return ""
-}
-
-// sameCard reports whether two model cards seem to describe the same model. It also compares the scores, because the
-// columns' ranges and medians are rounded, and so can be equal for different tables.
-func sameCard(a, b ml.Card) bool {
-	return a.Accuracy == b.Accuracy && reflect.DeepEqual(a.Number, b.Number) && reflect.DeepEqual(a.Columns, b.Columns)
 }

@@ -169,6 +169,8 @@ func (r *Round) whyItWins(c *api.Consensus, t tally, others string) string {
 		return others + ", but the votes for " + c.Label + " have more of the fixed weight"
 	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
 		return others + ", but their class labels seem to mean something else"
+	case !slices.ContainsFunc(r.voters, func(v voter) bool { return counts(v) && !r.isMuted(v.Member) }):
+		return others + ", but the votes against it are muted"
 	case c.Anyone != nil:
 		return others + ", but your model has extra weight on rows like your own"
 	case v.Label == c.Label && v.Knows > 0.5 && r.expert == "":

@@ -62,8 +62,8 @@ func (s *Server) weightsForPage(c *gin.Context) any {
 		weights, _ := s.weights(c)
 		return weights
 	}
-	weights := v.Weights
-	if weights.Worth = v.Worth(); !v.Measured && v.Role == api.Student {
+	weights := v.MeanWeights()
+	if !v.Measured && v.Role == api.Student {
 		weights.Worth.Text = "In a class, your node evaluates the others only when you request a prediction, or the leaderboard on your own table."
 	}
 	return weights

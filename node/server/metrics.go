@@ -175,7 +175,7 @@ func (s *Server) gauges(values chan<- prometheus.Metric) {
 	for state, n := range count {
 		values <- membersMetric.sample(prometheus.GaugeValue, n, state)
 	}
-	for _, m := range s.Team.Now().Weights.Members {
+	for _, m := range s.Team.Now().MeanWeights().Members {
 		values <- weightMetric.sample(prometheus.GaugeValue, m.Weight, m.Name)
 		if m.Error > 0 {
 			values <- errorMetric.sample(prometheus.GaugeValue, m.Error, m.Name)

@@ -96,9 +96,7 @@ func (s *Server) weights(c *gin.Context) (any, error) {
 		}
 		return ready
 	})
-	weights := v.Weights
-	weights.Worth = v.Worth()
-	return weights, nil
+	return v.MeanWeights(), nil
 }
 
 // Await returns the first view for which isReady is true, or the current view after the timeout.

@@ -24,31 +24,45 @@ type Trust struct {
 	Of     map[identity.ID]float64 `json:"of"`     // each member's trust; the mean and the default are 1
 
 	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // members whose out-of-fold predictions are implausible or proved false
+
+	// Since format 9.
+	Muted  IDs                         `json:"muted,omitempty"`   // members that failed the audit
+	CopyOf map[identity.ID]identity.ID `json:"copy_of,omitempty"` // equal values for the copies of one model
 }
 
-// In returns the trust in a member: its fitted weight factor, or a negligible one if its labels seem swapped.
-func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
-	if doubt.Swapped {
+// In returns the trust in a member: its fitted weight factor, or a negligible one if it is muted or its labels seem swapped.
+func (t Trust) In(m *Member, doubt compare.Doubt) float64 {
+	if doubt.Swapped || t.FailsAudit(m) {
 		return weight.Negligible
 	}
-	return t.Learnt(id)
+	return t.Learnt(m.ID)
 }
 
 // Factors returns the factors of a member's weight that don't depend on the row. TrustCap limits the member's trust when a
 // request lacks a column that its model relies on. It is the lowest trust among the members with the same table (equal
 // PoolID).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
-	f := weight.Factors{Trust: t.In(m.ID, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
+	f := weight.Factors{Trust: t.In(m, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
 	f.Fixed = m.Fixed
 	for _, other := range team {
 		if m.PoolID != 0 && other.PoolID == m.PoolID {
 			f.TrustCap = min(f.TrustCap, t.Learnt(other.ID))
 		}
 	}
+	f.CopyID = t.CopyID(m, team)
 	return f
 }
 
-// Learnt returns a member's fitted weight factor, 1 by default. Unlike In, it does not check for swapped labels.
+// CopyID returns the vote.Ballot.CopyID of a member of the team.
+func (t Trust) CopyID(m *Member, team []*Member) int {
+	original := t.CopyOf[m.ID]
+	if original == "" {
+		return 0
+	}
+	return 1 + slices.IndexFunc(team, func(other *Member) bool { return t.CopyOf[other.ID] == original })
+}
+
+// Learnt returns a member's fitted weight factor, 1 by default. Unlike In, it ignores the audit and swapped labels.
 func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 
 // OwnValidation is the result of testing the team on this node's rows.
@@ -58,8 +72,9 @@ type OwnValidation struct {
 	FromGroupMeans bool                          `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
 	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
 	Fading         weight.Fading                 `json:"fading,omitzero"`
-	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet
-	Fingerprint    uint64                        `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
+	IsDisputed     bool                          `json:"disputed,omitempty"` // most of the team agrees against this node's table
+	NoTeamVotes    bool                          `json:"-"`                  // no teammate has answered yet
+	Fingerprint    uint64                        `json:"-"`                  // View.Fingerprint at the test; 0 if it had no rows
 }
 
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.
@@ -113,6 +128,9 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 		}
 	}
 	for _, m := range team {
+		if m.IsTrusted {
+			continue
+		}
 		m.Doubt = own[m.ID]
 		if c := found[m.ID]; len(c) >= 2 && lead[m.ID] > 0 && m.Doubt.Text == "" {
 			const text = "predicts %.40s where all others have %.40s. Are its class labels swapped?"

@@ -25,7 +25,7 @@ type Facts struct {
 	CopyNotes     []string // warnings about mailed copies
 	Labelled      int      // incremented when labelled rows or test results change, to trigger a new evaluation
 	Trust         Trust
-	Weights       api.Weights // Trust in the form that users see
+	Weights       Weights
 	OwnValidation OwnValidation
 	For           string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
 	Schema        *Profile // the columns that requests have; nil means those of this node's model
@@ -48,9 +48,8 @@ type View struct {
 	Away          []*Member // offline members that were seen in the last days
 	Labels        []string  // the union of the voters' labels; ballots index into it
 	Notes         []string  // warnings about the team, added to each ensemble prediction
-	Labelled      int       // this field and the next four are copied from Facts
+	Labelled      int       // this field and the next three are copied from Facts
 	Trust         Trust
-	Weights       api.Weights
 	OwnValidation OwnValidation
 	For           string
 	Role          string                   // this node's role in a class, or ""
@@ -68,6 +67,7 @@ type View struct {
 	IsAlone        bool  // no teammate is known, online or offline
 	HasMembersOnly bool  // some member, possibly this node, uses --members-only
 
+	weights  Weights                  // see MeanWeights
 	usual    []ml.Span                // for each column, the range of numbers that all voters accept unchanged
 	timeout  time.Duration            // the longest timeout that a voter's card asks for
 	skew     float64                  // the voters' mean class imbalance
@@ -87,7 +87,7 @@ type Packed interface {
 // Build computes a view from the facts. It uses no network and no clock.
 func Build(f Facts) *View {
 	f.Cards = f.cardsWithCopies()
-	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnValidation: f.OwnValidation, For: f.For, Role: f.role()}
+	v := &View{Labelled: f.Labelled, Trust: f.Trust, weights: f.Weights, OwnValidation: f.OwnValidation, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	v.Notes, v.isTrainingRow = slices.Clone(f.CopyNotes), f.IsTrainingRow
 	v.Fixed = f.Fixed

@@ -35,6 +35,7 @@ const (
 	LowerTrust
 	Answer       // be part of the ensemble's predictions on test rows, which tune how the votes are combined
 	CheckLeakage // test whether the voter's score is implausibly good
+	UpperBound   // bound the voter's score, since leakage can only flatter: it may lower the trust, but never raise it
 )
 
 // origins lists the allowed uses of each origin. learnt means that the member was, or may have been, trained on the row.
@@ -51,15 +52,15 @@ var origins = [...]struct {
 	OtherRows:     {"other_rows", Rank | Answer | CheckLeakage, false},
 	GroupMean:     {"group_mean", Answer, false},
 	StandIn:       {"stand_in", Answer, true},
-	Learnt:        {"learnt", 0, true},
-	KnowsPart:     {"knows_part", 0, true},
-	Unchecked:     {"unchecked", 0, true},
+	Learnt:        {"learnt", UpperBound, true},
+	KnowsPart:     {"knows_part", UpperBound, true},
+	Unchecked:     {"unchecked", UpperBound, true},
 	OtherColumns:  {"other_columns", 0, true},
-	SuspectedLeak: {"too_good", 0, true},
-	Refuted:       {"refuted", 0, true},
+	SuspectedLeak: {"too_good", UpperBound, true},
+	Refuted:       {"refuted", UpperBound, true},
 }
 
-// Allows reports whether a vote with this origin is valid for the given use.
+// Allows reports whether a vote with this origin is valid for the given use, or for one of several.
 func (o Origin) Allows(use Use) bool { return origins[o].uses&use != 0 }
 
 // IsLearnt reports whether the member was, or may have been, trained on the row.

@@ -61,6 +61,7 @@ type Evaluator struct {
 	initialCard ml.Card     // this node's card at startup; its columns may be renamed later
 	groups      *groups.Set // clusters of the training rows; nil if this node does not publish them
 	votes       collect.Cache
+	rechecks    rechecks
 	last        atomic.Pointer[validation.Result]
 
 	waiting   atomic.Int32 // number of callers that wait for the validation; see Hurry
@@ -92,17 +93,21 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 	e.votes.Load(t.Folder)
 	t.Refresh() // the first validation needs a view with the state that was just loaded
 
+	e.rechecks.labelled = t.Now().Labelled
+	e.rechecks.lastInUse.Store(time.Now().Unix())
 	var again atomic.Bool
 	timer := time.AfterFunc(time.Hour, func() { again.Store(true); t.Changed() })
 	timer.Stop()
 	var evaluated uint64
 	t.Watch(func(ctx context.Context, v *team.View) {
-		if !again.Swap(false) && v.Fingerprint == evaluated {
+		isRecheckDue := e.rechecks.schedule(v, &e.votes)
+		if !again.Swap(false) && !isRecheckDue && v.Fingerprint == evaluated {
 			return
 		}
 		if v = e.debounce(ctx, v); ctx.Err() != nil {
 			return
 		}
+		e.rechecks.schedule(v, &e.votes)
 		e.evaluateOnce(ctx, v)
 		evaluated = v.Fingerprint
 		if wait := e.votes.RetryAfter(2 * time.Second); wait > 0 {
@@ -149,7 +154,15 @@ func (e *Evaluator) StartNow() {
 	}
 }
 
-// Hurry makes exams start without delay until done is called. Call it while a user waits for the result.
+// onRound is called after each ensemble prediction.
+func (e *Evaluator) onRound() {
+	e.StartNow()
+	if e.rechecks.isDueAfterRound() {
+		e.team.Changed()
+	}
+}
+
+// Hurry makes evaluations start without delay until done is called. Call it while a user waits for the result.
 func (e *Evaluator) Hurry() (done func()) {
 	e.waiting.Add(1)
 	e.StartNow()
@@ -169,16 +182,16 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	if credit := r.Credit(); e.Credits && !reflect.DeepEqual(credit, v.Self.Credit) {
 		e.team.SetCredit(credit)
 	}
-	e.last.Store(r)
-	trust := r.Trust
 	// Votes are missing only for a while if the teammates are offline, or if this node is still cross-validating on a table
 	// that they share. Keep the old trust meanwhile.
 	if v.AllTeammatesAway() || v.Self.IsFitting() && v.SharesTable() {
-		trust.Of = r.KeepTrust(v.Trust.Of)
+		r.UseTrust(r.KeepTrust(v.Trust.Of))
 	}
-	e.team.Update(func(f *team.Facts) { f.Trust, f.OwnValidation, f.Weights = trust, r.Own, r.Weights })
+	e.last.Store(r)
+	weights := team.Weights{Weights: r.Weights, Fingerprint: v.Fingerprint}
+	e.team.Update(func(f *team.Facts) { f.Trust, f.OwnValidation, f.Weights = r.Trust, r.Own, weights })
 	e.updateResults(func(kept *results) {
-		if kept.Trust = trust; !r.Own.NoTeamVotes {
+		if kept.Trust = r.Trust; !r.Own.NoTeamVotes {
 			kept.OwnValidation = r.Own
 		}
 	})
@@ -198,7 +211,7 @@ func (e *Evaluator) load() {
 	none := validation.Run(validation.Evidence{View: e.team.Now()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
-		f.Trust, f.OwnValidation, f.Weights, f.For = none.Trust, e.results.OwnValidation, none.Weights, e.For
+		f.Trust, f.OwnValidation, f.Weights, f.For = none.Trust, e.results.OwnValidation, team.Weights{Weights: none.Weights}, e.For
 		if e.results.Trust.Of != nil {
 			f.Trust = e.results.Trust
 		}

@@ -30,7 +30,7 @@ type routes struct {
 }
 
 func (s routes) add() {
-	s.OnRound = append(s.OnRound, s.evaluator.StartNow)
+	s.OnRound = append(s.OnRound, s.evaluator.onRound)
 	s.OnAwait = append(s.OnAwait, s.evaluator.Hurry)
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
 		"Scores of each member and of the ensemble, on this node's table and labelled rows.")

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,12 +25,13 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/team"
+	"caucus/node/vote/weight"
 )
 
 const (
 	name    = "caucus team"  // file name in the gzip header, which marks a packed team
 	format  = "caucus model" // same as in single-model files, so that an older release recognises the file and asks for an update
-	version = 6              // newest format; Write uses the oldest one that can hold the team
+	version = 9              // newest format; Write uses the oldest one that can hold the team
 
 	// Limits on the memory that an untrusted file can use.
 	maxSize   = 60 << 20 // bytes of JSON
@@ -43,7 +45,7 @@ type file struct {
 	Trust   team.Trust        `json:"trust"`
 	Columns []ml.Column       `json:"columns"` // the packing node's columns, which give the order of values sent without names
 	LeftOut []int             `json:"left_out,omitempty"`
-	Fixed   api.FixedWeights  `json:"weights,omitempty"` // replaces Trust; since version 6
+	Fixed   api.FixedWeights  `json:"weights,omitempty"` // replaces Trust; since format 9
 	Members []json.RawMessage `json:"members"`           // when the file is loaded, the first member plays the local node (View.Self)
 }
 
@@ -104,10 +106,10 @@ func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
 		f.Trust.Reason, f.Trust.Margin = "the weights were fitted on labelled rows", 0
 	}
-	f.Trust.Of, f.Trust.Best = withNewIDs(v.Trust.Of, ids), ids[v.Trust.Best]
-	f.Trust.Disbelieved = nil
-	for _, id := range v.Trust.Disbelieved {
-		f.Trust.Disbelieved = append(f.Trust.Disbelieved, ids[id])
+	f.renumberTrust(ids)
+	packed := slices.DeleteFunc(slices.Clone(v.Voters), func(m *team.Member) bool { return ids[m.ID] == "" })
+	if note := v.Trust.MutedNote(packed...); note != "" {
+		out.Notes = append(out.Notes, note)
 	}
 	for _, m := range members {
 		m.Card.Credit, m.Card.Asks, m.Card.Edition = withNewIDs(m.Card.Credit, ids), "", team.Edition{}
@@ -125,10 +127,36 @@ func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 	return out, err
 }
 
+// renumberTrust gives f.Trust the pack's own ids, and drops the members that have none.
+func (f *file) renumberTrust(ids map[identity.ID]identity.ID) {
+	old := f.Trust
+	f.Trust = team.Trust{Reason: old.Reason, Power: old.Power, Margin: old.Margin, Best: ids[old.Best]}
+	trust := map[identity.ID]float64{}
+	maps.Copy(trust, old.Of)
+	for _, id := range old.Muted { // as a weight, which all releases read
+		trust[id] = weight.Negligible
+	}
+	f.Trust.Of = withNewIDs(trust, ids)
+	for _, id := range old.Disbelieved {
+		f.Trust.Disbelieved = append(f.Trust.Disbelieved, ids[id])
+	}
+	copies := map[identity.ID][]identity.ID{}
+	for id, original := range withNewIDs(old.CopyOf, ids) {
+		copies[original] = append(copies[original], id)
+	}
+	f.Trust.CopyOf = map[identity.ID]identity.ID{}
+	for _, same := range copies {
+		for i := 0; i < len(same) && len(same) > 1; i++ {
+			f.Trust.CopyOf[same[i]] = slices.Min(same)
+			f.Version = 9 // earlier releases would give each copy a whole vote
+		}
+	}
+}
+
 // fixWeights saves the fixed weights of the packed members, which are the keys of ids. Releases before 0.9.0 would ignore
 // them, so they must refuse the file.
 func (f *file) fixWeights(v *team.View, ids map[identity.ID]identity.ID) error {
-	f.Version = 6
+	f.Version = 9
 	f.Fixed = api.FixedWeights{}
 	hasWeight := false
 	for _, m := range v.Members {

@@ -142,6 +142,7 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 		card.Columns = columnsOf(numbered("feature", 0, f.width))
 	}
 	card.Kind = f.Kind()
+	card.IgnoresInput = card.IgnoresInput || f.ignoresRow
 	if f.BatchSize() == 1 && card.Asks != "" {
 		card.MaxRows = 100 // each row costs a request, and tunnels such as ngrok limit requests
 	}

@@ -98,7 +98,7 @@ func swapDoubt(labels []string, pairs []pair) Doubt {
 	if len(pairs) > 1 {
 		says = append(says, fmt.Sprintf("%.40s where they have %.40s", labels[pairs[1].predicted], labels[pairs[1].truth]))
 	}
-	text := strings.Join(says, ", and ") + ". Are its class labels swapped? It has no weight here until they match yours."
+	text := strings.Join(says, ", and ") + ". Are its class labels swapped?"
 	return Doubt{Text: text, Swapped: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
 }
 

@@ -51,17 +51,23 @@ type record struct {
 	Model   uint64                   // hash of the model's card and this node's columns; a change invalidates Votes
 	Version uint32                   // Member.Version, or the checksum of a copied model's file; if it changes, ask again
 	Votes   map[uint64]ml.Prediction // keyed by the hash of the row
+	IsStale bool                     // the model has changed, so Votes serve only until it has answered again
 }
 
-// A Cache remembers predictions, so that each model is asked about each row only once. An offline teammate's predictions
+// A Cache remembers predictions, so that each model is asked about each row only once, unless a recheck shows that the
+// model has changed. An offline teammate's predictions
 // stay in use if a local copy of its model stands in for it. The zero value is an empty cache. It is not safe for
 // concurrent use.
 type Cache struct {
 	Limits   Limits
-	failures int // consecutive evaluation runs in which a request failed
+	failures int    // consecutive evaluation runs in which a request failed
+	runs     uint64 // number of evaluation runs
+
+	due map[identity.ID]bool // the members to recheck in this run
 
 	mu         sync.Mutex // guards the fields below among the goroutines of Ask
 	records    map[source]record
+	refreshes  map[source]refreshes
 	unsaved    bool
 	failed     bool // a request has failed
 	unfinished bool // a rate-limited member has rows left to answer
@@ -103,6 +109,8 @@ func (c *Cache) RetryAfter(backoff time.Duration) (wait time.Duration) {
 		c.failures = 0
 	}
 	c.failed, c.unfinished = false, false
+	c.due = nil
+	c.runs++
 	return wait
 }
 
@@ -111,6 +119,9 @@ func (c *Cache) RetryAfter(backoff time.Duration) (wait time.Duration) {
 func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Ballot {
 	if c.records == nil {
 		c.records = map[source]record{}
+	}
+	if c.refreshes == nil {
+		c.refreshes = map[source]refreshes{}
 	}
 	votes := NoVotes(v, q.Len())
 	var asking sync.WaitGroup
@@ -166,9 +177,13 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *t
 	c.mu.Lock()
 	old := c.records[from]
 	c.mu.Unlock()
-	if old.Model != now.Model {
+	switch {
+	case old.Model != now.Model:
 		old.Votes = nil
-	} else if old.Version == now.Version {
+	case old.Version != now.Version || old.IsStale:
+	case c.hasChanged(ctx, v, q, m, rows, old.Votes):
+		c.markStale(from)
+	default:
 		now.Votes = old.Votes
 	}
 	var missing []int
@@ -194,6 +209,14 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *t
 	c.records[from], c.unsaved = now, c.unsaved || !from.Copy && m.ID != v.Self.ID
 	c.unfinished = c.unfinished || quota(m, len(missing)-len(asked), len(now.Votes)) > 0
 	return now.Votes
+}
+
+func (c *Cache) markStale(from source) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r := c.records[from]
+	r.IsStale = true
+	c.records[from] = r
 }
 
 // Hash returns a hash of the JSON encoding of values, for use as a cache key.

@@ -49,6 +49,7 @@ var (
 	FarAhead      = Kind{"far_ahead", "{{.member}} is far ahead, and Caucus found no leakage. Check that it does not use another model trained on these rows"}
 	LaterDates    = Kind{"later_dates", `these folds are random. In a time-based split on {{printf "%.40s" .column}}, {{.member}} has ` +
 		`{{if .error}}an MAE of {{off .error}}{{else}}an accuracy of {{percent .accuracy}}{{end}}`}
+	Muted        = Kind{"muted", "{{.note}}"}
 	MissingVotes = Kind{"missing_votes", "some members did not vote on all rows: {{.who}}"}
 	RowsSent     = Kind{"rows_sent", "the rows were sent to the members, without the target column"}
 )
@@ -86,6 +87,7 @@ var (
 	Problem     = Kind{"problem", notMeasured + "{{.problem}}."}
 	Unanswered  = Kind{"unanswered", notMeasured + "no teammate has responded. This node will retry."}
 	OtherLabels = Kind{"other_labels", notMeasured + "your teammates' class labels seem to mean something else."}
+	AllMuted    = Kind{"all_muted", notMeasured + "the teammates that predicted them are muted."}
 	SameRows    = Kind{"same_rows", notMeasured + "your teammates were trained on them, and not all have out-of-fold predictions."}
 	FewVotes    = Kind{"few_votes", notMeasured + "your teammates predict only a few rows, as language models do."}
 	NoGroups    = Kind{"no_groups", notMeasured + "without centroids (--groups 0), that needs lent models of your teammates."}
@@ -94,10 +96,11 @@ var (
 	OneLabel    = Kind{"one_label", "Your rows have only one class, so they cannot show whether the ensemble helps."}
 	Figures     = Kind{"figures", "On your own rows: {{if .number}}MAE {{off .alone}}{{else}}accuracy {{percent .alone}}{{end}} for your model, " +
 		"{{if .number}}{{off .team}}{{else}}{{percent .team}}{{end}} for the ensemble{{if .anyone}} without self weight{{end}}."}
-	Better     = Kind{"better", "The ensemble beats your model on your rows."}
-	Worse      = Kind{"worse", "The ensemble is worse than your model on your rows{{with .way}}: its predictions of {{$.target}} are {{.}} than yours{{end}}."}
-	CannotTell = Kind{"cannot_tell", "It is not clear yet whether the ensemble beats your model on your rows." +
-		"{{if .on_means}} Lent models (--lend) or labelled rows would help.{{end}}"}
+	Better      = Kind{"better", "The ensemble beats your model on your rows."}
+	Worse       = Kind{"worse", "The ensemble is worse than your model on your rows{{with .way}}: its predictions of {{$.target}} are {{.}} than yours{{end}}."}
+	CannotTell  = Kind{"cannot_tell", "It is not clear yet whether the ensemble beats your model on your rows."}
+	OnCentroids = Kind{"on_centroids", "The weights rest on centroids alone, which can underrate a good model. " +
+		"To measure them, label 30 rows{{if .lend}}, or ask your teammates to lend their models (--lend){{end}}."}
 	AskToLend = Kind{"ask_to_lend", "Ask your teammates to lend their models (--lend). Otherwise your node cannot validate them " +
 		"on your rows, and their votes may increase your error."}
 	Choice = Kind{"choice", "Predictions depend on where the inputs come from: your own population (--for me), or any (--for anyone)."}
@@ -112,6 +115,9 @@ var (
 	EqualTrust  = Kind{"equal_trust", similar + ", and no model is much better than the others on " + labelledRows}
 	ByHelp      = Kind{"by_help", "a member has more weight if its votes improved the ensemble on " + labelledRows}
 	MostTrusted = Kind{"most_trusted", "{{.member}} scored best on " + labelledRows}
+
+	AuditFigures = Kind{"audit", `on {{rows .rows ""}}, {{.member}} has {{if .number}}an MAE{{else}}a Brier score{{end}} of ` +
+		"{{off .loss}}, against {{off .best_loss}} for {{.best}} and {{off .baseline}} for the baseline"}
 )
 
 const (

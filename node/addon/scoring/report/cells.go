@@ -45,6 +45,9 @@ func addCells(e *api.Evaluation, minErrors int) {
 			text[accuracy], text[accuracyDecimal], text[confidenceInterval] = "withheld", "withheld", ""
 			s.Accuracy, s.Low, s.High = 0, 0, 0 // no bar
 		}
+		if s.AtMost != nil {
+			addBound(text, *s.AtMost, e.Joint, minErrors)
+		}
 		if kind == api.LineMember {
 			text[weight] = fmt.Sprintf("%.0f%%", 100*s.Counts)
 		}
@@ -163,6 +166,17 @@ func formatScore(s, joint api.Score) map[string]string {
 		text[logLoss] = fmt.Sprintf("%.3f", *s.LogLoss)
 	}
 	return text
+}
+
+// addBound sets the score of a member that has only an upper bound. Like an accuracy, that is withheld below minErrors.
+func addBound(text map[string]string, bound api.UpperBound, joint api.Score, minErrors int) {
+	switch {
+	case joint.Number != nil:
+		text[mae] = "at least " + ml.Thousands(ml.Round(bound.Error, cmp.Or(joint.Number.Error, bound.Error)/10))
+	case bound.Counted-bound.Correct >= minErrors:
+		text[accuracy] = fmt.Sprintf("at most %.0f%%", 100*float64(bound.Correct)/float64(bound.Counted))
+		text[accuracyDecimal] = text[accuracy]
+	}
 }
 
 // bar returns {value, low, high} for drawing s as a bar with a confidence interval. The value is the accuracy or, for

@@ -12,16 +12,22 @@ import (
 // folds is the number of parts for cross-validating the ensemble prediction. A row is in fold Row.Index % folds.
 const folds = 5
 
-// foldFactors returns, for each fold, the voters' weight factors as fitted on the other folds. A teacher's node learns
-// them from its hidden test alone. The leaderboard has only the votes on that test, and the leaderboard must agree with it.
+// foldFactors returns, for each fold, the voters' weight factors as fitted on the other folds. A teacher's node fits them
+// on its hidden test alone, so that its scores agree with the leaderboard that students see, which has only those votes.
 func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
-	from := *r
-	if r.Test != nil && r.View.Role == api.Teacher {
-		from.table, from.Labelled, from.Taught = nil, nil, nil
-	}
 	for fold := range folds {
-		inFold := func(row Row) bool { return row.Index%folds == fold }
-		factors[fold] = r.factors(from.trustFrom(slices.DeleteFunc(slices.Concat(from.labelled(), from.table), inFold)))
+		from := *r
+		if r.Test != nil && r.View.Role == api.Teacher {
+			from.Evidence = Evidence{View: r.View, Test: r.Test, FileResults: r.FileResults, HasCells: r.HasCells}
+			from.table = nil
+			from.copyOf = from.findCopies()
+		}
+		for _, rows := range []*[]Row{&from.table, &from.Means, &from.Labelled, &from.Taught, &from.Test} {
+			*rows = slices.DeleteFunc(slices.Clone(*rows), func(row Row) bool { return row.Index%folds == fold })
+		}
+		trust := from.trustFrom(slices.Concat(from.labelled(), from.table))
+		trust.Muted = from.mute(from.audit())
+		factors[fold] = r.factors(trust)
 	}
 	return factors
 }
@@ -31,6 +37,7 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 // answer, or on that of a row with the same Index. The votes are not reviewed for leakage.
 func OutOfFold(v *team.View, test []Row) []vote.Ballot {
 	r := &Result{Evidence: Evidence{View: v, Test: test}, standings: make([]Standing, len(v.Voters))}
+	r.copyOf = r.findCopies()
 	factors, combiner := r.foldFactors(), r.newCombiner(api.Auto, api.ForAnyone)
 	answers := slices.Repeat([]vote.Ballot{NoVote}, len(test))
 	for i, row := range test {

@@ -27,6 +27,7 @@ type Board struct {
 	shares   []float64             // each voter's share of the total vote weight, over all rows
 	anyone   []float64             // like shares, but without the extra weight of this node's own vote
 	origins  []map[vote.Origin]int // for each voter, how many votes were on new rows, out of fold, on training rows, etc.
+	bounds   []*api.UpperBound     // for each voter, its score on rows that it may have trained on
 	twins    []int                 // for each voter, how many rows have the same features as several of its training rows
 	lastCase int                   // Row.Case of the previous row, to count duplicates or one person's rows as one case
 }
@@ -44,6 +45,7 @@ func (r *Result) NewBoard(method, audience string) *Board {
 	}
 	b.sums, b.twins, b.shares = metrics.New(names, r.View.Labels, ensembles), make([]int, len(names)), make([]float64, len(names))
 	b.anyone = make([]float64, len(names))
+	b.bounds = make([]*api.UpperBound, len(names))
 	return b
 }
 
@@ -51,6 +53,9 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 	for j, v := range row.Votes {
 		if origin := b.standings[j].origin(v.Origin); v.Abstain == "" || origin.IsLearnt() {
 			b.origins[j][origin]++
+		}
+		if b.isUsable(vote.UpperBound, row, j) && !math.IsNaN(row.Number) {
+			b.bounds[j] = addToBound(b.bounds[j], row, j)
 		}
 		if v.Twins {
 			b.twins[j]++
@@ -100,9 +105,9 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFind
 	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
 		b.add(row, factors[row.Index%folds])
 	}
-	b.shares, b.anyone = r.meanShares(r.ownRows(), b.combiner), nil
+	b.shares, b.anyone = r.meanShares(method, audience), nil
 	if b.combiner.IsPersonal() {
-		b.anyone = r.meanShares(r.ownRows(), r.newCombiner(method, api.ForAnyone))
+		b.anyone = r.meanShares(method, api.ForAnyone)
 	}
 	about := finding.OnTable
 	switch {
@@ -128,7 +133,9 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	}
 	for _, row := range b.comparable(rows) {
 		b.add(row, factors)
-		votes := b.votes(vote.Answer, row, b.combiner.Method, factors)
+	}
+	for _, row := range rows {
+		votes := b.liveVotes(row, b.combiner.Method, factors)
 		addShares(b.shares, b.combiner, votes)
 		addShares(b.anyone, anyone, votes)
 	}
@@ -154,10 +161,16 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	if onTable {
 		notes = append(notes, b.tableNotes(e.Members)...)
 	}
+	if muted := b.Trust.MutedNote(v.Voters...); muted != "" {
+		notes = append(notes, finding.Muted.With("note", muted))
+	}
 	allUnseen, canVote, measured := true, 0, 0
 	for j, m := range v.Voters {
 		s := &e.Members[j]
 		s.Model = m.Kind
+		if s.Counted == 0 {
+			s.AtMost = b.bounds[j]
+		}
 		kind, values := b.noteOn(j, s, onTable, byCopy(m))
 		if s.Origin == vote.HeldOut.String() {
 			extendToChance(s, len(v.Labels))

@@ -40,12 +40,7 @@ func (r *Result) withStandIns(rows []Row) (complete []Row) {
 
 // ownRows returns this node's training rows, followed by its labelled rows. If teammates voted on cluster means instead of
 // training rows, each training row is replaced by the mean of its cluster.
-func (r *Result) ownRows() []Row {
-	if len(r.Means) > 0 {
-		return r.withStandIns(slices.Concat(r.Means, r.Labelled))
-	}
-	return r.withStandIns(slices.Concat(r.table, r.Labelled))
-}
+func (r *Result) ownRows() []Row { return r.withStandIns(slices.Concat(r.trainingRows(), r.Labelled)) }
 
 // rankingRows returns the rows on which to compare members: the training rows plus the rows that users have labelled. It
 // returns only the latter if more members can be ranked on them.
@@ -110,8 +105,8 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
 		byOthers := m.Doubt.Swapped && v.OwnValidation.Doubts[m.ID].Text == ""
-		stopped := byOthers || own.Doubts[m.ID].Swapped || own.Doubts[m.ID].OtherCodes
-		factors[j].Trust = r.Trust.In(m.ID, compare.Doubt{Swapped: stopped})
+		stopped := byOthers || own.Doubts[m.ID].Swapped || own.Doubts[m.ID].OtherCodes || r.Trust.FailsAudit(m)
+		factors[j].Trust = r.Trust.In(m, compare.Doubt{Swapped: stopped})
 		factors[j].Fixed = m.Fixed
 		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
 		switch {
@@ -183,16 +178,13 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Do
 	scored, _ := r.rankingRows()
 	for j, m := range v.Voters[1:] {
 		known = append(known, m.LabelIndexes)
-		doubt := compare.Numbers(set, j+1, v.Self.Target)
-		if v.Self.Number == nil {
-			doubt = compare.Labels(set, j+1, v.Labels, m.LabelIndexes)
-		}
+		doubt := r.doubtAbout(j+1, set, scored)
 		hasVoted := slices.ContainsFunc(set, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" })
 		if previous := v.OwnValidation.Doubts[m.ID]; !hasVoted && !previous.FromFile {
 			doubt = previous
 		}
-		if !doubt.Swapped && (r.isInverted(scored, j+1) || r.isInverted(r.Means, j+1)) {
-			doubt = compare.Inverted(v.Labels)
+		if doubt.Swapped && r.isDisputed && len(r.trainingRows()) > 0 { // the swap may be in this node's table
+			continue
 		}
 		if doubt.Text != "" {
 			doubts[m.ID] = doubt
@@ -202,7 +194,25 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Do
 	for _, j := range voters {
 		doubts[v.Voters[j].ID] = doubt
 	}
+	for _, m := range v.Voters {
+		if m.IsTrusted {
+			delete(doubts, m.ID)
+		}
+	}
 	return doubts
+}
+
+// doubtAbout tests a teammate for swapped classes or another unit. scored has the rows for the test by AUC.
+func (r *Result) doubtAbout(voter int, set weight.ValidationSet, scored []Row) compare.Doubt {
+	v := r.View
+	if v.Self.Number != nil {
+		return compare.Numbers(set, voter, v.Self.Target)
+	}
+	doubt := compare.Labels(set, voter, v.Labels, v.Voters[voter].LabelIndexes)
+	if !doubt.Swapped && (r.isInverted(scored, voter) || r.isInverted(r.Means, voter)) {
+		return compare.Inverted(v.Labels)
+	}
+	return doubt
 }
 
 // spread estimates prediction intervals from the errors of the predictions. If the team predicted a cluster mean instead of the

@@ -61,7 +61,7 @@ func (e *Evidence) fileDoubts() map[identity.ID]compare.Doubt {
 	doubts := map[identity.ID]compare.Doubt{}
 	for _, m := range e.View.Voters {
 		swap, found := e.FileSwaps[m.ID]
-		if !found || len(e.View.Labels) != 2 || swap.Digest != m.Digest || m.Online && m.HasRestartedSince(swap.Version) {
+		if !found || m.IsTrusted || len(e.View.Labels) != 2 || swap.Digest != m.Digest || m.Online && m.HasRestartedSince(swap.Version) {
 			continue
 		}
 		doubt := compare.Inverted(e.View.Labels)

@@ -11,6 +11,7 @@ import (
 	"caucus/node/addon/scoring/finding"
 	"caucus/node/api"
 	"caucus/node/team"
+	"caucus/node/team/compare"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
@@ -36,6 +37,7 @@ func withTwoDigits(t team.Trust) team.Trust {
 func (r *Result) learn() team.Trust {
 	v := r.View
 	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
+	trust.Muted = r.mute(r.verdicts)
 	whole := r.validationSet(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that all voters were asked about
 	if r.allShareTable() {
 		whole = append(whole, r.validationSet(vote.LowerTrust, r.table, 2, r.factors(trust))...)
@@ -46,7 +48,7 @@ func (r *Result) learn() team.Trust {
 	}
 	best := 0
 	for j, m := range v.Voters {
-		if trust.Of[m.ID] > trust.Of[v.Voters[best].ID] {
+		if trust.In(m, compare.Doubt{}) > trust.In(v.Voters[best], compare.Doubt{}) {
 			best = j
 		}
 		if s := r.standings[j]; s == suspectedLeak || s == refuted {
@@ -73,10 +75,10 @@ func (r *Result) allShareTable() bool {
 // Unproven votes, such as the out-of-fold votes that an owner reports, may look better than they are. So they cannot lift a member above
 // the best proven member, but they lower its weight if they are worse. A member with no usable votes gets the default weight.
 func (r *Result) trustFrom(rows []Row) team.Trust {
-	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
+	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}, CopyOf: r.copyOf}
 	proven := r.validationSet(vote.RaiseTrust, rows, 2, r.equalTrust())
 	weights := proven.FitTrust(len(voters))
-	proven.Stack(weights, r.stacked())
+	r.stack(proven, weights)
 	var unproven []int
 	best := 0 // among the voters with leak-free votes, the one with the most weight; this node if there is none
 	for j := range voters {
@@ -93,11 +95,26 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 			weights[j] = min(max(bestWeight, weights[j]), bestWeight*claimed[j]/claimed[best])
 		}
 	}
+	r.lowerByUpperBounds(weights, rows, best)
 	r.lowerLeaks(weights, rows)
 	for j, m := range voters {
 		trust.Of[m.ID] = weights[j] * float64(len(weights)) / floats.Sum(weights)
 	}
 	return trust
+}
+
+// stack refits the trust of the stacked voters. Stacking fits what a vote counts in the end, which for a copy is only a part
+// of its trust.
+func (r *Result) stack(set weight.ValidationSet, trust []float64) {
+	voters := r.stacked()
+	seats := r.seats()
+	for _, j := range voters {
+		trust[j] *= seats[j]
+	}
+	set.Stack(trust, voters)
+	for _, j := range voters {
+		trust[j] /= seats[j]
+	}
 }
 
 // stacked returns the voters whose weights are fitted by stacking: all with leak-free votes on this node's training table.
@@ -106,7 +123,7 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 func (r *Result) stacked() (voters []int) {
 	hasNotebook := false
 	for j, m := range r.View.Voters {
-		if r.anyUsable(vote.RaiseTrust, r.table, j) {
+		if m.CanVote() && r.anyUsable(vote.RaiseTrust, r.table, j) {
 			voters, hasNotebook = append(voters, j), hasNotebook || r.passedLeakCheck(m)
 		}
 	}
@@ -114,70 +131,6 @@ func (r *Result) stacked() (voters []int) {
 		return nil
 	}
 	return voters
-}
-
-// weights builds the reply of GET /weights: each voter's trust, and its score on the labelled rows.
-func (r *Result) weights() api.Weights {
-	labelled := r.validationSet(vote.Rank, r.labelled(), 1, r.equalTrust())
-	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Trust.Reason, Power: r.Trust.Power, Off: r.Trust.Margin}
-	if r.Trust.Best != "" {
-		out.Method = api.Learnt
-	}
-	counts := r.meanShares(r.ownRows(), r.newCombiner("", ""))
-	if counts == nil { // this node has no rows, so use other members' labelled rows
-		counts = r.meanShares(r.Taught, r.newCombiner("", api.ForAnyone))
-	}
-	for j, m := range r.View.Voters {
-		w := score(labelled, j)
-		w.Node, w.Name, w.Model = string(m.ID), m.Name, m.Kind
-		w.Weight = r.Trust.Learnt(m.ID) / float64(len(r.View.Voters))
-		if counts != nil {
-			w.Counts = counts[j]
-		}
-		out.Members = append(out.Members, w)
-	}
-	return out
-}
-
-// meanShares returns each voter's share of the ensemble prediction, averaged over rows, or nil without rows. This node's share
-// includes its self weight. A voter with no usable vote on any row gets, on each row, a copy of the first vote cast there.
-func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
-	var unevaluated []int
-	for j, m := range r.View.Voters {
-		if m.CanVote() && !r.anyUsable(vote.Answer, rows, j) {
-			unevaluated = append(unevaluated, j)
-		}
-	}
-	shares, factors := make([]float64, len(r.View.Voters)), r.factors(r.Trust)
-	for _, row := range rows {
-		votes := r.votes(vote.Answer, row, c.Method, factors)
-		cast := vote.WithoutAbstentions(votes)
-		for i := 0; i < len(unevaluated) && len(cast) > 0; i++ {
-			j := unevaluated[i]
-			votes[j] = weight.Weigh(c.Method, cast[0], weight.Factors{Similarity: row.Similarity[j], Trust: factors[j].Trust})
-			votes[j].PoolID = r.View.Voters[j].PoolID
-		}
-		addShares(shares, c, votes)
-	}
-	return normalized(shares)
-}
-
-// addShares adds each vote's share of the ensemble prediction to sums.
-func addShares(sums []float64, c weight.Combiner, votes []vote.Ballot) {
-	shares := c.Count(votes).Weights
-	for j, b := range votes {
-		if b.Abstain == "" {
-			sums[j], shares = sums[j]+shares[0], shares[1:]
-		}
-	}
-}
-
-// normalized scales shares to a sum of 1 and rounds them to six decimals. It returns nil if their sum is 0.
-func normalized(shares []float64) (out []float64) {
-	for j, sum := 0, floats.Sum(shares); j < len(shares) && sum > 0; j++ {
-		out = append(out, math.Round(shares[j]/sum*1e6)/1e6)
-	}
-	return out
 }
 
 // score returns how many rows a voter answered, how many it got right, and its mean absolute error.

@@ -6,7 +6,11 @@
 //	origin.go      finds a vote's origin from the model cards and from what its member claims
 //	review.go      flags suspiciously good members, and confirms or refutes them on new rows
 //	leak.go        lowers the trust of notebooks with leakage
+//	copies.go      finds the copies of one model
+//	dispute.go     finds out whether this node's own table is the faulty one
+//	audit.go       mutes faulty members, and lowers trust by errors on rows that a model may have seen
 //	trust.go       estimates each voter's trust
+//	shares.go      averages the weights that result
 //	selfweight.go  estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
 //	swap.go        finds swapped classes by an AUC far below 0.5
 //	worth.go       tests whether the team beats this node's model
@@ -21,6 +25,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/addon/scoring/audit"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -67,6 +72,9 @@ func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Lo
 	} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
 		answer, known = v.Labels[row.Label], true
 	}
+	if row.Density == nil {
+		row.Density = slices.Repeat([]float64{1}, len(votes))
+	}
 	if !known {
 		row.Number = math.NaN()
 	}
@@ -82,21 +90,34 @@ type Result struct {
 
 	standings []Standing // the outcome of the leakage review, by voter
 	table     []Row      // Evidence.Table without the rows that are also in Labelled
+
+	copyOf     map[identity.ID]identity.ID // see findCopies
+	isDisputed bool                        // see checkTable
+	verdicts   []audit.Verdict             // by voter
 }
 
 // Run checks the votes for leakage, then fits a weight multiplier (trust) for each voter, and the extra weight of this
 // node's vote.
 func Run(e Evidence) *Result {
-	r := &Result{Evidence: e, standings: e.review(nil)}
+	r := &Result{Evidence: e, standings: e.review(nil), copyOf: e.findCopies()}
 	r.table, r.Means = e.notLabelled(e.Table), e.notLabelled(e.Means)
+	r.checkTable()
+	r.verdicts = r.audit()
 	if r.Trust = r.learn(); e.Test != nil {
 		r.Trust = withTwoDigits(r.Trust)
 	}
 	if r.Own = r.measure(); r.Own.Doubts == nil { // without own rows, only test files can raise a doubt
 		r.Own.Doubts = r.fileDoubts()
 	}
+	r.Own.IsDisputed = r.isDisputed
 	r.Weights = r.weights()
 	return r
+}
+
+// UseTrust replaces the fitted trust of each member, and derives the weights that users see from it.
+func (r *Result) UseTrust(of map[identity.ID]float64) {
+	r.Trust.Of = of
+	r.Weights = r.weights()
 }
 
 // notLabelled returns the training rows that the user has not also given with "caucus label". The validation would else have them twice.
@@ -123,15 +144,22 @@ func (r *Result) anyUsable(use vote.Use, rows []Row, voter int) bool {
 
 // votes returns the votes on row, weighted as /consensus would weight them. Votes that fail isUsable become abstentions.
 func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Factors) []vote.Ballot {
+	return weighed(row, method, factors, func(voter int) bool { return r.isUsable(use, row, voter) })
+}
+
+// weighed returns the weighted votes of the voters that counts accepts, and abstentions for the others.
+func weighed(row Row, method string, factors []weight.Factors, counts func(voter int) bool) []vote.Ballot {
 	votes := slices.Repeat([]vote.Ballot{NoVote}, len(row.Votes))
 	for j, f := range factors {
+		f.Similarity = row.Similarity[j]
 		if j == 0 {
 			f.OwnRowScore, f.Foreignness = row.OwnRowScore, row.Foreignness
 		}
-		if f.Similarity = row.Similarity[j]; r.isUsable(use, row, j) {
+		if counts(j) {
 			votes[j] = weight.Weigh(method, row.Votes[j], f)
 		}
 	}
+	weight.ShareAmongCopies(votes)
 	return votes
 }
 
@@ -148,7 +176,11 @@ func (r *Result) validationSet(use vote.Use, rows []Row, minVotes int, factors [
 
 // equalTrust returns weight factors that give every voter a trust of 1.
 func (r *Result) equalTrust() []weight.Factors {
-	return slices.Repeat([]weight.Factors{{Trust: 1}}, len(r.View.Voters))
+	factors := make([]weight.Factors, len(r.View.Voters))
+	for j, m := range r.View.Voters {
+		factors[j] = weight.Factors{Trust: 1, CopyID: team.Trust{CopyOf: r.copyOf}.CopyID(m, r.View.Voters)}
+	}
+	return factors
 }
 
 // factors returns the multipliers that /consensus would apply to each voter's vote, given this trust.

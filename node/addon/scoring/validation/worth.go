@@ -28,6 +28,8 @@ func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
 		return finding.Unanswered.With()
 	case len(own.Doubts) > 0:
 		return finding.OtherLabels.With()
+	case anybody(r.Trust.FailsAudit):
+		return finding.AllMuted.With()
 	case anybody(func(m *team.Member) bool { return m.Match >= team.SameGroups }):
 		return finding.SameRows.With()
 	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
@@ -75,7 +77,10 @@ func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, p
 	case better < 0:
 		w.Verdict, found = api.Worse, append(found, finding.Worse.With("way", bias(set, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
 	default:
-		found = append(found, finding.CannotTell.With("on_means", needsCopies && !isNumber))
+		found = append(found, finding.CannotTell.With())
+	}
+	if onMeans {
+		found = append(found, finding.OnCentroids.With("lend", needsCopies && !isNumber))
 	}
 	// Ask teammates to lend their models: cluster means hide the strengths of this node's model, so its vote counts too little.
 	if needsCopies && isNumber {

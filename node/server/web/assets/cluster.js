@@ -86,12 +86,13 @@ const ownPart = (part) => el("div", { class: "likely" },
     el("li", { class: "label" }, swatch("accent"), `the ensemble (${percent(1 - part)})`)));
 
 /** showWeights shows the reply of GET /weights, and who gave labels. */
-export async function showWeights({ labels: used, reason, members, worth }) {
+export async function showWeights({ labels: used, reason, members, worth, notes = [] }) {
   if (worth) showWorth(worth, members.length > 1);
   const { given, note } = await call("/labels");
   const givers = Object.entries(given).map(([name, n]) => `${name} ${n}`);
   fill("learning",
     members.length > 1 && el("p", null, prose(sentence(reason))),
+    notes.map((text) => el("p", null, prose(sentence(text)))),
     used === 0 && el("p", null, "Enter the true label below a prediction, and your node scores the models on it.", members.length > 1 && " It also learns each member\u2019s weight."),
     note && el("p", null, `${note} (an option of caucus serve)`),
     givers.length > 0 && el("p", { class: "muted small" }, `Labels given: ${givers.join(", ")}.`));

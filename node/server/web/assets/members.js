@@ -18,6 +18,7 @@ import { term } from "./terms.js";
  * @property {string} [reason]
  * @property {string} [asks]
  * @property {string} [copy]
+ * @property {string} [copy_of]
  * @property {string[]} [notes]
  * @property {boolean} [down]
  * @property {boolean} [from_file]
@@ -148,6 +149,7 @@ function drawDetails(m, format, ownBaseline) {
     ["On later dates", later && (later.error ? format(later.error) : percent(later.accuracy ?? 0))],
     ["Baseline", baseline(m, format) !== ownBaseline && baseline(m, format)],
     ["Last seen", m.state === "offline" && !m.from_file && Date.parse(m.since) > 0 && lastSeen(m.since)],
+    ["Shares its vote with", m.copy_of],
     ["Relay", m.via],
     ["Version", m.program],
   ];

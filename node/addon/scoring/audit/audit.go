@@ -1,0 +1,126 @@
+// Package audit finds the members whose models fail on rows with known targets, where most of the team does better. It
+// uses no network, clock or file.
+//
+// A model's gain is how far its mean loss lies below that of the best constant prediction. The loss is the Brier score,
+// or in regression the absolute error. A member is audited on the rows that it can be expected to know, and is muted if
+// both of these hold:
+//
+//  1. It is beaten: another model is significantly better, and has more than four times its gain.
+//  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's.
+//
+// The quorum keeps one node's table from muting teammates whose populations merely differ from it.
+// docs/concepts/faults.md has the measurements.
+package audit
+
+import (
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+const (
+	minGainShare = 0.25 // a member with less than this share of a better model's gain is beaten
+	significantZ = 2    // standard errors by which that model must be better, in a paired test
+)
+
+// Evidence has two sets of votes on the same rows, since leakage can flatter a model but never harm it.
+type Evidence struct {
+	Audited   weight.ValidationSet // the votes that may count against their own member
+	Witnesses weight.ValidationSet // the votes that may count against other members, because they are free of leakage
+
+	Seats []float64 // each voter's part in the quorum: 1, less for copies of one model, and 0 if it cannot vote
+}
+
+// A Verdict is the result for one member. It is the zero value if too few rows could be used.
+type Verdict struct {
+	IsBeaten  bool
+	HasQuorum bool
+
+	Rows     int     // number of rows that it was audited on
+	Loss     float64 // its mean loss on them
+	Baseline float64 // that of the best constant prediction
+	Best     int     // the other voter with the lowest loss
+	BestLoss float64
+}
+
+// Run returns a verdict for each voter.
+func Run(e Evidence) []Verdict {
+	verdicts := make([]Verdict, len(e.Seats))
+	for j := range verdicts {
+		verdicts[j] = e.verdict(j)
+	}
+	return verdicts
+}
+
+func (e Evidence) verdict(voter int) Verdict {
+	var audited, witnesses weight.ValidationSet
+	for k, row := range e.Audited {
+		if row.IsFairTo(voter) {
+			audited = append(audited, row)
+			witnesses = append(witnesses, e.Witnesses[k])
+		}
+	}
+	if len(audited) < weight.MinRows || len(e.Seats) == 1 {
+		return Verdict{}
+	}
+	baseline := baselineLosses(audited, voter)
+	own := lossesOf(audited, voter, baseline)
+	v := Verdict{Rows: len(own), Loss: stat.Mean(own, nil), Baseline: stat.Mean(baseline, nil), Best: -1}
+	gain := v.Baseline - v.Loss
+	ahead := 0.0 // the seats of the voters that beat both the member and the baseline
+	for i, seat := range e.Seats {
+		if i == voter {
+			continue
+		}
+		other := lossesOf(witnesses, i, baseline)
+		loss := stat.Mean(other, nil)
+		if v.Best < 0 || loss < v.BestLoss {
+			v.Best = i
+			v.BestLoss = loss
+		}
+		if loss < min(v.Loss, v.Baseline) {
+			ahead += seat
+		}
+		isFarBehind := gain < minGainShare*max(v.Baseline-loss, 0)
+		if isFarBehind && weight.ZScore(floats.SubTo(other, own, other)) > significantZ {
+			v.IsBeaten = true
+		}
+	}
+	v.HasQuorum = ahead > floats.Sum(e.Seats)/2+vote.Epsilon
+	return v
+}
+
+// lossesOf returns a voter's loss on each row. Where it has no vote, it gets the loss of the baseline.
+func lossesOf(rows weight.ValidationSet, voter int, baseline []float64) []float64 {
+	losses := slices.Clone(baseline)
+	for k := range rows {
+		if b := &rows[k].Votes[voter]; b.Abstain == "" {
+			losses[k] = rows[k].Loss(b.Probabilities, b.Number)
+		}
+	}
+	return losses
+}
+
+// baselineLosses returns the losses of the best constant prediction: the class frequencies, or the median. The voter must
+// have voted on the first row.
+func baselineLosses(rows weight.ValidationSet, voter int) []float64 {
+	frequencies := make([]float64, len(rows[0].Votes[voter].Probabilities))
+	targets := make([]float64, len(rows))
+	for k, row := range rows {
+		targets[k] = row.Number
+		if row.Label >= 0 {
+			frequencies[row.Label] += 1 / float64(len(rows))
+		}
+	}
+	slices.Sort(targets)
+	median := stat.Quantile(0.5, stat.Empirical, targets, nil)
+	losses := make([]float64, len(rows))
+	for k := range rows {
+		losses[k] = rows[k].Loss(frequencies, median)
+	}
+	return losses
+}

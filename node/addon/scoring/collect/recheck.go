@@ -1,0 +1,127 @@
+package collect
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/addon/scoring/validation"
+	"caucus/node/team"
+)
+
+// An external model can change while its node keeps running, so its cached votes can go stale. A recheck asks it about a
+// few cached rows again. If it answers differently, all its votes on that set of rows are collected afresh.
+//
+// A model that answers randomly always seems to have changed, so refreshes have a budget: after the first few, the pause
+// before the next recheck doubles each time. That allows 15 refreshes in a month.
+const (
+	recheckRows   = 5
+	freeRefreshes = 3
+	firstPause    = 10 * time.Minute
+)
+
+// refreshes is how much of its budget a source has used since its node started.
+type refreshes struct {
+	version uint32 // Member.Version
+	count   int
+	last    time.Time
+}
+
+func (r refreshes) allows(now time.Time) bool {
+	return r.count < freeRefreshes || now.Sub(r.last) >= firstPause<<min(r.count-freeRefreshes, 20)
+}
+
+// CanChange reports whether m's cached votes are worth a recheck. A rate-limited model, such as a language model, gets
+// none: its requests cost money.
+func CanChange(m *team.Member) bool {
+	return m.Profile != nil && m.Online && !m.IsBuiltIn() && m.MaxRows == 0
+}
+
+// Recheck makes the next evaluation run test whether the member still gives its cached votes.
+func (c *Cache) Recheck(id identity.ID) {
+	if c.due == nil {
+		c.due = map[identity.ID]bool{}
+	}
+	c.due[id] = true
+}
+
+// hasChanged does a recheck if one is due, and reports whether m's answers differ from the cached ones.
+func (c *Cache) hasChanged(
+	ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, cached map[uint64]ml.Prediction,
+) bool {
+	isOutOfFold := q.HeldOut != nil && validation.CanAskByIndex(m) // these votes were computed once, and the rows stay here
+	if !c.due[m.ID] || !CanChange(m) || m.Copy != nil || isOutOfFold || m.IsDown() {
+		return false
+	}
+	from := source{ID: m.ID, Set: q.Name}
+	c.mu.Lock()
+	used := c.refreshes[from]
+	c.mu.Unlock()
+	if m.HasRestartedSince(used.version) {
+		used = refreshes{version: m.Version}
+	}
+	picked := pickRows(q.Keys, cached, c.runs)
+	if len(picked) == 0 || !used.allows(time.Now()) {
+		return false
+	}
+	predictions, err := Ask(ctx, v, m, table.Pick(rows, picked), c.Limits)
+	isChanged := false
+	for i := 0; i < len(predictions) && err == nil; i++ {
+		isChanged = isChanged || differ(cached[q.Keys[picked[i]]], predictions[i])
+	}
+	if isChanged {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.refreshes[from] = refreshes{version: used.version, count: used.count + 1, last: time.Now()}
+	}
+	return isChanged
+}
+
+// pickRows returns the indexes of a few cached rows, other ones for each seed. It prefers different predicted classes, or a
+// model that now always predicts the common class could pass.
+func pickRows(keys []uint64, cached map[uint64]ml.Prediction, seed uint64) []int {
+	var candidates []int
+	for k, key := range keys {
+		if p, ok := cached[key]; ok && !isLookedUp(p) {
+			candidates = append(candidates, k)
+		}
+	}
+	multiplier := Hash(seed) | 1
+	slices.SortFunc(candidates, func(a, b int) int { return cmp.Compare(keys[a]*multiplier, keys[b]*multiplier) })
+	var firsts, others []int
+	isSeen := map[int]bool{}
+	for _, k := range candidates {
+		label := cached[keys[k]].Label
+		if isSeen[label] {
+			others = append(others, k)
+		} else {
+			firsts = append(firsts, k)
+		}
+		isSeen[label] = true
+	}
+	return slices.Concat(firsts, others)[:min(recheckRows, len(candidates))]
+}
+
+// isLookedUp reports whether a node answered for a training row without its model. Whether it does depends on the other rows
+// of the request.
+func isLookedUp(p ml.Prediction) bool { return p.HeldOut || p.Trained && p.Abstain != "" }
+
+// differ reports whether two predictions for a row differ by more than the rounding errors of another batch size.
+func differ(old, now ml.Prediction) bool {
+	const tolerance = 1e-3
+	switch {
+	case isLookedUp(now):
+		return false
+	case old.Abstain != "" || now.Abstain != "":
+		return old.Abstain == "" || now.Abstain == ""
+	}
+	isSameNumber := math.Abs(old.Number-now.Number) <= tolerance*math.Abs(old.Number)
+	return !isSameNumber || old.Label != now.Label || !floats.EqualApprox(old.Probabilities, now.Probabilities, tolerance)
+}

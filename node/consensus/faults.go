@@ -1,0 +1,59 @@
+package consensus
+
+import (
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// isMuted reports whether the audit has taken m's weight in this round. Methods without learned weights ignore the audit.
+func (r *Round) isMuted(m *team.Member) bool {
+	usesTrust := r.options.Method == api.Auto || r.options.Method == api.Learnt
+	return usesTrust && r.Trust.IsMuted(m)
+}
+
+// auditNotes names the muted members, and warns if the team disputes this node's table.
+func (r *Round) auditNotes() (notes []string) {
+	if note := r.DisputeNote(); note != "" {
+		notes = append(notes, note)
+	}
+	if len(r.Trust.Muted) == 0 {
+		return notes
+	}
+	muted := slices.DeleteFunc(slices.Clone(r.Voters), func(m *team.Member) bool { return !r.isMuted(m) })
+	if note := r.Trust.MutedNote(muted...); note != "" {
+		notes = append(notes, note)
+	}
+	return notes
+}
+
+// heaviestVoterDoubt returns why the vote with the most weight may be meaningless, or "". Equal weights have several such votes.
+func (r *Round) heaviestVoterDoubt(t tally) string {
+	most := floats.Max(t.weights)
+	for i := range r.voters {
+		v := &r.voters[i]
+		if t.weights[i] < most || t.weights[i] == 0 {
+			continue
+		}
+		if v.IgnoresInput {
+			return v.Name + " has the most weight, and seems to ignore its input"
+		}
+		if r.hasTargetWarning(i) {
+			return v.Name + " has the most weight, and its target may mean something else than the others'"
+		}
+	}
+	return ""
+}
+
+// hasTargetWarning reports whether a voter's classes or unit are in doubt. With --for me, this node's own never are.
+func (r *Round) hasTargetWarning(voter int) bool {
+	m := r.Voters[voter]
+	if voter == 0 {
+		return r.OwnValidation.IsDisputed && r.options.For != api.ForMe
+	}
+	isAboutTarget := func(d api.Difference) bool { return d.Kind == api.InAnswer && slices.Contains(d.Members, m.Name) }
+	return !m.IsTrusted && (m.Doubt.Text != "" || slices.ContainsFunc(r.Findings(), isAboutTarget))
+}

@@ -1,0 +1,293 @@
+package node_test
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"caucus/ml"
+	"caucus/node"
+	"caucus/node/addon/pack"
+	"caucus/node/api"
+	"caucus/tests/simulation"
+)
+
+// clinic is a node whose table has the right classes, and swappedClinic one that has mixed them up.
+func clinic(t testing.TB, name string, rows int) node.Config {
+	c := owner(t, name, patients(rows, uint64(name[0]), "0", "1"))
+	c.For = api.ForAnyone
+	return c
+}
+
+func swappedClinic(t testing.TB, name string, rows int) node.Config {
+	c := owner(t, name, patients(rows, uint64(name[0]), "1", "0"))
+	c.For = api.ForAnyone
+	return c
+}
+
+// noisyClinic has random classes, so it is useless, but its classes do not look swapped.
+func noisyClinic(t testing.TB, name string, rows int) node.Config {
+	random := rand.New(rand.NewPCG(1, 1))
+	csv := "age,sugar,state\n"
+	for range rows {
+		csv += fmt.Sprintf("%d,%.3f,%d\n", 20+random.IntN(60), 4+5*random.Float64(), random.IntN(2))
+	}
+	return owner(t, name, csv)
+}
+
+// settledWeights returns the node's weights once nothing changes any more.
+func settledWeights(t testing.TB, n *running) api.Weights {
+	t.Helper()
+	time.Sleep(20 * time.Second)
+	w, err := clientOf(n).Weights(t.Context())
+	if err != nil || w.Worth.State == api.Measuring {
+		t.Fatal(w, err)
+	}
+	return w
+}
+
+const illPatient = "age=50&sugar=8.5"
+
+func TestAUselessMemberWithManyRowsIsMutedAndNamed(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		ana := lending(t, clinic(t, "ana", 80))
+		nodes := runAll(t, root, ana, lending(t, clinic(t, "bo", 80)), lending(t, noisyClinic(t, "cy", 1600)))
+		w := settledWeights(t, nodes[0])
+		if cy := w.Members[2]; !cy.IsMuted || cy.Counts > 0.001 || !strings.Contains(fmt.Sprint(w.Notes), "Brier score") {
+			t.Errorf("the owner sees %+v", w)
+		}
+		c := reply(t, nodes[0], illPatient)
+		notes := fmt.Sprint(c.Notes)
+		if c.Votes[2].Weight > 0.001 || !strings.Contains(notes, "(--trust cy)") || strings.ContainsAny(notes, "0123456789") {
+			t.Errorf("a guest sees the weight %v, and %s", c.Votes[2].Weight, notes)
+		}
+		if c := reply(t, nodes[0], illPatient+"&method=soft"); strings.Contains(fmt.Sprint(c.Notes), "muted") {
+			t.Errorf("equal weights have the notes %v", c.Notes)
+		}
+		checkPackVotesAlike(t, nodes[0])
+
+		nodes[0].Close()
+		ana.Trust = []string{"cy"}
+		trusting := run(t, root, ana)
+		if cy := settledWeights(t, trusting).Members[2]; cy.IsMuted || cy.Counts < 0.3 {
+			t.Errorf("with --trust: %+v", cy)
+		}
+	})
+}
+
+func checkPackVotesAlike(t *simulation.T, n *running) {
+	t.Helper()
+	packed, err := clientOf(n).Pack(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, err := pack.Read(packed.File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	live := reply(t, n, illPatient)
+	for j, v := range reply(t, start(t, t.TempDir(), "file", model), illPatient).Votes {
+		if math.Abs(v.Weight-live.Votes[j].Weight) > 1e-9 {
+			t.Errorf("%s has the weight %v in the pack, and %v in the team", v.Name, v.Weight, live.Votes[j].Weight)
+		}
+	}
+}
+
+func TestAMemberStaysMutedWhileAnHonestOneSleeps(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		nodes := runAll(t, t.TempDir(), clinic(t, "ana", 80), clinic(t, "bo", 80), noisyClinic(t, "cy", 1600))
+		settledWeights(t, nodes[0])
+		nodes[1].Close()
+		w := settledWeights(t, nodes[0])
+		if cy := w.Members[len(w.Members)-1]; !cy.IsMuted {
+			t.Errorf("%+v", w)
+		}
+	})
+}
+
+func TestCopiesShareOneVote(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		configs := []node.Config{lending(t, clinic(t, "ana", 80))}
+		for _, name := range []string{"bo1", "bo2", "bo3"} {
+			configs = append(configs, lending(t, clinic(t, name, 80)))
+		}
+		ana := runAll(t, t.TempDir(), configs...)[0]
+		w := settledWeights(t, ana)
+		if math.Abs(w.Members[0].Counts-0.5) > 0.1 || w.Members[0].CopyOf != "" || w.Members[1].CopyOf != "bo2" {
+			t.Errorf("%+v", w.Members)
+		}
+		if c := reply(t, ana, illPatient+"&method=learnt"); math.Abs(c.Votes[0].Weight-0.25) > 0.01 {
+			t.Errorf("with another method, ana has the weight %v", c.Votes[0].Weight)
+		}
+		checkPackVotesAlike(t, ana)
+	})
+}
+
+func TestLabelledRowsDecideADisputeAboutTheOwnTable(t *testing.T) {
+	for _, c := range []struct {
+		name, well, ill string // the classes of the labelled rows
+		isDisputed      bool
+	}{
+		{"for the team", "0", "1", true},
+		{"for the table", "1", "0", false},
+	} {
+		simulation.RunCase(t, c.name, func(t *simulation.T) {
+			ana := runAll(t, t.TempDir(), swappedClinic(t, "ana", 200), clinic(t, "bo", 200), clinic(t, "cy", 200))[0]
+			isDisputed := func() bool {
+				settledWeights(t, ana)
+				return strings.Contains(fmt.Sprint(reply(t, ana, illPatient).Notes), "agrees against the table of ana")
+			}
+			if !isDisputed() || reply(t, ana, illPatient).Label != "1" {
+				t.Errorf("without labelled rows: %+v", reply(t, ana, illPatient))
+			}
+			teach(t, ana, patients(30, 9, c.well, c.ill))
+			if got := isDisputed(); got != c.isDisputed {
+				t.Errorf("the table is disputed: %v", got)
+			}
+			if got := reply(t, ana, illPatient); got.Label != c.ill || got.Shares[c.ill] < 0.9 {
+				t.Errorf("with labelled rows: %s", got.Summary)
+			}
+		})
+	}
+}
+
+// changingApp is an external model for the patients, whose owner can break it while its node keeps running.
+type changingApp struct {
+	isBroken, isRandom atomic.Bool
+	ignoresInput       bool
+	rows               atomic.Int64
+}
+
+func (a *changingApp) Card() ml.Card {
+	columns := []ml.Column{{Name: "age"}, {Name: "sugar"}}
+	return ml.Card{Kind: "flask", Target: "state", Labels: []string{"0", "1"}, Columns: columns, IgnoresInput: a.ignoresInput}
+}
+
+func (a *changingApp) Predict(_ context.Context, rows []ml.Row) (predictions []ml.Prediction, _ error) {
+	a.rows.Add(int64(len(rows)))
+	for _, row := range rows {
+		sugar, _ := row[1].Number()
+		ill := 1 / (1 + math.Exp(3*(6.5-sugar)))
+		if a.isBroken.Load() {
+			ill = 1 - ill
+		}
+		if a.isRandom.Load() {
+			ill = rand.Float64()
+		}
+		predictions = append(predictions, ml.Prediction{Label: int(ill + 0.5), Probabilities: []float64{1 - ill, ill}})
+	}
+	return predictions, nil
+}
+
+func teamWithApp(t *simulation.T) (*running, *changingApp) {
+	app := &changingApp{}
+	return runAll(t, t.TempDir(), clinic(t, "ana", 80), clinic(t, "bo", 80), node.Config{Name: "cy", Model: app})[0], app
+}
+
+func TestAnAppLosesAndRegainsItsWeightWithOneLabel(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, app := teamWithApp(t)
+		teach(t, ana, patients(200, 9, "0", "1"))
+		before := settledWeights(t, ana).Members[2].Counts
+		app.isBroken.Store(true)
+		teach(t, ana, patients(1, 10, "0", "1"))
+		broken := settledWeights(t, ana).Members[2].Counts
+		app.isBroken.Store(false)
+		teach(t, ana, patients(1, 11, "0", "1"))
+		repaired := settledWeights(t, ana).Members[2].Counts
+		if before < 0.2 || broken > 0.01 || repaired < 0.9*before {
+			t.Errorf("its weight was %v, then %v, and then %v", before, broken, repaired)
+		}
+	})
+}
+
+func TestAnAppIsRecheckedDuringUseButNotWhileIdle(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, app := teamWithApp(t)
+		settledWeights(t, ana)
+		app.isBroken.Store(true)
+		app.rows.Store(0)
+		time.Sleep(6 * time.Minute)
+		if app.rows.Load() != 0 {
+			t.Errorf("an idle team sent %d rows", app.rows.Load())
+		}
+		reply(t, ana, illPatient)
+		if cy := settledWeights(t, ana).Members[2]; !cy.IsMuted {
+			t.Errorf("%+v", cy)
+		}
+		app.rows.Store(0)
+		for range 10 {
+			reply(t, ana, illPatient)
+		}
+		if settledWeights(t, ana); app.rows.Load() != 10 {
+			t.Errorf("ten more predictions sent %d rows", app.rows.Load())
+		}
+	})
+}
+
+func TestAnAppThatAnswersRandomlyHasABudget(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, app := teamWithApp(t)
+		app.isRandom.Store(true)
+		teach(t, ana, patients(100, 9, "0", "1"))
+		label := func(seeds ...uint64) int64 {
+			app.rows.Store(0)
+			for _, seed := range seeds {
+				teach(t, ana, patients(1, seed, "0", "1"))
+				settledWeights(t, ana)
+			}
+			return app.rows.Load()
+		}
+		if first := label(10, 11, 12, 13); first > 5*130 {
+			t.Errorf("the first labels sent %d rows", first)
+		}
+		if later := label(14, 15, 16, 17); later != 4 {
+			t.Errorf("four later labels sent %d rows", later)
+		}
+	})
+}
+
+func TestAPredictionIsNotClearIfItsHeaviestVoterIsInDoubt(t *testing.T) {
+	simulation.RunCase(t, "another unit", func(t *simulation.T) {
+		ana := owner(t, "ana", houseTable(houses(60, 1), 1))
+		ana.For = api.ForAnyone
+		asker := runAll(t, t.TempDir(), ana, owner(t, "bo", houseTable(houses(1200, 2), 2.2)))[0]
+		settledWeights(t, asker)
+		if c := reply(t, asker, "area=100&rooms=3&town=north"); c.Clear || !strings.HasPrefix(c.Doubt, "bo has the most weight") {
+			t.Errorf("%s: %q", c.Summary, c.Doubt)
+		}
+	})
+	simulation.RunCase(t, "an app that ignores its input", func(t *simulation.T) {
+		n := start(t, t.TempDir(), "ana", &changingApp{ignoresInput: true})
+		if c := reply(t, n, illPatient); c.Clear || !strings.Contains(c.Doubt, "ignore its input") {
+			t.Errorf("%s: %q", c.Summary, c.Doubt)
+		}
+	})
+}
+
+func TestShownWeightsAreThoseThatVote(t *testing.T) {
+	simulation.RunCase(t, "without a table", func(t *simulation.T) {
+		ana := clinic(t, "ana", 40)
+		ana.Table = nil
+		n := runAll(t, t.TempDir(), ana, clinic(t, "bo", 360))[0]
+		if shown := settledWeights(t, n).Members[0].Counts; math.Abs(shown-0.1) > 0.01 {
+			t.Errorf("a tenth of the rows has the weight %v", shown)
+		}
+	})
+	simulation.RunCase(t, "on a file that an app may have seen", func(t *simulation.T) {
+		ana, _ := teamWithApp(t)
+		voting := settledWeights(t, ana).Members[2].Counts
+		e := onFile(t, ana, patients(80, 'a', "0", "1"))
+		cy := e.Members[slices.IndexFunc(e.Members, func(s api.Score) bool { return s.Name == "cy" })]
+		if voting < 0.2 || math.Abs(cy.Counts-voting) > 0.01 || cy.AtMost == nil || cy.Rank != 0 {
+			t.Errorf("it votes with %v, and is shown as %+v", voting, cy)
+		}
+	})
+}

@@ -1,0 +1,51 @@
+package team
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/cluster/identity"
+	"caucus/node/question"
+)
+
+// IDs is a set of members.
+type IDs []identity.ID
+
+// Has reports whether the set contains id.
+func (ids IDs) Has(id identity.ID) bool { return slices.Contains(ids, id) }
+
+// FailsAudit reports whether the audit has taken m's weight, and the user has not overruled that.
+func (t Trust) FailsAudit(m *Member) bool { return t.Muted.Has(m.ID) && !m.IsTrusted && m.Fixed == nil }
+
+// IsMuted reports whether m has no weight, because it fails the audit or its classes seem swapped.
+func (t Trust) IsMuted(m *Member) bool { return t.FailsAudit(m) || m.Doubt.Swapped && m.Fixed == nil }
+
+// MutedNote returns the sentence that names the muted ones among the given members, or "". It has no figures, so anyone
+// who can see these members may read it.
+func (t Trust) MutedNote(members ...*Member) string {
+	var names []string
+	for _, m := range members {
+		if t.IsMuted(m) && m.CanVote() {
+			names = append(names, m.Name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	verb := "is"
+	if len(names) > 1 {
+		verb = "are"
+	}
+	const text = "%s %s muted, since others do far better in this node's validation. You can overrule that (--trust %s)"
+	return fmt.Sprintf(text, question.WithAnd(names), verb, strings.Join(names, ","))
+}
+
+// DisputeNote returns the warning that most of the team agrees against this node's table, or "".
+func (v *View) DisputeNote() string {
+	if !v.OwnValidation.IsDisputed || v.Self.IsTrusted {
+		return ""
+	}
+	return "most of the team agrees against the table of " + v.Self.Name + ", which may have swapped classes or " +
+		"another unit. Labelled rows decide who is right, unless you vouch for that table (--trust me)"
+}
