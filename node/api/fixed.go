@@ -20,7 +20,7 @@ const FixedReason = "the weights are fixed, not learned"
 // maxFixedWeight keeps sums of weights far from overflow.
 const maxFixedWeight = 1e9
 
-// ParseFixedWeights reads pairs such as "knn=2". A name may contain "=".
+// ParseFixedWeights reads pairs such as "knn=2".
 func ParseFixedWeights(pairs []string) (FixedWeights, error) {
 	w := FixedWeights{}
 	for _, pair := range pairs {

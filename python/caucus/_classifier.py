@@ -4,7 +4,7 @@ from typing import Any
 
 from ._answers import answers_of
 from ._labels import values_of
-from ._team import Team, array, weights_of
+from ._team import SETTINGS, Team, array, weights_of
 
 
 class Classifier(Team):
@@ -25,6 +25,12 @@ class Classifier(Team):
     timeout : float, optional
         Seconds to wait for the votes on each batch of up to 1,000 rows. Late votes are left out, with a warning.
         By default it waits for every online member, and prints its progress.
+    weights : dict, optional
+        Vote weights by member name, instead of learned ones, as in scikit-learn's `VotingClassifier(voting="soft")`.
+        Unnamed members get 1, and 0 excludes one. An unknown name is an error. By default the node's setting.
+    live : bool, default=False
+        Query the models of online members instead of matching their lent predictions by id.
+        Use it for edited rows, as in `permutation_importance`.
     """
 
     _estimator_type = "classifier"
@@ -83,7 +89,7 @@ class Classifier(Team):
         float
             The accuracy, from 0 to 1.
         """
-        labels = Classifier(self.node, for_=self.for_, here=self.here, timeout=self.timeout).fit(X, y)._labels(X)
+        labels = Classifier(**{name: getattr(self, name) for name in SETTINGS}).fit(X, y)._labels(X)
         truth = answers_of(y)[0]
         weights = weights_of(sample_weight, len(labels), len(truth))
         return sum(weight for a, b, weight in zip(labels, truth, weights) if a == b) / sum(weights)

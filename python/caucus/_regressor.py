@@ -26,6 +26,12 @@ class Regressor(Team):
     timeout : float, optional
         Seconds to wait for the votes on each batch of up to 1,000 rows. Late votes are left out, with a warning.
         By default it waits for every online member, and prints its progress.
+    weights : dict, optional
+        Vote weights by member name, instead of learned ones, as in scikit-learn's `VotingRegressor`.
+        Unnamed members get 1, and 0 excludes one. An unknown name is an error. By default the node's setting.
+    live : bool, default=False
+        Query the models of online members instead of matching their lent predictions by id.
+        Use it for edited rows, as in `permutation_importance`.
     """
 
     _estimator_type = "regressor"

@@ -15,6 +15,7 @@ from ._ids import training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._node import Node, shared
+from ._overrule import trust_flag, weights_flag
 from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed
 from ._secrets import Secret
@@ -25,7 +26,7 @@ from ._thread import copy_settings, doubt_in_thread
 def share(
     model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
     here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None,
-    id: str | None = None, rowwise: bool | None = None, **settings,
+    id: str | None = None, rowwise: bool | None = None, weights: Any = None, trust: Any = None, **settings,
 ):
     """Serve a fitted model as a member of a team, until the node is closed or Python exits.
 
@@ -74,6 +75,12 @@ def share(
         True declares that the model and `prepare` treat each row independently, which is checked on a few rows.
         Then waiting requests are merged into one call, and `prepare` gets only the input rows. By default, only
         known classes of scikit-learn, XGBoost, LightGBM and CatBoost without `prepare` are; see `Node.rowwise`.
+    weights : dict, optional
+        This node's vote weights by member name, instead of learned ones: see `Classifier`. An unknown name gives a
+        warning with the predictions, since that member may join later.
+    trust : list of str, optional
+        Members whose out-of-fold predictions this node takes at face value, and whom it never mutes for disagreeing
+        with the team. A name stays bound to the first node that has it.
     **settings
         Other flags of `caucus serve`, such as `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
@@ -89,6 +96,7 @@ def share(
     has_placeholders = X is None and isinstance(model, TextPipeline)
     if has_placeholders:
         X, columns = PLACEHOLDER_TEXTS, ["text"] if columns is None else columns
+    settings.update(weights=weights_flag(weights), trust=trust_flag(trust))
     if isinstance(lend, (str, os.PathLike)) and os.path.splitext(lend)[1]:
         raise ValueError(f'lend takes rows, not a file name: lend=pandas.read_csv("{lend}")')
     if are_pictures(X) and is_table(lend):

@@ -1,5 +1,5 @@
 import os
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, TypeAlias
 
 from ._node import Node
@@ -24,5 +24,7 @@ def share(
     with_: _Path | Iterable[_Path] | None = None,
     id: str | None = None,
     rowwise: bool | None = None,
+    weights: Mapping[str, float] | str | None = None,
+    trust: Iterable[str] | str | None = None,
     **settings: object,
 ) -> Node: ...

@@ -7,7 +7,7 @@ import re
 import subprocess
 import sys
 import warnings
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ._advice import in_python, warn_about, warn_each_time
@@ -16,11 +16,12 @@ from ._cells import Columns, rows_of
 from ._child import program, sentence
 from ._inputs import InputTable, ask_rows
 from ._node import Node, shared
+from ._overrule import checked_weights
 from ._pictures import questions_of
 from ._progress import Progress
 from ._secrets import redact
 
-SETTINGS = ["node", "for_", "here", "timeout"]
+SETTINGS = ["node", "for_", "here", "timeout", "weights", "live"]
 TOO_GOOD = (
     "The members were trained on these rows, and fit does not retrain them, so this score is optimistic. "
     "For out-of-fold scores: !caucus evaluate"
@@ -33,11 +34,22 @@ class Team:
     for_: str | None = None  # a subclass, or a pickle of an earlier release, may have only the node
     here = False
     timeout: float | None = None
+    weights: Mapping[str, float] | None = None
+    live = False
 
     def __init__(
-        self, node: Any = None, *, for_: str | None = None, here: bool = False, timeout: float | None = None
+        self,
+        node: Any = None,
+        *,
+        for_: str | None = None,
+        here: bool = False,
+        timeout: float | None = None,
+        weights: Mapping[str, float] | None = None,
+        live: bool = False,
     ) -> None:
         self.node, self.for_, self.here, self.timeout = node, for_, here, timeout
+        self.weights = weights
+        self.live = live
 
     def _see(self, X: Any, y: Any) -> list[Any]:
         """Note the columns of X, as scikit-learn's tools expect it of fit, and return the right answers."""
@@ -63,7 +75,11 @@ class Team:
             raise RuntimeError(f"{too_old} here=True: it would send your rows to all members. Update Caucus there")
         if self.for_ == "me" and version < (0, 3):
             raise RuntimeError(f'{too_old} for_="me": it always predicts for anyone. Update Caucus there')
-        return {name: value for name, value in [("for", self.for_), ("here", bool(self.here))] if value}
+        weights = checked_weights(self.weights)
+        if (weights or self.live) and version < (0, 9):
+            raise RuntimeError(f"{too_old} weights= and live=: it would ignore them. Update Caucus there")
+        options = {"for": self.for_, "here": bool(self.here), "weights": weights, "live": bool(self.live)}
+        return {name: value for name, value in options.items() if value}
 
     def _wait_options(self) -> dict[str, Any]:
         """Return how long the node waits for votes."""
@@ -143,7 +159,8 @@ class Team:
         return {"requires_fit": False, "allow_nan": True, "X_types": ["2darray", "string"]}
 
     def __repr__(self) -> str:
-        params = ", ".join(f"{name}={value!r}" for name, value in self.get_params().items() if value)
+        given = {name: value for name, value in self.get_params().items() if hasattr(value, "items") or value}
+        params = ", ".join(f"{name}={value!r}" for name, value in given.items())
         return redact(f"caucus.{type(self).__name__}({params})")
 
     def __getstate__(self) -> dict[str, Any]:

@@ -11,6 +11,7 @@ import pandas
 import pytest
 from sklearn.compose import make_column_transformer
 from sklearn.impute import SimpleImputer
+from sklearn.inspection import permutation_importance
 from sklearn.linear_model import Ridge
 from sklearn.pipeline import make_pipeline
 
@@ -105,6 +106,19 @@ def test_an_edited_row_is_predicted_anew_or_pointed_out(share: Share) -> None:
     prediction, notes = ask(ana, edited[:1])
     assert prediction == pytest.approx(model.predict(edited[:1]), abs=0.3) and "bo" not in notes
     assert "ignore your edits" in ask(ana, edited)[1]
+
+
+def test_permutation_importance_reaches_the_live_model(share: Share) -> None:
+    ana, _ = start(share, "ana", TRAIN, id="Id")
+    _, model = start(share, "bo", TRAIN, id="Id", lend=TEST, join=ana.join_link)
+    assert rank_of_bo(ana) == 1
+
+    def importances(estimator: Any) -> Any:
+        return permutation_importance(estimator, TEST, houses(1).price, n_repeats=1, random_state=0).importances_mean
+
+    with pytest.warns(UserWarning, match="ignore your edits.*live=True"):
+        assert not importances(caucus.Regressor(ana, weights={"ana": 0}))[:2].any()
+    assert importances(caucus.Regressor(ana, weights={"ana": 0}, live=True)) == pytest.approx(importances(model))
 
 
 def test_a_rescaled_column_keeps_the_vote(share: Share) -> None:
