@@ -2,6 +2,7 @@ package train
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"slices"
 
@@ -127,15 +128,27 @@ func (c *ensembleSearch) run(ctx context.Context) (outOfFold, error) {
 // results.
 func (c *ensembleSearch) tryFolds(r *permutationTest) {
 	for i, fold := range c.folds {
-		var m ensemble
-		for _, k := range c.candidates {
-			m = append(m, part{k.Kind, k.Share, k.Calibration, k.folds[i]})
-			k.folds[i] = nil // free the model's memory
-		}
-		if !slices.ContainsFunc(m, func(p part) bool { return p.withWords == nil }) {
+		if m, err := c.takeFold(i); err == nil {
 			r.try(m, only(c.data, fold))
 		}
 	}
+}
+
+// takeFold returns the ensemble that run has fitted without fold i, and forgets it to free its memory.
+func (c *ensembleSearch) takeFold(i int) (m ensemble, err error) {
+	for _, k := range c.candidates {
+		if k.folds[i] == nil {
+			err = fmt.Errorf("fitting %s on fold %d failed", k.Kind, i+1)
+		}
+		m = append(m, part{k.Kind, k.Share, k.Calibration, k.folds[i]})
+		k.folds[i] = nil
+	}
+	return m, err
+}
+
+// fitterOf returns a fitter that fits nothing, and gives the result of takeFold.
+func (c *ensembleSearch) fitterOf(fold int) fitter {
+	return func(context.Context, algorithms.Data) (algorithms.Classifier, error) { return c.takeFold(fold) }
 }
 
 func (c *ensembleSearch) fit(ctx context.Context, k *candidate, d algorithms.Data) (_ *withWords, err error) {

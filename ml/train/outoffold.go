@@ -38,10 +38,18 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	if !ours {
 		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
 	}
+	fitterOf := func(int) fitter { return f.refit }
+	if !ours && d.Labels != 1 { // without this search, the mix would be mostly linear, and far worse than Auto on some tables
+		search := newEnsembleSearch(d, algorithms.Options{})
+		if _, err := search.run(ctx); err != nil {
+			return OutOfFold{}, err
+		}
+		fitterOf = search.fitterOf
+	}
 	var held []int
 	var answers, blurred [][]float64
-	for _, fold := range newFolds(d, 0) {
-		predict := fitOrBaseline(ctx, without(d, fold), f.refit)
+	for i, fold := range newFolds(d, 0) {
+		predict := fitOrBaseline(ctx, without(d, fold), fitterOf(i))
 		asked := only(d, fold)
 		held, answers = append(held, fold...), append(answers, predict(asked)...)
 		if blur != nil {

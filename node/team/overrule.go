@@ -30,12 +30,22 @@ func (n *Named) bindNames(v *View) (isChanged bool) {
 	return isChanged
 }
 
-// trustNotes names the members that have a name in --trust, but are not the node that it is bound to.
-func trustNotes(trusted *Named, members []*Member) (notes []string) {
-	const text = "%s is not trusted: --trust means an earlier node of that name. To trust this one, use --trust %s"
-	for _, m := range members {
+// trustNotes warns of the names in --trust that mean no member, or not the member that now has them.
+func (v *View) trustNotes(trusted *Named) (notes []string) {
+	if trusted == nil {
+		return nil
+	}
+	const taken = "%s is not trusted, since an earlier node had that name. To trust it, name its id (--trust %s)"
+	for _, m := range v.Members {
 		if !m.IsTrusted && trusted.IsTaken(m.Name, m.ID) {
-			notes = append(notes, fmt.Sprintf(text, m.Name, m.ID))
+			notes = append(notes, fmt.Sprintf(taken, m.Name, m.ID))
+		}
+	}
+	const unknown = "no member is named %.40q yet, so nobody is trusted under that name (--trust)"
+	for _, name := range trusted.names {
+		isMeant := func(m *Member) bool { return trusted.means(name, m.ID) }
+		if trusted.bound[name] == "" && !slices.ContainsFunc(slices.Concat(v.Members, v.Away), isMeant) {
+			notes = append(notes, fmt.Sprintf(unknown, name))
 		}
 	}
 	return notes
@@ -114,9 +124,13 @@ func (v *View) CheckWeights(w api.FixedWeights) error {
 	return nil
 }
 
-// addWeightsNote warns if --weights does not fit the team. That is no error, since a member may join later.
-func (v *View) addWeightsNote(w api.FixedWeights) {
-	if err := v.CheckWeights(w); err != nil {
-		v.Notes = append(slices.Clip(v.Notes), "in the node's fixed weights (--weights), "+err.Error())
+// addSettingNotes warns if --trust or --weights does not fit the team. That is no error, since a member may join later.
+func (v *View) addSettingNotes(f Facts) {
+	if f.isPublic { // a note could name a hidden member
+		return
+	}
+	v.Notes = append(v.Notes, v.trustNotes(f.Trusted)...)
+	if err := v.Asked.CheckWeights(f.Fixed); err != nil { // with weights, Asked is v or a copy of the pack's view
+		v.Asked.Notes = append(slices.Clip(v.Asked.Notes), "in the node's fixed weights (--weights), "+err.Error())
 	}
 }

@@ -124,7 +124,6 @@ func Build(f Facts) *View {
 		m.HasNamesake = true
 		v.Notes = append(v.Notes, m.Name+": "+m.NamesakeNote())
 	}
-	v.Notes = append(v.Notes, trustNotes(f.Trusted, v.Members)...)
 	if outdated != nil {
 		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
@@ -139,9 +138,7 @@ func Build(f Facts) *View {
 			v.Asked = packed.View().WithWeights(f.Fixed)
 		}
 	}
-	if v.IsFixed() && !f.isPublic { // the note could name a hidden member
-		v.Asked.addWeightsNote(f.Fixed)
-	}
+	v.addSettingNotes(f)
 	v.usual = v.usualNumbers()
 	v.addPublicView(f)
 	return v

@@ -117,7 +117,7 @@ def test_permutation_importance_reaches_the_live_model(share: Share) -> None:
         return permutation_importance(estimator, TEST, houses(1).price, n_repeats=1, random_state=0).importances_mean
 
     with pytest.warns(UserWarning, match="ignore your edits.*live=True"):
-        assert not importances(caucus.Regressor(ana, weights={"ana": 0}))[:2].any()
+        assert importances(caucus.Regressor(ana, weights={"ana": 0}))[1] == 0 < importances(model)[1]
     assert importances(caucus.Regressor(ana, weights={"ana": 0}, live=True)) == pytest.approx(importances(model))
 
 

@@ -66,7 +66,7 @@ var (
 	ByCopy        = Kind{"by_copy", "{{if .answers}}its lent predictions voted. If its model{{else}}its lent model voted. If that{{end}} was trained on these rows, the score is optimistic"}
 	OtherRows     = Kind{"other_rows", "has another table. If that has some of your rows in another form, the score is optimistic"}
 	FewInCommon   = Kind{"few_in_common", "no rank: the held-out rows of this large table hardly overlap with yours. " + newRows}
-	Reported      = Kind{"reported", "out-of-fold predictions as reported by its owner. They earn no extra weight until new rows confirm them"}
+	Reported      = Kind{"reported", "out-of-fold predictions as reported by its owner. Until new rows confirm them, they earn no more weight than the model auto would"}
 	KnowsPart     = Kind{"knows_part", "was trained on some of these rows, with other columns or rounding. " + newRows}
 	LacksColumn   = Kind{"lacks_column", `not evaluated: may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
 	OtherValues   = Kind{"other_values", `not evaluated: has your rows, with other values in {{printf "%.40s" .column}}. ` + newRows}

@@ -18,8 +18,11 @@ func hasLeak(m *team.Member) bool {
 }
 
 // passedLeakCheck reports whether a member's notebook cross-validated on data that this node also has, and found no
-// leakage. Its out-of-fold predictions then count, however good they are.
+// leakage. Its out-of-fold predictions then count, however good they are. A trusted notebook needs no check.
 func (e *Evidence) passedLeakCheck(m *team.Member) bool {
+	if m.IsTrusted && m.HasFolds() && !m.IsBuiltIn() {
+		return true
+	}
 	return e.HasCells[m.ID] && m.Folds == team.FoldsReady && m.LeakCheck.Passed
 }
 

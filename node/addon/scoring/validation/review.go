@@ -176,7 +176,8 @@ func cardLoss(m *team.Member) (loss float64, ok bool) {
 }
 
 // NeedsBaseline reports whether the "auto" model must be cross-validated on this node's table. Its votes stand in if this
-// node's model has no out-of-fold votes, and are the reference for a model that cardLoss cannot check. file may be nil.
+// node's model has no out-of-fold votes, and are the reference for a model that cardLoss cannot check, and for
+// reported votes. file may be nil.
 func (e *Evidence) NeedsBaseline(file []Row) bool {
 	isInTable := func(row Row) bool { return row.TableRow >= 0 }
 	if e.Baseline != nil || e.Table == nil && !slices.ContainsFunc(file, isInTable) {
@@ -184,6 +185,9 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 	}
 	for j, c := range e.claims(file) {
 		if _, ok := cardLoss(e.View.Voters[j]); c.isSuspected && !ok {
+			return true
+		}
+		if m := e.View.Voters[j]; j > 0 && OnTable(m) == vote.Reported && !m.IsTrusted && m.CanVote() {
 			return true
 		}
 	}

@@ -146,9 +146,9 @@ func Example() {
 		fmt.Printf("%s: %s, rank %d, trust %.1f\n", s.Name, s.Origin, s.Rank, result.Trust.Learnt(identity.ID(s.Name)))
 	}
 	// Output:
-	// ana: held_out, rank 2, trust 1.0
-	// bo: reported, rank 1, trust 1.0
-	// cy: too_good, rank 0, trust 1.0
+	// ana: held_out, rank 2, trust 0.9
+	// bo: reported, rank 1, trust 1.3
+	// cy: too_good, rank 0, trust 0.9
 }
 
 func TestWhatEachOriginMayDo(t *testing.T) {
@@ -214,7 +214,8 @@ func TestSeededTeams(t *testing.T) {
 		skill := func() float64 { return 0.7 + 0.15*random.Float64() }
 		cheat := []func(string, float64, float64) member{notebook, reporter, lender}[seed%3]
 		members := []member{builtIn("ana", skill()), builtIn("bo", skill()), reporter("cy", skill(), 0), cheat("dee", skill(), 0.95+0.05*random.Float64())}
-		r := validation.Run(newClass(seed, members...).evidence([]int{0, 200}[seed%2]))
+		e := newClass(seed, members...).evidence([]int{0, 200}[seed%2])
+		r := validation.Run(e)
 		for j, s := range scores(r) {
 			right := members[j].onNew
 			if s.Rank == 0 && j < 3 || s.Rank > 0 && math.Abs(s.Accuracy-right) > 3.5*math.Sqrt(right*(1-right)/float64(s.Counted)) {
@@ -223,8 +224,12 @@ func TestSeededTeams(t *testing.T) {
 		}
 		members[3].onTable = 0.5 // keep the rows and the random numbers, but remove the member's knowledge
 		honest := validation.Run(newClass(seed, members...).evidence([]int{0, 200}[seed%2]))
-		proven := max(r.Trust.Learnt("ana"), r.Trust.Learnt("bo"))
-		if gain := r.Trust.Learnt("dee"); seed%2 == 0 && max(gain, r.Trust.Learnt("cy")) > proven*1.001 || seed%3 == 2 && gain > honest.Trust.Learnt("dee")*1.001 {
+		for k, row := range e.Table { // so the baseline is no better than the proven members
+			e.Baseline[k] = row.Votes[0]
+		}
+		capped := validation.Run(e).Trust
+		proven := max(capped.Learnt("ana"), capped.Learnt("bo"))
+		if gain := r.Trust.Learnt("dee"); seed%2 == 0 && max(capped.Learnt("dee"), capped.Learnt("cy")) > proven*1.001 || seed%3 == 2 && gain > honest.Trust.Learnt("dee")*1.001 {
 			t.Errorf("seed %d: the trust is %v", seed, r.Trust.Of)
 		}
 	}

@@ -1,0 +1,149 @@
+package node_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/node"
+	"caucus/node/addon/pack"
+	"caucus/node/api"
+	"caucus/node/privacy"
+	"caucus/tests/simulation"
+)
+
+func TestFixedWeights(t *testing.T) { simulation.Run(t, testFixedWeights) }
+
+func testFixedWeights(t *simulation.T) {
+	nodes := runAll(t, t.TempDir(),
+		node.Config{Name: "ana", Model: passengers(1, "Age", "weights"), Weights: api.FixedWeights{"cy": 6, "di": 0}},
+		node.Config{Name: "bo", Model: passengers(1, "Age")},
+		node.Config{Name: "cy", Model: passengers(0, "Age")})
+	ana := nodes[0]
+	const summary = "1 of 3 predicts no; ana and bo predict yes, but the votes for no have more of the fixed weight"
+	eventually(t, "no ok 3/3: "+summary, consensus(ana, "Age=29&weights=70&wait=all"))
+	const row = `"features": {"Age": 29, "weights": 70}, "wait": "all"`
+	for _, c := range []struct{ rule, body, want string }{
+		{"the setting applies", `{` + row + `}`, `"no":0.75`},
+		{"an unknown name in the setting is a note", `{` + row + `}`, `(--weights), no member is named \"di\"`},
+		{"a request replaces the setting", `{` + row + `, "weights": {"bo": 3}}`, `"no":0.2,`},
+		{"there is no self weight", `{` + row + `, "for": "me", "method": "learnt"}`, `"no":0.75`},
+		{"majority is weighted", `{` + row + `, "method": "majority"}`, `"label":"no"`},
+		{"a member with 0 is not asked", `{` + row + `, "weights": {"ana": 0}}`, `"because its weight is 0"`},
+		{"members with 0 are not missed", `{` + row + `, "weights": {"ana": 0, "bo": 0}}`, `"clear":true`},
+		{"a bare row may have the feature", `{"Age": 29, "weights": 70}`, `"label":"no"`},
+		{"an unknown name is an error", `{` + row + `, "weights": {"di": 1}}`, `"error":"weights: no member is named`},
+		{"somebody must vote", `{` + row + `, "weights": {"ana": 0, "bo": 0, "cy": 0}}`, "every member has the weight 0"},
+		{"a weight is not negative", `{` + row + `, "weights": {"bo": -1}}`, `the weight of \"bo\" is -1`},
+		{"null is not 0", `{` + row + `, "weights": {"bo": null}}`, "weights needs a number"},
+		{"a list has no names", `{` + row + `, "weights": [1, 2, 3]}`, "weights needs a number"},
+	} {
+		if got := post(ana, "/consensus", c.body); !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %s in %s", c.rule, c.want, got)
+		}
+	}
+	nodes[1].Close()
+	eventually(t, "no ok 2/2 []", func() string {
+		o := api.Options{Wait: "all", Weights: api.FixedWeights{"bo": 0, "cy": 2}}
+		c, err := strangerOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(29), ml.Number(70)}}, o)
+		if err != nil {
+			return err.Error() // the name of an offline member is known
+		}
+		return fmt.Sprintf("%s %s %d/%d %v", c.Label, c.Status, c.Counted, c.Invited, c.Missing)
+	})
+}
+
+func TestWeightsRevealNoHiddenMember(t *testing.T) {
+	simulation.Run(t, testWeightsRevealNoHiddenMember)
+}
+
+func testWeightsRevealNoHiddenMember(t *simulation.T) {
+	ana := runAll(t, t.TempDir(),
+		node.Config{Name: "ana", Model: passengers(1, "Age"), Weights: api.FixedWeights{"clinic": 3}},
+		node.Config{Name: "clinic", Model: passengers(0, "Age"), Switches: privacy.Switches{MembersOnly: true}})[0]
+	ask := func(c *api.Client, name string) string {
+		o := api.Options{Wait: "all", Weights: api.FixedWeights{name: 3}}
+		reply, err := c.Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(29)}}, o)
+		return strings.ReplaceAll(fmt.Sprintf("%s %v", reply.Label, err), name, "NAME")
+	}
+	eventually(t, "no <nil>", func() string { return ask(clientOf(ana), "clinic") })
+	if hidden, unknown := ask(strangerOf(ana), "clinic"), ask(strangerOf(ana), "nobody"); hidden != unknown {
+		t.Errorf("a hidden member gives %q, and an unknown one %q", hidden, unknown)
+	}
+	if reply := get(ana, "/consensus?Age=29"); strings.Contains(reply, "clinic") || !strings.Contains(reply, `"yes"`) {
+		t.Errorf("a guest gets %s", reply)
+	}
+}
+
+func TestFixedWeightsVoteAreShownAndPacked(t *testing.T) {
+	simulation.Run(t, testFixedWeightsVoteAreShownAndPacked)
+}
+
+func testFixedWeightsVoteAreShownAndPacked(t *simulation.T) {
+	own := town(t, "ana", 1)
+	own.Weights = api.FixedWeights{"bo": 3, "cy": 0}
+	ana := runAll(t, t.TempDir(), own, lending(t, town(t, "bo", 1.2)), lending(t, town(t, "cy", 1)))[0]
+	eventually(t, "2", func() string { return lent(t, ana)()[:1] })
+	eventually(t, "[0.25 0.75 0] <nil>", func() string {
+		w, err := clientOf(ana).Weights(t.Context())
+		var shares []float64
+		for _, m := range w.Members {
+			shares = append(shares, m.Counts)
+		}
+		return fmt.Sprint(shares, err)
+	})
+	packed, err := clientOf(ana).Pack(t.Context())
+	model, readErr := pack.Read(packed.File)
+	if err != nil || readErr != nil {
+		t.Fatal(err, readErr)
+	}
+	votes := func(n *running, weights api.FixedWeights) string {
+		row := api.Features{ByName: map[string]ml.Value{"area": ml.Number(60), "year": ml.Number(2000)}}
+		c, err := clientOf(n).Consensus(t.Context(), row, api.Options{Wait: "all", Weights: weights})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return fmt.Sprint(*c.Prediction, c.Votes[0].Weight, c.Votes[1].Weight, c.Votes[2].Weight)
+	}
+	file := start(t, t.TempDir(), "file", model)
+	if got, want := votes(file, nil), votes(ana, nil); got != want || !strings.HasSuffix(got, " 0.25 0.75 0") {
+		t.Errorf("the pack gives %s, and its team %s", got, want)
+	}
+	other := api.FixedWeights{"cy": 2}
+	reweighted := run(t, t.TempDir(), node.Config{Name: "file", Model: model, Weights: other})
+	for _, got := range []string{votes(file, other), votes(reweighted, nil)} {
+		if want := votes(ana, other); got != want || !strings.HasSuffix(got, " 0.25 0.25 0.5") {
+			t.Errorf("with other weights, the pack gives %s, and its team %s", got, want)
+		}
+	}
+}
+
+func TestNobodyGainsTrustByTakingAName(t *testing.T) {
+	simulation.Run(t, testNobodyGainsTrustByTakingAName)
+}
+
+func testNobodyGainsTrustByTakingAName(t *simulation.T) {
+	root := t.TempDir()
+	config := node.Config{Name: "ana", Model: passengers(1, "Age"), Trust: []string{"bo"}}
+	ana := run(t, root, config)
+	notes := func() string { return fmt.Sprint(reply(t, ana, "Age=29").Notes) }
+	eventually(t, `[no member is named "bo" yet, so nobody is trusted under that name (--trust)]`, notes)
+	bo := start(t, t.TempDir(), "bo", passengers(1, "Age"), ana)
+	eventually(t, "yes ok 2/2: all 2 predict yes", consensus(ana, "Age=29"))
+	eventually(t, "[]", notes)
+	bo.Close()
+	ana.Close()
+
+	ana = run(t, root, config)
+	namesake := start(t, t.TempDir(), "bo", passengers(1, "Age"), ana)
+	id := namesake.Members(t.Context()).Self
+	eventually(t, "[bo is not trusted, since an earlier node had that name. To trust it, name its id (--trust "+id+")]", notes)
+	ana.Close()
+
+	config.Trust = []string{id}
+	config.Listen = addressOf(ana)
+	ana = run(t, root, config)
+	eventually(t, "yes ok 2/2: all 2 predict yes", consensus(ana, "Age=29"))
+	eventually(t, "[]", notes)
+}
