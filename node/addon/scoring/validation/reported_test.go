@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"caucus/node/addon/scoring/validation"
+	"caucus/node/team"
 )
 
 // lead returns the trust of bo over that of ana.
@@ -47,5 +48,13 @@ func TestTrustedVotesCountAtFaceValue(t *testing.T) {
 				t.Errorf("bo is not believed: %+v", r.Trust)
 			}
 		})
+	}
+}
+
+func TestAMemberWithoutACardNeedsNoBaseline(t *testing.T) {
+	e := newClass(1, builtIn("ana", 0.8), builtIn("bo", 0.8)).evidence(0)
+	e.View.Voters[1] = &team.Member{CardPending: true}
+	if e.NeedsBaseline(nil) {
+		t.Error("a member that has just joined makes the node fit a baseline")
 	}
 }

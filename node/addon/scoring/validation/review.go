@@ -187,7 +187,7 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 		if _, ok := cardLoss(e.View.Voters[j]); c.isSuspected && !ok {
 			return true
 		}
-		if m := e.View.Voters[j]; j > 0 && OnTable(m) == vote.Reported && !m.IsTrusted && m.CanVote() {
+		if m := e.View.Voters[j]; j > 0 && m.CanVote() && !m.IsTrusted && OnTable(m) == vote.Reported {
 			return true
 		}
 	}
