@@ -219,15 +219,20 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 // askVoter fills v with its member's votes on rows that are already in that member's column order. The second context adds the
 // round's timeout to ctx.
 //
-// v is a pointer so that a vote fits into the 4 KB stack of a new goroutine. Growing that stack slows /consensus by 5%.
+// A vote must fit into the 4 KB stack of a new goroutine, since growing it slows /consensus by up to 20%. So v is a pointer,
+// and the functions on the way to the model leave their other work to helpers.
 func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row) {
 	if !r.prepare(v, given) {
 		return
 	}
-	m := v.Member
-	start := time.Now()
-	ballots, err := r.timedVote(ctx, limited, m, given)
-	switch v.ballots, v.took = ballots, time.Since(start); {
+	err := r.timeVote(ctx, limited, v, given)
+	r.setOutcome(limited, v, given, err)
+}
+
+// setOutcome interprets v's ballots, or the error of its vote.
+func (r *Round) setOutcome(limited context.Context, v *voter, given []ml.Row, err error) {
+	m, ballots := v.Member, v.ballots
+	switch {
 	case errors.Is(err, queue.ErrBusy):
 		v.outcome, v.reason = api.Busy, err.Error()
 	case errors.Is(err, team.ErrWentOffline):

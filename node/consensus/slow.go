@@ -7,8 +7,6 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/team"
-	"caucus/node/vote"
 )
 
 // A member that misses its default timeout is slow. Later rounds still ask it, but skip its vote unless that comes soon after
@@ -16,28 +14,30 @@ import (
 //
 // A request that sets a timeout, or is patient, neither marks nor skips a member.
 
-// timedVote asks m, and records whether it is slow. limited is ctx with the round's timeout.
-func (r *Round) timedVote(ctx, limited context.Context, m *team.Member, rows []ml.Row) ([]vote.Ballot, error) {
-	timeout := r.timeoutFor(m)
-	if m.InProcess {
-		return m.Vote(ctx, rows, timeout)
-	}
-	pace := m.Pace(len(rows) > 1)
-	if timeout == 0 && pace.BeginLateVote() {
+// timeVote sets v's ballots and latency, and records whether it is slow. limited is ctx with the round's timeout.
+func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) (err error) {
+	timeout, pace := r.timeoutFor(v.Member), v.Pace(len(rows) > 1)
+	switch {
+	case v.InProcess:
+		limited = ctx
+	case timeout == 0 && pace.BeginLateVote():
 		defer pace.EndLateVote()
 		limited = context.WithoutCancel(ctx)
 	}
 	start := time.Now()
-	ballots, err := m.Vote(limited, rows, timeout)
-	isLate := time.Since(start) >= m.DefaultTimeout(len(rows))
-	hasRoundExpired := limited.Err() == context.DeadlineExceeded && ctx.Err() == nil
+	v.ballots, err = v.Vote(limited, rows, timeout)
+	v.took = time.Since(start)
+	isLate := v.took >= v.DefaultTimeout(len(rows))
 	switch {
+	case v.InProcess: // a lent copy says nothing about its owner's node
 	case err == nil && !isLate:
 		pace.SetSlow(false)
-	case err != nil && timeout == 0 && (isLate || hasRoundExpired):
-		pace.SetSlow(true)
+	case err != nil && timeout == 0:
+		if hasRoundExpired := limited.Err() == context.DeadlineExceeded && ctx.Err() == nil; isLate || hasRoundExpired {
+			pace.SetSlow(true)
+		}
 	}
-	return ballots, err
+	return err
 }
 
 // onlySlowArePending reports whether the round may skip all the votes that it still waits for. It never ends without a vote.

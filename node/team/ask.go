@@ -58,26 +58,29 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 }
 
 // Predict is like Vote, but returns the raw predictions, in the member's own labels and unit.
-func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]ml.Prediction, error) {
+func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Duration) (predictions []ml.Prediction, err error) {
 	if m.Model == nil {
 		return nil, errors.New("it has just restarted")
 	}
-	predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-		return m.queue.Predict(ctx, m.Model, rows)
-	}
-	if m.takesFile() {
-		requested := timeout
-		predict = func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-			return m.predictFiles(ctx, rows, requested)
-		}
-	}
-	timeout = cmp.Or(timeout, m.DefaultTimeout(len(rows)))
-	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > timeout) { // no new timer if ctx ends soon enough
+	limit := cmp.Or(timeout, m.DefaultTimeout(len(rows)))
+	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > limit) { // no new timer if ctx ends soon enough
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, timeout)
+		ctx, cancel = context.WithTimeout(ctx, limit)
 		defer cancel()
 	}
-	predictions, err := predict(ctx, rows)
+	switch {
+	case m.takesFile():
+		predictions, err = m.predictFiles(ctx, rows, timeout)
+	case m.queue == nil || m.InProcess: // passing the queue would only deepen the stack: see consensus.Round.askVoter
+		predictions, err = m.Model.Predict(ctx, rows)
+	default:
+		predictions, err = m.queue.Predict(ctx, m.Model, rows)
+	}
+	return m.finish(ctx, rows, predictions, err)
+}
+
+// finish checks and completes what the member's model has returned for rows.
+func (m *Member) finish(ctx context.Context, rows []ml.Row, predictions []ml.Prediction, err error) ([]ml.Prediction, error) {
 	if _, isRemote := m.Model.(*remote); err != nil && (isRemote || ctx.Err() != nil || errors.Is(err, queue.ErrBusy)) {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil && m.outOfFold {
