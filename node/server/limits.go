@@ -34,7 +34,9 @@ func (s *Server) limit(c *gin.Context) {
 	var cost int64
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
-		c.Request = c.Request.WithContext(queue.AsGuest(c.Request.Context()))
+		if s.Team.Now().MayBeBusy() { // else spare the copy of the request
+			c.Request = c.Request.WithContext(queue.AsGuest(c.Request.Context()))
+		}
 		budget = s.guestBytes
 		cost = s.guestCost(c)
 	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {

@@ -13,6 +13,11 @@ func (m *Member) IsDown() bool {
 // HasExternalVoter reports whether some votes come from a model server or a language model.
 func (v *View) HasExternalVoter() bool { return slices.ContainsFunc(v.Voters, (*Member).isExternal) }
 
+// MayBeBusy reports whether some member's model is not built in, and so may shed guests.
+func (v *View) MayBeBusy() bool {
+	return slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Profile != nil && !m.builtIn })
+}
+
 // isExternal works with the cards of all releases: built-in models and notebooks state their number of training rows, and
 // model files have known kinds.
 func (m *Member) isExternal() bool {
