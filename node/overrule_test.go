@@ -138,7 +138,8 @@ func testNobodyGainsTrustByTakingAName(t *simulation.T) {
 	ana = run(t, root, config)
 	namesake := start(t, t.TempDir(), "bo", passengers(1, "Age"), ana)
 	id := namesake.Members(t.Context()).Self
-	eventually(t, "[bo is not trusted, since an earlier node had that name. To trust it, name its id (--trust "+id+")]", notes)
+	const taken = "[bo is not trusted, since an earlier node had that name. To trust it, name its id (--trust %s)]"
+	eventually(t, fmt.Sprintf(taken, id), notes)
 	ana.Close()
 
 	config.Trust = []string{id}

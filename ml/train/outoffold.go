@@ -39,7 +39,7 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
 	}
 	fitterOf := func(int) fitter { return f.refit }
-	if !ours && d.Labels != 1 { // without this search, the mix would be mostly linear, and far worse than Auto on some tables
+	if !ours && d.Labels != 1 { // the untuned mix is mostly linear, and on some tables far worse than Auto
 		search := newEnsembleSearch(d, algorithms.Options{})
 		if _, err := search.run(ctx); err != nil {
 			return OutOfFold{}, err

@@ -16,9 +16,9 @@ const (
 	AllMembers = "members" // every member
 )
 
-// Named is the set of members that a setting names. Anyone with the team's token can join under any name, so each name is
-// bound to the first node seen with it, and that binding is saved. A nil *Named is empty. It is not safe for concurrent
-// use.
+// Named is the set of members that a setting names. Anyone with the team's token can join under any name, so each name
+// is bound to the first node seen with it, and that binding is saved. A nil *Named is empty. It is not safe for
+// concurrent use.
 type Named struct {
 	names  []string // names, node ids, Me or AllMembers
 	bound  map[string]identity.ID

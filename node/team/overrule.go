@@ -19,8 +19,8 @@ func (t *Team) SetTrusted(names []string) {
 	t.Update(func(f *Facts) { f.Trusted = trusted })
 }
 
-// bindNames binds the free names of the set to the members of v that have them, and reports whether it bound any. A name
-// that two members share stays free, since the view shows neither under it.
+// bindNames binds the free names of the set to the members of v that have them, and reports whether it bound any. A
+// name that two members share stays free, since the view shows neither under it.
 func (n *Named) bindNames(v *View) (isChanged bool) {
 	for _, m := range v.Members {
 		if n.Bind(m.Name, m.ID) {
@@ -76,8 +76,8 @@ func (m *Member) fixedWeight(w api.FixedWeights) *float64 {
 	return new(1.0)
 }
 
-// WithWeights returns the view in which w replaces the weights of --weights, or v itself if w is empty. It ignores unknown
-// names: see CheckWeights.
+// WithWeights returns the view in which w replaces the weights of --weights, or v itself if w is empty. It ignores
+// unknown names: see CheckWeights.
 func (v *View) WithWeights(w api.FixedWeights) *View {
 	if len(w) == 0 {
 		return v
@@ -100,7 +100,8 @@ func (v *View) WithWeights(w api.FixedWeights) *View {
 	return &fixed
 }
 
-// CheckWeights returns an error if w has a name that is not a member's, online or offline, or if it excludes every voter.
+// CheckWeights returns an error if w has a name that is not a member's, online or offline, or if it excludes every
+// voter.
 func (v *View) CheckWeights(w api.FixedWeights) error {
 	if len(w) == 0 {
 		return nil

@@ -7,8 +7,9 @@ import (
 )
 
 // reportedCeilings returns, for each voter, the most trust that reported out-of-fold votes can earn it. Such votes may
-// flatter, so nothing in them counts beyond what this node has verified to be possible on its table: a voter that reports a
-// lower loss than the baseline's is fitted with the baseline's votes instead. Without a baseline, all ceilings are equal.
+// flatter, so nothing in them counts beyond what this node has verified to be possible on its table: a voter that
+// reports a lower loss than the baseline's is fitted with the baseline's votes instead. Without a baseline, all
+// ceilings are equal.
 func (r *Result) reportedCeilings(rows []Row) []float64 {
 	voters := len(r.View.Voters)
 	if r.Baseline == nil {
