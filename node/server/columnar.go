@@ -61,8 +61,8 @@ func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, ask
 	return q, asked, err
 }
 
-// sendColumnar replies with a column of predictions, and one with the probabilities of each class. The meta is the batch
-// without anything else that it says about single rows.
+// sendColumnar replies with a column of predictions, and one with the probabilities of each class. The meta is the
+// batch without anything else that it says about single rows.
 func sendColumnar(c *gin.Context, batch api.Batch) error {
 	rows := len(batch.Results)
 	columns := make([]columnar.Column, 1+len(batch.Classes))

@@ -58,7 +58,8 @@ func testColumnarRequests(t *simulation.T) {
 		{"too many without the password", []string{"Age"}, many},
 		{"too many without the password", nil, many},
 	} {
-		if status, got := post(map[string]any{"names": c.names}, c.column); status != 400 || !strings.Contains(got, c.want) {
+		status, got := post(map[string]any{"names": c.names}, c.column)
+		if status != 400 || !strings.Contains(got, c.want) {
 			t.Errorf("got %d %.200q, want %q", status, got, c.want)
 		}
 	}

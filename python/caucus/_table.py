@@ -49,8 +49,8 @@ class Tables:
         ranges = enumerate(map(whole_number_range, self._series))
         self._whole = {place: limits for place, limits in ranges if limits}  # the types without fractions
         self._nullable = [is_nullable(series) for series in self._series]
-        self._dtypes = [numpy_dtype(series) for series in self._series]
-        self._has_one_dtype = is_frame(X) and len(set(map(str, self._dtypes))) == 1 and self._dtypes[0] is not None
+        self._dtypes = [numpy_dtype(series) if is_frame(X) else None for series in self._series]
+        self._has_one_dtype = len(set(map(str, self._dtypes))) == 1 and self._dtypes[0] is not None
 
     def _unfit(self, table: Columns) -> dict[int, set[Any]]:
         """Return by column the values that the type of X cannot hold, such as 2.5 or NaN among whole numbers."""
@@ -97,7 +97,7 @@ class Tables:
             return type(self.like)(sys.modules["numpy"].array(cells, self._dtypes[0]).T, columns=self.like.columns)
         columns = []
         for place, (like, dtype) in enumerate(zip(self._series, self._dtypes)):
-            if dtype is not None and is_frame(self.like):
+            if dtype is not None:
                 columns.append(sys.modules["numpy"].array(cells[place], float if place in unfit else dtype))
             else:
                 columns.append(series_like(like, cells[place], as_float=place in unfit))

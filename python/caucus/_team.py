@@ -14,7 +14,7 @@ from ._advice import in_python, warn_about, warn_each_time
 from ._answers import answers_of, as_list
 from ._cells import Columns, rows_of
 from ._child import program, sentence
-from ._inputs import InputTable, ask_rows
+from ._inputs import InputTable, Reply, ask_rows
 from ._node import Node, shared
 from ._overrule import checked_weights
 from ._pictures import questions_of
@@ -89,10 +89,11 @@ class Team:
             raise ValueError(f"timeout is {self.timeout!r}: pass a positive number of seconds, or None to wait")
         return {"timeout": f"{self.timeout:f}".rstrip("0").rstrip(".") + "s"}
 
-    def _requests(self, node: Node, X: Any) -> Iterator[tuple[dict[str, Any], Columns]]:
+    def _requests(self, node: Node, X: Any) -> Iterator[Reply]:
         """Send the rows in batches. Yield the reply to each, and its columns: predictions, then class probabilities."""
         card = node.ask("/card")
         options = self._options(card) | self._wait_options()
+        replies: Iterator[Reply]
         if any(column.get("picture") for column in card["columns"]):
             total, replies = None, (ask_rows(node, rows, options) for rows in questions_of(X, bool(node.password)))
         else:

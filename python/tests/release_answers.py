@@ -36,7 +36,8 @@ def ask(node: caucus.Node, table: Any, records: list[Any]) -> dict[str, Any]:
         is_classifier = node.ask("/card")["classes"]
         team = caucus.Classifier(node) if is_classifier else caucus.Regressor(node)
         batch = node.ask("/consensus", {"instances": records, "patient": True})
-        alone = [node.ask("/consensus", {"features": record, "patient": True})["votes"][0] for record in records[-42:]]
+        last = records[-len(ODD_VALUES):]
+        alone = [node.ask("/consensus", {"features": record, "patient": True})["votes"][0] for record in last]
         return {
             "predict": [str(value) for value in team.predict(table).tolist()],
             "predict_proba": team.predict_proba(table).tolist() if is_classifier else None,
@@ -51,7 +52,8 @@ def answers() -> dict[str, Any]:
     train = train.assign(int=train["int"].abs(), marker=["NA", "EU"] * 100)
     asked = pd.concat([train[:7], new.assign(marker=["NA", "EU", None, "US"] * 10)])
     records = json_records(asked)
-    records += [{**records[0], name: value} for name in [*train.columns[2:], "large_int", "int"] for value in ODD_VALUES]
+    names = ["float", "bool", "numeric_text", "marker", "date", "large_int", "int"]
+    records += [{**records[0], name: value} for name in names for value in ODD_VALUES]
     numbers = ["int", "float", "float32", "bool"]
     y = np.select([train["float"] > 0.5, train["bool"]], ["high", "true"], "other")
     forest = RandomForestClassifier(4, random_state=0).fit(train[numbers], y)  # so few trees often tie
@@ -66,7 +68,7 @@ def answers() -> dict[str, Any]:
     return {
         "images": shades,
         "regression": ask(share(choosy, train, choosy(train)), asked[asked.columns[::-1]], records),
-        "forest": ask(share(forest, train[numbers], y), asked, records[:47] + records[-21:]),
+        "forest": ask(share(forest, train[numbers], y), asked, records),
         "without names": ask(share(LinearSVC(dual=False).fit(array, y), array, y), array, array[:9].tolist()),
     }
 

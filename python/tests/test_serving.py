@@ -130,7 +130,7 @@ def test_a_row_wise_prepare_gets_only_the_input_rows(share: Share) -> None:
     assert sizes == [3]
 
 
-@pytest.mark.parametrize(("limit", "declared", "is_suggested"), [(0, None, True), (0, False, False), (600, None, False)])
+@pytest.mark.parametrize("limit, declared, is_suggested", [(0, None, True), (0, False, False), (600, None, False)])
 def test_rowwise_is_suggested_for_a_slow_prepare(
     limit: float, declared: bool | None, is_suggested: bool, monkeypatch: pytest.MonkeyPatch, capsys: Any
 ) -> None:

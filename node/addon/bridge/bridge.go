@@ -11,7 +11,8 @@
 // Tables are in the format of package columnar. A prediction is a class index or a number. A row on which the model has
 // raised an exception has the text of that as its error. The probabilities are missing if the model gives none.
 //
-// The node cancels a call by closing its connection. Python runs one call at a time, and skips those that are cancelled.
+// The node cancels a call by closing its connection. Python runs one call at a time, and skips those that are
+// cancelled.
 //
 // A card without "bridge": 1 is that of a package before 0.9.0, or of an image model, whose class order the node has to
 // find by trial. Package upstream serves those through POST /predict, as binaries before 0.9.0 do for all.
@@ -51,8 +52,8 @@ type card struct {
 	Markers []string `json:"markers"` // see upstream.RestoreMarkers
 }
 
-// Open reads the card of the model at address. It returns nil unless that is on loopback, and speaks this protocol. If m is
-// nil, it uses this computer's network.
+// Open reads the card of the model at address. It returns nil unless that is on loopback, and speaks this protocol. If
+// m is nil, it uses this computer's network.
 func Open(ctx context.Context, m *machine.Machine, address string) *Model {
 	base, err := wire.ParseURL(address)
 	if err != nil || base.String() != "http://127.0.0.1:"+base.Port() {

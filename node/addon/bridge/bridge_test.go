@@ -29,7 +29,9 @@ type python struct {
 	connections atomic.Int64
 }
 
-func start(t *testing.T, card string, predict func(*http.Request, []ml.Row) []columnar.Column) (*python, *bridge.Model) {
+type predictor func(*http.Request, []ml.Row) []columnar.Column
+
+func start(t *testing.T, card string, predict predictor) (*python, *bridge.Model) {
 	p := &python{}
 	p.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		reply := []byte(card)
@@ -55,7 +57,7 @@ func start(t *testing.T, card string, predict func(*http.Request, []ml.Row) []co
 }
 
 // always returns the same vote for each row: error, trained, prediction and probabilities.
-func always(vote ...any) func(*http.Request, []ml.Row) []columnar.Column {
+func always(vote ...any) predictor {
 	return func(_ *http.Request, rows []ml.Row) (columns []columnar.Column) {
 		for _, cell := range vote {
 			columns = append(columns, columnar.Column{Cells: slices.Repeat([]any{cell}, len(rows))})

@@ -37,8 +37,8 @@ func encodeRows(features []ml.Column, rows []ml.Row) ([]byte, error) {
 
 var caucusFormat wire.Format = wire.Caucus{}
 
-// numbersIn returns column j, or nil if a float64 cannot stand for one of its cells: a text, a long id, or a code such as
-// 01067.
+// numbersIn returns column j, or nil if a float64 cannot stand for one of its cells: a text, a long id, or a code such
+// as 01067.
 func numbersIn(rows []ml.Row, j int) []float64 {
 	const maxExactInteger = 1 << 53
 	numbers := make([]float64, len(rows))

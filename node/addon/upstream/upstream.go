@@ -153,8 +153,8 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	return WithNames(card, names)
 }
 
-// CanTakeNames reports whether the columns of a second model card fit those of card. Of placeholder names, only the count
-// is compared.
+// CanTakeNames reports whether the columns of a second model card fit those of card. Of placeholder names, only the
+// count is compared.
 func CanTakeNames(card, names ml.Card) bool {
 	if isNumbered(card.Columns) && len(card.Columns) == len(names.Columns) {
 		return true

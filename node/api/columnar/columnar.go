@@ -1,12 +1,13 @@
 // Package columnar encodes a table by columns. Between a node and Caucus's Python package it replaces JSON rows, whose
-// numbers cost more to format and parse than a model needs to predict them. python/caucus/_columnar.py is the other side.
+// numbers cost more to format and parse than a model needs to predict them. python/caucus/_columnar.py is the other
+// side.
 //
 //	{"rows": 2, "columns": [null, ["a", null], null], "meta": {...}} \n
 //	the first null column:  2 × float64, little-endian; NaN is a missing value
 //	the second null column: 2 × float64
 //
-// The first line is JSON. It has the cells of each column that is not only numbers, and in meta whatever else the message
-// says.
+// The first line is JSON. It has the cells of each column that is not only numbers, and in meta whatever else the
+// message says.
 package columnar
 
 import (
@@ -58,8 +59,8 @@ func Encode(rows int, columns []Column, meta any) ([]byte, error) {
 	return message, nil
 }
 
-// Decode returns the rows of a message, of which there is at least one, and unmarshals its meta into meta unless that is
-// nil. It allocates only for values that the message has.
+// Decode returns the rows of a message, of which there is at least one, and unmarshals its meta into meta unless that
+// is nil. It allocates only for values that the message has.
 func Decode(message []byte, meta any) ([]ml.Row, error) {
 	line, numbers, _ := bytes.Cut(message, []byte("\n"))
 	h := header[ml.Row]{Meta: meta}

@@ -89,8 +89,8 @@ func (c Client) Send(ctx context.Context, address, key string, question any) (re
 	return reply, err
 }
 
-// Post sends body once, and returns a response of up to limit bytes. It is for a server of our own: any other status than
-// 200 is an error.
+// Post sends body once, and returns a response of up to limit bytes. It is for a server of our own: any other status
+// than 200 is an error.
 func (c Client) Post(ctx context.Context, address, contentType string, body []byte, limit int64) ([]byte, error) {
 	req, err := request(ctx, address, "", rawBody{contentType, body})
 	if err != nil {
