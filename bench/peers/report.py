@@ -1,6 +1,5 @@
 """Rewrites the table of docs/concepts/comparison.md and its plot from the cached results."""
 import re
-import statistics
 from typing import Any
 
 import numpy as np
@@ -29,16 +28,9 @@ SITES = {
 }
 CONTEST = {"contest": "Caucus team", "stacking": "scikit-learn stacking", "mean": "Mean of the three models"}
 TRAINING = {"caucus-pooled": "Caucus `auto`", "autogluon": "AutoGluon"}
-SERVING = {
-    "onnx": "Caucus, ONNX file",
-    "share": "Caucus, `caucus.share`",
-    "mlserver": "MLServer",
-    "batching": "MLServer, adaptive batching",
-}
 PACKAGES = {
     "autogluon": {"autogluon-tabular": "AutoGluon"},
     "flower": {"flwr": "Flower", "xgboost-cpu": "XGBoost"},
-    "serving": {"mlserver": "MLServer"},
     "caucus": {"scikit-learn": "scikit-learn"},
 }
 
@@ -110,29 +102,6 @@ def training_rows(error: Frame, chosen: list[Split]) -> list[list[str]]:
     return rows
 
 
-def serving_rows() -> list[list[str]]:
-    """Each cell shows the best of a method's settings, so MLServer's cells may come from different ones."""
-    rounds = results.load("serving", "rounds.json")
-
-    def medians(method: str, measure: str) -> dict[str, float]:
-        return {name: statistics.median(run[measure] for run in runs)
-                for name, runs in rounds.items() if name.split(":")[0] == method}
-
-    def speed(method: str, measure: str) -> str:
-        plain = medians("mlserver", measure)
-        base = rounds[max(plain, key=plain.__getitem__)]
-        ratio = max(statistics.median(run[measure] / other[measure] for run, other in zip(rounds[name], base))
-                    for name in medians(method, measure))
-        return f"{ratio:.0f}" if ratio >= 10 else f"{ratio:.1f}"
-
-    rows = [heading("Serving", "Requests/s ÷ MLServer's, 1 connection", "The same, 32 connections",
-                    "CPU ms per request", "Memory, MiB")]
-    for method, name in SERVING.items():
-        rows.append([name, speed(method, "single"), speed(method, "many"),
-                     f"{min(medians(method, 'cpu ms').values()):.2f}", f"{min(medians(method, 'MiB').values()):.0f}"])
-    return rows
-
-
 def versions() -> str:
     """Return the pinned versions. Of a package's pins, the first is that for Python 3.11."""
     found = []
@@ -175,7 +144,7 @@ def main() -> None:
     chosen = results.arguments()
     sites = errors(chosen, ["caucus", "autogluon", "flower"], by_owner=True)
     contest = errors(chosen, ["contest", "stacking"], by_owner=False)
-    rows = site_rows(sites) + contest_rows(contest) + training_rows(sites, chosen) + serving_rows()
+    rows = site_rows(sites) + contest_rows(contest) + training_rows(sites, chosen)
     rows.insert(1, ["---"] * len(rows[0]))
     text = "".join(f"| {' | '.join(row)} |\n" for row in rows)
     text += f"\n{len(contest)} tables; splits per table: {len(SEEDS)}. Versions: {versions()}.\n"

@@ -1,6 +1,7 @@
 """Throughput, CPU time and memory of Caucus and MLServer, for the same random forest and the same requests."""
 import contextlib
 import json
+import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -115,9 +116,15 @@ def measure(home: Path) -> results.Result:
     return rounds
 
 
+def measure_bulk(home: Path) -> results.Result:
+    command = [sys.executable, str(results.HERE / "bulk.py")]
+    return {"ratios": json.loads(subprocess.check_output(command, cwd=home, env=processes.environment(home)))}
+
+
 if __name__ == "__main__":
-    path = results.folder("serving") / "rounds.json"
-    if not path.exists():
-        with tempfile.TemporaryDirectory() as folder:
-            results.save(path, measure(Path(folder)))
+    for file, method in ("rounds.json", measure), ("bulk.json", measure_bulk):
+        path = results.folder("serving") / file
+        if not path.exists():
+            with tempfile.TemporaryDirectory() as folder:
+                results.save(path, method(Path(folder)))
     results.publish("serving")
