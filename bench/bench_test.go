@@ -193,7 +193,8 @@ func compareWithWrk(t *testing.T, ours, baseline string, connections int) {
 		return
 	}
 	rate := func(url string) (perSecond float64) {
-		report := output(t, "wrk", "-t1", fmt.Sprint("-c", connections), "-d1s", strings.Replace(url, "localhost", "127.0.0.1", 1))
+		url = strings.Replace(url, "localhost", "127.0.0.1", 1)
+		report := output(t, "wrk", "-t1", fmt.Sprint("-c", connections), "-d1s", url)
 		_, figure, _ := strings.Cut(report, "Requests/sec:")
 		if _, err := fmt.Sscan(figure, &perSecond); err != nil || strings.Contains(report, "Non-2xx") {
 			t.Fatalf("wrk reports:\n%s", report)

@@ -85,8 +85,8 @@ func TestFrozenMember(t *testing.T) {
 	}
 }
 
-// TestUpload counts what a node sends to two other machines for 50,000 rows. CAUCUS_UPLOAD_TABLE can name a real CSV file with
-// at least so many rows, and the target last.
+// TestUpload counts what a node sends to two other machines for 50,000 rows. CAUCUS_UPLOAD_TABLE can name a real CSV
+// file with at least so many rows, and the target last.
 func TestUpload(t *testing.T) {
 	const rows, chunkRows, wantMB = 50_000, 5000, 1.8
 	lines := gems(rows)

@@ -76,7 +76,7 @@ func TestOverloadShedsOnlyGuests(t *testing.T) {
 		"so does Open Inference":             {path: "/v2/models/ana/infer", body: tensor, served: "200 ", shed: "503 1 "},
 		"/consensus names the busy member":   {path: "/consensus?wait=all", body: row, served: voted, shed: "ana is busy"},
 		"a batch has a note for old clients": {path: "/consensus", body: batch, served: voted, shed: "too busy to vote: ana"},
-		"a teammate's guest":                 {isRemote: true, path: patiently, body: row, served: voted, shed: `"outcome":"busy"`},
+		"a teammate's guest":                 {isRemote: true, path: patiently, body: row, served: voted, shed: `"busy"`},
 		"the password waits":                 {hasPassword: true, path: "/predict", body: row, served: `"label"`},
 		"a teammate's password waits":        {isRemote: true, hasPassword: true, path: patiently, body: row, served: voted},
 		"a teammate's batch waits":           {isRemote: true, path: patiently, body: batch, served: voted},

@@ -219,8 +219,8 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 // askVoter fills v with its member's votes on rows that are already in that member's column order. The second context adds the
 // round's timeout to ctx.
 //
-// A vote must fit into the 4 KB stack of a new goroutine, since growing it slows /consensus by up to 20%. So v is a pointer,
-// and the functions on the way to the model leave their other work to helpers.
+// A vote must fit into the 4 KB stack of a new goroutine, since growing it slows /consensus by up to 20%. So v is a
+// pointer, and the functions on the way to the model leave their other work to helpers.
 func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row) {
 	if !r.prepare(v, given) {
 		return

@@ -9,8 +9,9 @@ import (
 	"caucus/node/api"
 )
 
-// A member that misses its default timeout is slow. Later rounds still ask it, but skip its vote unless that comes soon after
-// the others. One such vote at a time runs on after its round, and if it meets the timeout, the member is no longer slow.
+// A member that misses its default timeout is slow. Later rounds still ask it, but skip its vote unless that comes
+// soon after the others. One such vote at a time runs on after its round, and if it meets the timeout, the member is
+// no longer slow.
 //
 // A request that sets a timeout, or is patient, neither marks nor skips a member.
 
@@ -40,7 +41,8 @@ func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) 
 	return err
 }
 
-// onlySlowArePending reports whether the round may skip all the votes that it still waits for. It never ends without a vote.
+// onlySlowArePending reports whether the round may skip all the votes that it still waits for. It never ends without
+// a vote.
 func (r *Round) onlySlowArePending() bool {
 	mustWait := func(v voter) bool {
 		if v.outcome != "" {
@@ -75,7 +77,8 @@ func (r *Round) stopEarly(waited time.Duration) bool {
 	return true
 }
 
-// skippedDoubt names the skipped members if their votes could change the prediction for a row. In regression, any vote could.
+// skippedDoubt names the skipped members if their votes could change the prediction for a row. In regression, any
+// vote could.
 func (r *Round) skippedDoubt(row int) string {
 	names := r.namesOf(func(v *voter) bool { return v.skipped })
 	if names == nil || r.decided(row) {

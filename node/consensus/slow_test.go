@@ -68,7 +68,7 @@ func TestASlowMemberIsSkipped(t *testing.T) {
 			t.Errorf("%+v", got)
 		}
 	})
-	withFrozenMember(t, "a distant member recovers through one late vote", 9000, func(t *testing.T, v *team.View, c *delayed) {
+	withFrozenMember(t, "one late vote lets it recover", 9000, func(t *testing.T, v *team.View, c *delayed) {
 		answer(t, v, 10, usual)
 		c.delay.Store(int64(time.Second))
 		for range 5 {
@@ -82,13 +82,14 @@ func TestASlowMemberIsSkipped(t *testing.T) {
 			t.Error(got.Summary)
 		}
 	})
-	withFrozenMember(t, "a batch pays its own timeout once, and names the member", 9000, func(t *testing.T, v *team.View, _ *delayed) {
+	withFrozenMember(t, "a batch pays its own timeout once", 9000, func(t *testing.T, v *team.View, _ *delayed) {
 		answer(t, v, 10, usual)
 		rows := question.Rows{Names: v.Self.Names, Values: slices.Repeat([]ml.Row{{ml.Number(10)}}, 100)}
 		first := consensus.Ask(t.Context(), v, rows, usual)
 		second := consensus.Ask(t.Context(), v, rows, usual)
 		got := second.Batch()
-		if first.Elapsed < defaultTimeout || second.Elapsed > time.Second/10 || got.Results[99].Clear || got.Votes[2].Reason == "" {
+		hasPaidOnce := first.Elapsed >= defaultTimeout && second.Elapsed < time.Second/10
+		if !hasPaidOnce || got.Results[99].Clear || got.Votes[2].Reason == "" {
 			t.Errorf("after %v and %v: %+v", first.Elapsed, second.Elapsed, got.Votes)
 		}
 	})

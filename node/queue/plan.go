@@ -56,9 +56,9 @@ func (q *Queue) insert(r *request) {
 	q.waiting = slices.Insert(q.waiting, i, r)
 }
 
-// takeBatch removes the requests for the next call: the first one that can meet its deadline, and those that can share its
-// call. Guests that it passes over are shed. If nobody can meet the deadline, the estimate may be outdated, so it takes the
-// request with the most time left.
+// takeBatch removes the requests for the next call: the first one that can meet its deadline, and those that can
+// share its call. Guests that it passes over are shed. If nobody can meet the deadline, the estimate may be outdated,
+// so it takes the request with the most time left.
 func (q *Queue) takeBatch(now time.Time) []*request {
 	next := slices.IndexFunc(q.waiting, func(r *request) bool { return q.canFinish(r, now) })
 	if next < 0 {
@@ -116,8 +116,8 @@ func (q *Queue) shed(r *request) {
 	r.result <- result{err: ErrBusy}
 }
 
-// canFinish reports whether a call for r that begins at start is expected to leave as much time to spare as it takes. Without
-// that margin, an overloaded model would always get the request that is about to expire.
+// canFinish reports whether a call for r that begins at start is expected to leave as much time to spare as it takes.
+// Without that margin, an overloaded model would always get the request that is about to expire.
 func (q *Queue) canFinish(r *request, start time.Time) bool {
 	return r.deadline.Sub(start) >= 2*q.pace.atLeast(len(r.rows))
 }

@@ -1,8 +1,8 @@
 // Package queue is the one waiting line in front of an external model: an app, a language model or a Python model.
 //
-// It limits the calls that run at once, drops the requests whose callers have left, and merges those that are already waiting
-// if the model is [RowWise]. No request waits for a timer. Under overload it sheds guests, while all others wait until their
-// deadline. queue.go runs the calls, and plan.go decides who is next and who is shed.
+// It limits the calls that run at once, drops the requests whose callers have left, and merges those that are already
+// waiting if the model is [RowWise]. No request waits for a timer. Under overload it sheds guests, while all others
+// wait until their deadline. queue.go runs the calls, and plan.go decides who is next and who is shed.
 package queue
 
 import (
@@ -24,8 +24,8 @@ type Limited interface {
 	Concurrency() int // how many calls of Predict may run at once
 }
 
-// RowWise is a model whose prediction for a row does not depend on the other rows of the call. It must be comparable, as a
-// pointer is. Unless it is also Limited, it gets one call at a time.
+// RowWise is a model whose prediction for a row does not depend on the other rows of the call. It must be comparable,
+// as a pointer is. Unless it is also Limited, it gets one call at a time.
 type RowWise interface {
 	IsRowWise() bool // reports whether the rows of different requests may share a call
 }
@@ -40,7 +40,8 @@ func IsGuest(ctx context.Context) bool { return ctx.Value(guestKey{}) != nil }
 
 type deadlineKey struct{}
 
-// Deadline returns when the callers of a model stop waiting, or the zero time. A call may outlive them, but need not retry then.
+// Deadline returns when the callers of a model stop waiting, or the zero time. A call may outlive them, but need not
+// retry then.
 func Deadline(ctx context.Context) time.Time {
 	deadline, hasDeadline := ctx.Deadline()
 	callers, isQueued := ctx.Value(deadlineKey{}).(time.Time)
@@ -50,8 +51,8 @@ func Deadline(ctx context.Context) time.Time {
 	return deadline
 }
 
-// abandonTimeout is how long a call for single rows may go on after its callers have left. A server finishes a row even if
-// its client disconnects, so freeing the slot at once would pile up work and threads there.
+// abandonTimeout is how long a call for single rows may go on after its callers have left. A server finishes a row
+// even if its client disconnects, so freeing the slot at once would pile up work and threads there.
 const abandonTimeout = 30 * time.Second
 
 // A Queue holds the requests for one model.
@@ -101,8 +102,8 @@ func (q *Queue) Stats() Stats {
 	return stats
 }
 
-// Predict returns model's predictions when it is this request's turn, or ErrBusy, or the error of ctx. A model that is neither
-// Limited nor RowWise runs in this process, and is called directly. So is any model if q is nil.
+// Predict returns model's predictions when it is this request's turn, or ErrBusy, or the error of ctx. A model that
+// is neither Limited nor RowWise runs in this process, and is called directly. So is any model if q is nil.
 func (q *Queue) Predict(ctx context.Context, model ml.Model, rows []ml.Row) ([]ml.Prediction, error) {
 	_, isLimited := model.(Limited)
 	if q == nil || len(rows) == 0 || !isLimited && !isRowWise(model) {
@@ -119,7 +120,8 @@ func (q *Queue) Predict(ctx context.Context, model ml.Model, rows []ml.Row) ([]m
 	}
 }
 
-// change runs edit under the lock. Then it drops cancelled requests, starts the calls that have a slot, and sheds guests.
+// change runs edit under the lock. Then it drops cancelled requests, starts the calls that have a slot, and sheds
+// guests.
 func (q *Queue) change(edit func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -158,8 +160,8 @@ func (q *Queue) call(batch []*request) {
 	})
 }
 
-// deliver gives each request its part of a call's result. If requests shared the call, those that failed are asked again
-// alone: the cause may be another client's row, which the reason may even quote.
+// deliver gives each request its part of a call's result. If requests shared the call, those that failed are asked
+// again alone: the cause may be another client's row, which the reason may even quote.
 func (q *Queue) deliver(batch []*request, all result) {
 	if len(batch) == 1 {
 		batch[0].result <- all
@@ -180,8 +182,8 @@ func (q *Queue) deliver(batch []*request, all result) {
 	}
 }
 
-// callContext returns the context of a batch's call. A request with many rows may take many round trips, so its call ends with
-// it. Any other call ends abandonTimeout after its last caller has left.
+// callContext returns the context of a batch's call. A request with many rows may take many round trips, so its call
+// ends with it. Any other call ends abandonTimeout after its last caller has left.
 func (q *Queue) callContext(batch []*request) (context.Context, context.CancelFunc) {
 	if len(batch) == 1 && len(batch[0].rows) > 1 {
 		return context.WithCancel(batch[0].ctx)

@@ -14,8 +14,8 @@ import (
 	"caucus/node/queue"
 )
 
-// server is an external model that predicts a row's first value. Like a notebook, it finishes a call whose client has left.
-// A negative value makes it reject the whole call.
+// server is an external model that predicts a row's first value. Like a notebook, it finishes a call whose client has
+// left. A negative value makes it reject the whole call.
 type server struct {
 	perCall, perRow time.Duration
 	slots           int

@@ -126,7 +126,8 @@ func newMetrics(s *Server) *metrics {
 		votes:        votesMetric.counter(),
 	}
 	m.registry.MustRegister(m.requests, m.durations, m.rounds, roundSeconds, m.votes,
-		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters), prometheus.CollectorFunc(s.queueMetrics),
+		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters),
+		prometheus.CollectorFunc(s.queueMetrics),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }

@@ -58,16 +58,17 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 }
 
 // Predict is like Vote, but returns the raw predictions, in the member's own labels and unit.
-func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Duration) (predictions []ml.Prediction, err error) {
+func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Duration) (_ []ml.Prediction, err error) {
 	if m.Model == nil {
 		return nil, errors.New("it has just restarted")
 	}
 	limit := cmp.Or(timeout, m.DefaultTimeout(len(rows)))
-	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > limit) { // no new timer if ctx ends soon enough
+	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > limit) { // else ctx ends soon enough
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, limit)
 		defer cancel()
 	}
+	var predictions []ml.Prediction
 	switch {
 	case m.takesFile():
 		predictions, err = m.predictFiles(ctx, rows, timeout)
@@ -80,7 +81,9 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 }
 
 // finish checks and completes what the member's model has returned for rows.
-func (m *Member) finish(ctx context.Context, rows []ml.Row, predictions []ml.Prediction, err error) ([]ml.Prediction, error) {
+func (m *Member) finish(
+	ctx context.Context, rows []ml.Row, predictions []ml.Prediction, err error,
+) ([]ml.Prediction, error) {
 	if _, isRemote := m.Model.(*remote); err != nil && (isRemote || ctx.Err() != nil || errors.Is(err, queue.ErrBusy)) {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil && m.outOfFold {
@@ -261,8 +264,8 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 
 var errExpired = errors.New("its model did not respond in time")
 
-// predictFor asks this node's model on behalf of a teammate. Releases before 0.9.0 know no busy outcome, and do not say who
-// their client is, so their requests are never shed.
+// predictFor asks this node's model on behalf of a teammate. Releases before 0.9.0 know no busy outcome, and do not
+// say who their client is, so their requests are never shed.
 func (t *Team) predictFor(ctx context.Context, q voteRequest, model ml.Model) ([]ml.Prediction, error) {
 	if q.isGuest {
 		ctx = queue.AsGuest(ctx)

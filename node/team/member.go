@@ -107,8 +107,8 @@ type Card struct {
 }
 
 // CardFormat is the current value of Card.Format. Release 0.1.0 sends neither Format nor Groups, and 0.2.0 sends 2. Since
-// format 4, cards are redacted for privacy. Since format 8, a vote request may carry the original text of its cells. Format 9
-// has the requests of request.go.
+// format 4, cards are redacted for privacy. Since format 8, a vote request may carry the original text of its cells.
+// Format 9 has the requests of request.go.
 const CardFormat = 9
 
 // NewProfile builds a profile from a model card, which may be untrusted input. model makes the member's predictions.

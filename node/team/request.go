@@ -13,8 +13,8 @@ import (
 //
 //	how many rows, 0, the sum of its flags, its timeout in milliseconds or 0, how many columns, then the values
 //
-// The values are in column order, and short decimals are integers. Both make a table compress much better. The reply to a
-// request that was shed has no predictions.
+// The values are in column order, and short decimals are integers. Both make a table compress much better. The reply
+// to a request that was shed has no predictions.
 
 // The flags of a request.
 const (

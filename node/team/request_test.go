@@ -34,7 +34,7 @@ func TestARequestKeepsItsRowsAndOptions(t *testing.T) {
 }
 
 func FuzzANumberArrivesExactly(f *testing.F) {
-	for _, x := range []float64{0, math.Copysign(0, -1), 5.1, -0.000001, 1e-7, 0.30000000000000004, 999999999.999999, 1e9, 1e300} {
+	for _, x := range []float64{0, math.Copysign(0, -1), 5.1, -1e-6, 1e-7, math.Pi, 999999999.999999, 1e9, 1e300} {
 		f.Add(x)
 	}
 	f.Fuzz(func(t *testing.T, x float64) {

@@ -9,8 +9,8 @@ import (
 	"caucus/cluster/identity"
 )
 
-// A Pace remembers whether a member's latest vote missed the default timeout, so that a frozen member costs that timeout only
-// once. It starts afresh with each new model card.
+// A Pace remembers whether a member's latest vote missed the default timeout, so that a frozen member costs that
+// timeout only once. It starts afresh with each new model card.
 type Pace struct {
 	isSlow      atomic.Bool
 	hasLateVote atomic.Bool
@@ -34,8 +34,8 @@ func (p *Pace) SetSlow(isSlow bool) {
 	}
 }
 
-// BeginLateVote reports whether a slow member's vote may outlast its round, to show if the member has recovered. Only one may
-// at a time, until EndLateVote.
+// BeginLateVote reports whether a slow member's vote may outlast its round, to show if the member has recovered. Only
+// one may at a time, until EndLateVote.
 func (p *Pace) BeginLateVote() bool { return p.IsSlow() && p.hasLateVote.CompareAndSwap(false, true) }
 
 // EndLateVote undoes a successful BeginLateVote.
@@ -58,8 +58,8 @@ func (m *Member) takesFile() bool { return len(m.Columns) == 1 && m.Columns[0].P
 // ErrWentOffline is the error of a vote whose member went offline meanwhile.
 var ErrWentOffline = errors.New("it went offline before it voted")
 
-// whileOnline returns a context that ends with the cause ErrWentOffline when a member goes offline. Without it, a patient
-// request would go on dialling a frozen node.
+// whileOnline returns a context that ends with the cause ErrWentOffline when a member goes offline. Without it, a
+// patient request would go on dialling a frozen node.
 func (t *Team) whileOnline(ctx context.Context, id identity.ID) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {

@@ -14,8 +14,8 @@ const (
 	// belong to another table than a teammate's lent predictions.
 	restRows, restBytes = 500, 1 << 17
 
-	// A model server may need a minute for a full chunk, so chunks double from this size, and progress shows at once. It is
-	// above every ml.Card.MaxRows: a model with such a limit gets all of a file, or none of it.
+	// A model server may need a minute for a full chunk, so chunks double from this size, and progress shows at once. It
+	// is above every ml.Card.MaxRows: a model with such a limit gets all of a file, or none of it.
 	firstExternalRows = 128
 )
 

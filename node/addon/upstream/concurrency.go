@@ -2,8 +2,8 @@ package upstream
 
 import "caucus/node/addon/upstream/wire"
 
-// Concurrency implements queue.Limited. A notebook's model predicts for one request at a time, and any others would wait
-// there in a thread each.
+// Concurrency implements queue.Limited. A notebook's model predicts for one request at a time, and any others would
+// wait there in a thread each.
 //
 // A Server is not queue.RowWise: nothing tells whether an app's prediction depends on the other rows of a request.
 func (s *Server) Concurrency() int {
