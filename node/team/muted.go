@@ -2,6 +2,7 @@ package team
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,10 +25,11 @@ func (t Trust) IsMuted(m *Member) bool { return t.FailsAudit(m) || m.Doubt.Swapp
 // MutedNote returns the sentence that names the muted ones among the given members, or "". It has no figures, so anyone
 // who can see these members may read it.
 func (t Trust) MutedNote(members ...*Member) string {
-	var names []string
+	var names, arguments []string
 	for _, m := range members {
 		if t.IsMuted(m) && m.CanVote() {
 			names = append(names, m.Name)
+			arguments = append(arguments, m.asArgument())
 		}
 	}
 	if names == nil {
@@ -38,7 +40,18 @@ func (t Trust) MutedNote(members ...*Member) string {
 		verb = "are"
 	}
 	const text = "%s %s muted, since others do far better in this node's validation. You can overrule that (--trust %s)"
-	return fmt.Sprintf(text, question.WithAnd(names), verb, strings.Join(names, ","))
+	return fmt.Sprintf(text, question.WithAnd(names), verb, strings.Join(arguments, ","))
+}
+
+var plainWord = regexp.MustCompile(`^\w[\w.-]*$`)
+
+// asArgument returns the word that means m in a list such as that of --trust: its name, unless a shell or that list would
+// read the name as something else.
+func (m *Member) asArgument() string {
+	if !plainWord.MatchString(m.Name) || m.Name == Me || m.Name == AllMembers {
+		return string(m.ID)
+	}
+	return m.Name
 }
 
 // DisputeNote returns the warning that most of the team agrees against this node's table, or "".

@@ -10,7 +10,7 @@ PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": 
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
 PLAIN |= {"--live": "live=True", "--weights": "weights="}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust"
-FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@-]*\w))?)(?![\w-])')
+FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@,-]*\w))?)(?![\w-])')
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
 SERVE_WITH = re.compile(r'caucus serve YOUR\.csv --with (".*")')
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
