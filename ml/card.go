@@ -41,6 +41,7 @@ type Prediction struct {
 	KnowsPart bool `json:"-"` // some asked rows nearly equal training rows; to hide which, the batch is marked Trained
 	HeldOut   bool `json:"-"` // the row is a training row, and this is its out-of-fold prediction
 	Twins     bool `json:"-"` // training rows with these features got different predictions; this is the first one's
+	IsBusy    bool `json:"-"` // Abstain says only that a model server was overloaded, so the row should be asked again
 }
 
 // A Card says what a model predicts, and from what. Members of a cluster show it to each other.

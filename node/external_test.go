@@ -23,6 +23,7 @@ import (
 type flakyApp struct {
 	delay, requests atomic.Int64
 	isDown          atomic.Bool
+	isLimited       atomic.Bool // it refuses the largest flower with status 429
 }
 
 func (a *flakyApp) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -35,6 +36,8 @@ func (a *flakyApp) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case a.isDown.Load():
 		w.Header().Set("Ngrok-Error-Code", "ERR_NGROK_8012")
 		w.WriteHeader(http.StatusBadGateway)
+	case a.isLimited.Load() && strings.Contains(r.URL.RawQuery, "=7.7"):
+		w.WriteHeader(http.StatusTooManyRequests)
 	case r.URL.Path != "/predict" || r.Method != http.MethodGet:
 		http.NotFound(w, r)
 	case strings.Contains(r.URL.RawQuery, "=0."):
@@ -124,6 +127,22 @@ func TestTeammatesSeeAnAppGoDownAndComeBack(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		if sent := app.requests.Load() - before; sent != 0 || !strings.Contains(reply, "external model") {
 			t.Errorf("an idle app got %d requests; no_external gave %s", sent, reply)
+		}
+	})
+}
+
+func TestRowsThatAnAppWasTooBusyForAreAskedAgain(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, _ := startApp(t, "ana")
+		_, app := startApp(t, "bo", ana)
+		eventually(t, "setosa ok 2/2: all 2 predict setosa", consensus(ana, "feature0=5.1&feature1=3.5&feature2=1.4&feature3=0.2"))
+		app.isLimited.Store(true)
+		teach(t, ana, "sepal_length,sepal_width,petal_length,petal_width,species\n5.1,3.5,1.4,0.2,setosa\n7.7,3,6.1,2.3,virginica\n")
+		time.Sleep(time.Minute)
+		app.isLimited.Store(false)
+		time.Sleep(3 * time.Minute)
+		if bo := settledWeights(t, ana).Members[1]; bo.Counted != 2 {
+			t.Errorf("bo is scored on %d of 2 rows", bo.Counted)
 		}
 	})
 }

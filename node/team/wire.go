@@ -40,6 +40,7 @@ const (
 	isHeldOut
 	hasTwins
 	knowsPart
+	isBusy // since format 9
 )
 
 // maxValues limits rows times columns in a request, since a decoded value takes more memory than an encoded one.
@@ -148,7 +149,7 @@ func EncodePredictions(predictions []ml.Prediction) []byte {
 	for _, p := range predictions {
 		b = protowire.AppendVarint(b, uint64(p.Label))
 		flags := flag(p.Trained, isTrained) | flag(p.Number != 0, hasNumber)
-		flags |= flag(p.HeldOut, isHeldOut) | flag(p.Twins, hasTwins) | flag(p.KnowsPart, knowsPart)
+		flags |= flag(p.HeldOut, isHeldOut) | flag(p.Twins, hasTwins) | flag(p.KnowsPart, knowsPart) | flag(p.IsBusy, isBusy)
 		b = protowire.AppendString(append(b, flags), p.Abstain)
 		b = protowire.AppendVarint(b, uint64(len(p.Probabilities)))
 		for _, x := range p.Probabilities {
@@ -180,6 +181,7 @@ func DecodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 		label, flags := next(&r, protowire.ConsumeVarint), next(&r, protowire.ConsumeVarint)
 		p.Label, p.Trained, p.Abstain = int(label), flags&isTrained != 0, next(&r, protowire.ConsumeString)
 		p.HeldOut, p.Twins, p.KnowsPart = flags&isHeldOut != 0, flags&hasTwins != 0, flags&knowsPart != 0
+		p.IsBusy = flags&isBusy != 0
 		if n := r.count(8); n > 0 {
 			p.Probabilities = make([]float64, n)
 			for j := range p.Probabilities {

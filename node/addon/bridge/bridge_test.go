@@ -82,11 +82,17 @@ func TestReplies(t *testing.T) {
 		vote []any
 		want []ml.Prediction // nil for an error
 	}{
-		{"the class need not be the most probable", []any{nil, 1, 1, 0.75, 0.25},
-			[]ml.Prediction{{Label: 1, Probabilities: []float64{0.75, 0.25}, Trained: true}}},
+		{
+			"the class need not be the most probable",
+			[]any{nil, 1, 1, 0.75, 0.25},
+			[]ml.Prediction{{Label: 1, Probabilities: []float64{0.75, 0.25}, Trained: true}},
+		},
 		{"logits are no probabilities", []any{nil, 0, 1, -2, 2}, []ml.Prediction{{Label: 1}}},
-		{"an exception is an abstention", []any{"bad", 0, nil, nil, nil},
-			[]ml.Prediction{{Abstain: `the server says: "bad"`}}},
+		{
+			"an exception is an abstention",
+			[]any{"bad", 0, nil, nil, nil},
+			[]ml.Prediction{{Abstain: `the server says: "bad"`}},
+		},
 		{"an unknown class is an error", []any{nil, 0, 2, nil, nil}, nil},
 		{"a missing column is an error", []any{nil, 0, 1}, nil},
 	} {

@@ -20,6 +20,7 @@ import (
 	"caucus/node/addon/scoring/collect"
 	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/queue"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -212,6 +213,9 @@ func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (pr
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
 	if predictions, err = collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits); err != nil {
 		return nil, predicted, r, err
+	}
+	if slices.ContainsFunc(predictions, func(p ml.Prediction) bool { return p.IsBusy }) {
+		return nil, predicted, r, queue.ErrBusy
 	}
 	ballots, err := m.Ballots(given, predictions)
 	if err != nil {

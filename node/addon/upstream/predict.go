@@ -36,7 +36,7 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	problem := s.detected(f).Reply.Problem // one of these replies may have disproved the contract
 	for i, p := range predictions {
 		if reason := cmp.Or(problem, p.Abstain); reason != "" {
-			predictions[i] = ml.Prediction{Abstain: s.redact(reason)}
+			predictions[i] = ml.Prediction{Abstain: s.redact(reason), IsBusy: p.IsBusy}
 		}
 	}
 	return predictions, err

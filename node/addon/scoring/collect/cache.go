@@ -204,6 +204,10 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *t
 		return old.Votes
 	}
 	for i, p := range predictions {
+		if p.IsBusy {
+			c.failed = true
+			continue
+		}
 		now.Votes[q.Keys[asked[i]]] = p
 	}
 	c.records[from], c.unsaved = now, c.unsaved || !from.Copy && m.ID != v.Self.ID

@@ -117,7 +117,7 @@ func isLookedUp(p ml.Prediction) bool { return p.HeldOut || p.Trained && p.Absta
 func differ(old, now ml.Prediction) bool {
 	const tolerance = 1e-3
 	switch {
-	case isLookedUp(now):
+	case isLookedUp(now) || now.IsBusy:
 		return false
 	case old.Abstain != "" || now.Abstain != "":
 		return old.Abstain == "" || now.Abstain == ""

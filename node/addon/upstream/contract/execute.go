@@ -156,7 +156,8 @@ func InBatches(answers []ml.Prediction, batchSize int, ask func(start, end int) 
 }
 
 func abstain(answers []ml.Prediction, err error) {
+	no := wire.AsRefusal(err)
 	for i := range answers {
-		answers[i] = ml.Prediction{Abstain: err.Error()}
+		answers[i] = ml.Prediction{Abstain: err.Error(), IsBusy: no != nil && no.Busy}
 	}
 }
