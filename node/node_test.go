@@ -8,7 +8,10 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -326,6 +329,44 @@ func testStrangersCannotFillTheMemory(t *simulation.T) {
 			t.Errorf("%d rows, password %q: %d, want %d", c.rows, c.password, got, c.status)
 		}
 	}
+}
+
+// wideModel has 1,000 features and is slow. It records the most rows that it has had at once.
+type wideModel struct{ rows, peak atomic.Int64 }
+
+func (*wideModel) Card() ml.Card {
+	card := ml.Card{Kind: "wide", Labels: []string{"no", "yes"}}
+	for j := range 1000 {
+		card.Columns = append(card.Columns, ml.Column{Name: fmt.Sprint("c", j)})
+	}
+	return card
+}
+
+func (m *wideModel) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	m.peak.Store(max(m.peak.Load(), m.rows.Add(int64(len(rows)))))
+	defer m.rows.Add(-int64(len(rows)))
+	time.Sleep(100 * time.Millisecond)
+	return make([]ml.Prediction, len(rows)), nil
+}
+
+func TestSmallRequestsForAWideModelShareOneMemoryLimit(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		model := &wideModel{}
+		client := strangerOf(start(t, t.TempDir(), "ana", model))
+		rows := slices.Repeat([]api.Features{{ByName: map[string]ml.Value{"c0": ml.Number(1)}}}, 900)
+		var guests sync.WaitGroup
+		for range 4 {
+			guests.Go(func() {
+				if _, err := client.Batch(t.Context(), rows, api.Options{}); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		guests.Wait()
+		if peak := model.peak.Load(); peak > 2*900 {
+			t.Errorf("%d rows were in memory at once", peak)
+		}
+	})
 }
 
 func TestVotesAreSentAsTheyCome(t *testing.T) { simulation.Run(t, testVotesAreSentAsTheyCome) }

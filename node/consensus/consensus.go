@@ -64,6 +64,7 @@ type Round struct {
 	Consensus *api.Consensus // the ensemble prediction for a single row; see Batch for many rows
 
 	options   Options
+	isGuest   bool     // the client has no password
 	voters    []voter  // one entry for each of View.Voters, in that order
 	notes     []string // warnings for the reply
 	combiner  weight.Combiner
@@ -105,6 +106,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	view = view.WithWeights(o.Weights)
 	o.Method = MethodOf(view, o)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
+	r.isGuest = queue.IsGuest(ctx)
 	r.ids = func() []string { return nil }
 	if o.MatchIDs && view.Self.RowIDs != nil {
 		r.ids = sync.OnceValue(func() []string { return view.IDsOf(asked) })
@@ -140,7 +142,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
 	r.notes = slices.Concat(r.joinNote(), r.pendingNote(), r.awayNote(), r.notLentNotes(), r.onlyByIDNote(),
-		r.busyNote(), r.missingColumnsNotes(), r.findingNotes(), r.auditNotes(), r.notes)
+		r.lostVotesNotes(), r.missingColumnsNotes(), r.findingNotes(), r.auditNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Internal {
 		if r.Consensus = r.consensus(); o.Explain {
@@ -233,6 +235,9 @@ func (r *Round) askVoter(ctx, limited context.Context, v *voter, given []ml.Row)
 func (r *Round) setOutcome(limited context.Context, v *voter, given []ml.Row, err error) {
 	m, ballots := v.Member, v.ballots
 	switch {
+	case errors.Is(err, errSkipped):
+		v.outcome, v.reason = api.Timeout, err.Error()
+		v.skipped = true
 	case errors.Is(err, queue.ErrBusy):
 		v.outcome, v.reason = api.Busy, err.Error()
 	case errors.Is(err, team.ErrWentOffline):

@@ -2,28 +2,36 @@ package consensus
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/team"
 )
 
-// A member that misses its default timeout is slow. Later rounds still ask it, but skip its vote unless that comes
-// soon after the others. One such vote at a time runs on after its round, and if it meets the timeout, the member is
-// no longer slow.
+// A member that misses its default timeout is slow. Later rounds skip its vote, unless that comes soon after the others.
+// It is asked by one of them at a time, or the abandoned requests would keep it slow. That vote runs on after its round,
+// and if it meets the timeout, the member is no longer slow.
 //
 // A request that sets a timeout, or is patient, neither marks nor skips a member.
 
+var errSkipped = errors.New("it missed the timeout of an earlier request. To wait for it, use wait=all or a timeout")
+
+func (r *Round) paceOf(m *team.Member) *team.Pace { return m.Pace(r.Rows.Len() > 1, r.isGuest) }
+
 // timeVote sets v's ballots and latency, and records whether it is slow. limited is ctx with the round's timeout.
 func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) (err error) {
-	timeout, pace := r.timeoutFor(v.Member), v.Pace(len(rows) > 1)
+	timeout, pace := r.timeoutFor(v.Member), r.paceOf(v.Member)
 	switch {
 	case v.InProcess:
 		limited = ctx
 	case timeout == 0 && pace.BeginLateVote():
 		defer pace.EndLateVote()
 		limited = context.WithoutCancel(ctx)
+	case timeout == 0 && pace.IsSlow() && !r.options.WaitAll:
+		return errSkipped
 	}
 	start := time.Now()
 	v.ballots, err = v.Vote(limited, rows, timeout)
@@ -48,7 +56,7 @@ func (r *Round) onlySlowArePending() bool {
 		if v.outcome != "" {
 			return false
 		}
-		return v.Profile == nil || v.InProcess || r.timeoutFor(v.Member) != 0 || !v.Pace(r.Rows.Len() > 1).IsSlow()
+		return v.Profile == nil || v.InProcess || r.timeoutFor(v.Member) != 0 || !r.paceOf(v.Member).IsSlow()
 	}
 	return !slices.ContainsFunc(r.voters, mustWait) && r.Counted() > 0
 }
@@ -64,7 +72,7 @@ func (r *Round) stopEarly(waited time.Duration) bool {
 		stopped.reason = "not needed: its vote cannot change the prediction"
 	case r.onlySlowArePending():
 		stopped.skipped = true
-		stopped.reason = "it missed the timeout of an earlier request. To wait for it, use wait=all or a timeout"
+		stopped.reason = errSkipped.Error()
 	default:
 		return false
 	}
@@ -87,13 +95,19 @@ func (r *Round) skippedDoubt(row int) string {
 	return "the prediction could change with " + withAnd(names) + ", skipped as slow"
 }
 
-// busyNote names the members that have shed a batch. Clients before 0.9.0 show notes, but ignore that outcome.
-func (r *Round) busyNote() []string {
-	names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy })
-	if names == nil || !r.isBatch() {
+// lostVotesNotes names the members that have shed a batch, or were skipped. Clients before 0.9.0 show notes, but know
+// neither case.
+func (r *Round) lostVotesNotes() (notes []string) {
+	if !r.isBatch() {
 		return nil
 	}
-	return []string{"too busy to vote: " + withAnd(names) + ". Try again later, or send the password to wait in line"}
+	if names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy }); names != nil {
+		notes = append(notes, "too busy to vote: "+withAnd(names)+". Try again later, or send the password to wait in line")
+	}
+	if names := r.namesOf(func(v *voter) bool { return v.skipped }); names != nil {
+		notes = append(notes, "skipped as slow: "+withAnd(names)+". To wait for every vote, use wait=all or a timeout")
+	}
+	return notes
 }
 
 func (r *Round) namesOf(matches func(*voter) bool) (names []string) {

@@ -13,6 +13,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
+	"caucus/node/queue"
 	"caucus/node/team"
 )
 
@@ -82,14 +83,29 @@ func TestASlowMemberIsSkipped(t *testing.T) {
 			t.Error(got.Summary)
 		}
 	})
+	withFrozenMember(t, "it gets one request at a time", 9000, func(t *testing.T, v *team.View, c *delayed) {
+		answer(t, v, 10, usual)
+		answer(t, v, 10, usual)
+		if got := answer(t, v, 10, usual); got.ElapsedMS > 0 || !got.Votes[2].Skipped || got.Clear {
+			t.Errorf("%+v", got)
+		}
+	})
+	withFrozenMember(t, "not for the owner, after a guest's miss", 9000, func(t *testing.T, v *team.View, _ *delayed) {
+		row := question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}
+		consensus.Ask(queue.AsGuest(t.Context()), v, row, usual)
+		if got := answer(t, v, 10, usual); !hasWaited(got) {
+			t.Error(got.Summary)
+		}
+	})
 	withFrozenMember(t, "a batch pays its own timeout once", 9000, func(t *testing.T, v *team.View, _ *delayed) {
 		answer(t, v, 10, usual)
 		rows := question.Rows{Names: v.Self.Names, Values: slices.Repeat([]ml.Row{{ml.Number(10)}}, 100)}
 		first := consensus.Ask(t.Context(), v, rows, usual)
 		second := consensus.Ask(t.Context(), v, rows, usual)
 		got := second.Batch()
+		namesSkipped := func(note string) bool { return strings.HasPrefix(note, "skipped as slow: c") }
 		hasPaidOnce := first.Elapsed >= defaultTimeout && second.Elapsed < time.Second/10
-		if !hasPaidOnce || got.Results[99].Clear || got.Votes[2].Reason == "" {
+		if !hasPaidOnce || got.Results[99].Clear || !slices.ContainsFunc(got.Notes, namesSkipped) {
 			t.Errorf("after %v and %v: %+v", first.Elapsed, second.Elapsed, got.Votes)
 		}
 	})

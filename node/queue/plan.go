@@ -26,6 +26,7 @@ const (
 
 func newRequest(ctx context.Context, model ml.Model, rows []ml.Row) *request {
 	r := &request{ctx: ctx, model: model, rows: rows, isGuest: IsGuest(ctx), arrived: time.Now()}
+	r.isPatient = ctx.Value(patientKey{}) != nil
 	r.isAlone = !isRowWise(model)
 	r.result = make(chan result, 1)
 	switch deadline, ok := ctx.Deadline(); {
@@ -56,11 +57,25 @@ func (q *Queue) insert(r *request) {
 	q.waiting = slices.Insert(q.waiting, i, r)
 }
 
-// takeBatch removes the requests for the next call: the first one that can meet its deadline, and those that can
-// share its call. Guests that it passes over are shed. If nobody can meet the deadline, the estimate may be outdated,
-// so it takes the request with the most time left.
-func (q *Queue) takeBatch(now time.Time) []*request {
+// next returns the index of the request to serve: the first one that can meet its deadline, or -1. No guest overtakes
+// another request that still has the time for one call.
+func (q *Queue) next(now time.Time) int {
 	next := slices.IndexFunc(q.waiting, func(r *request) bool { return q.canFinish(r, now) })
+	if next >= 0 && !q.waiting[next].isGuest {
+		return next
+	}
+	mayFinish := func(r *request) bool { return !r.isGuest && r.deadline.Sub(now) >= q.pace.atLeast(len(r.rows)) }
+	if owner := slices.IndexFunc(q.waiting, mayFinish); owner >= 0 && next >= 0 {
+		return owner
+	}
+	return next
+}
+
+// takeBatch removes the requests for the next call: the next one, and those that can share its call. Guests that it
+// passes over are shed. If nobody can meet the deadline, the estimate may be outdated, so it takes the request with the
+// most time left.
+func (q *Queue) takeBatch(now time.Time) []*request {
+	next := q.next(now)
 	if next < 0 {
 		r := slices.MaxFunc(q.waiting, byDeadline)
 		q.waiting = slices.DeleteFunc(q.waiting, func(other *request) bool { return other == r })
@@ -69,20 +84,20 @@ func (q *Queue) takeBatch(now time.Time) []*request {
 	first := q.waiting[next]
 	batch := []*request{first}
 	rows := len(first.rows)
-	budget := min(maxMergedTime, first.deadline.Sub(now)/2)
+	timeLeft := first.deadline.Sub(now)
 	var left []*request
 	for i, r := range q.waiting {
 		mayShare := i > next && !first.isAlone && !r.isAlone && r.model == first.model
 		sharedRows := rows + len(r.rows)
-		sharedBudget := min(budget, r.deadline.Sub(now)/2)
+		sharedTimeLeft := min(timeLeft, r.deadline.Sub(now))
 		switch {
 		case i == next:
-		case i < next && r.isGuest:
+		case i < next && r.isGuest && !r.isPatient:
 			q.shed(r)
-		case mayShare && sharedRows <= maxMergedRows && q.pace.perRow()*time.Duration(sharedRows) <= sharedBudget:
+		case mayShare && sharedRows <= maxMergedRows && q.pace.allows(sharedRows, sharedTimeLeft):
 			batch = append(batch, r)
 			rows = sharedRows
-			budget = sharedBudget
+			timeLeft = sharedTimeLeft
 		default:
 			left = append(left, r)
 		}
@@ -97,14 +112,14 @@ func (q *Queue) shedExcess(now time.Time) {
 	turn := now // the earliest time at which the model can take the next request
 	for _, r := range q.waiting {
 		isLate := turn.Sub(r.arrived) > maxGuestWait || !q.canFinish(r, turn)
-		isExcess := len(kept) >= maxWaiting || len(kept) >= minWaiting && isLate
+		isExcess := len(kept) >= maxWaiting || len(kept) >= minWaiting && isLate && !r.isPatient
 		if r.isGuest && isExcess {
 			q.shed(r)
 			continue
 		}
 		kept = append(kept, r)
 		if r.isAlone { // a row in a shared call may cost next to nothing
-			turn = turn.Add(q.pace.atLeast(len(r.rows)) / time.Duration(concurrency(r.model)))
+			turn = turn.Add(q.pace.atLeast(len(r.rows)) / time.Duration(q.slots(r)))
 		}
 	}
 	clear(q.waiting[len(kept):])
@@ -120,26 +135,4 @@ func (q *Queue) shed(r *request) {
 // Without that margin, an overloaded model would always get the request that is about to expire.
 func (q *Queue) canFinish(r *request, start time.Time) bool {
 	return r.deadline.Sub(start) >= 2*q.pace.atLeast(len(r.rows))
-}
-
-// pace estimates the duration of a call from the last two. It trusts the faster one, so that one stall sheds nobody.
-type pace [2]timing
-
-type timing struct {
-	call, perRow time.Duration
-}
-
-func (p *pace) observe(rows int, took time.Duration) {
-	latest := timing{call: took, perRow: took / time.Duration(rows)}
-	if p[0] == (timing{}) {
-		p[0] = latest
-	}
-	*p = pace{latest, p[0]}
-}
-
-func (p *pace) perRow() time.Duration { return min(p[0].perRow, p[1].perRow) }
-
-// atLeast returns a lower bound for a call: more rows take no less time, and fewer rows no less than their share.
-func (p *pace) atLeast(rows int) time.Duration {
-	return min(p[0].call, p[1].call, p.perRow()*time.Duration(rows))
 }

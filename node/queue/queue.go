@@ -2,7 +2,7 @@
 //
 // It limits the calls that run at once, drops the requests whose callers have left, and merges those that are already
 // waiting if the model is [RowWise]. No request waits for a timer. Under overload it sheds guests, while all others
-// wait until their deadline. queue.go runs the calls, and plan.go decides who is next and who is shed.
+// wait until their deadline. queue.go runs the calls, plan.go decides who is next and who is shed, and pace.go learns the model's capacity.
 package queue
 
 import (
@@ -21,7 +21,7 @@ var ErrBusy = errors.New("its model is busy with other requests")
 
 // Limited is a model that serves only some calls at a time.
 type Limited interface {
-	Concurrency() int // how many calls of Predict may run at once
+	Concurrency() int // how many calls of Predict may run at once; above 1, the queue tries more if they stay quick
 }
 
 // RowWise is a model whose prediction for a row does not depend on the other rows of the call. It must be comparable,
@@ -37,6 +37,13 @@ func AsGuest(ctx context.Context) context.Context { return context.WithValue(ctx
 
 // IsGuest reports whether ctx comes from AsGuest.
 func IsGuest(ctx context.Context) bool { return ctx.Value(guestKey{}) != nil }
+
+type patientKey struct{}
+
+// AsPatientGuest is like AsGuest, but the requests are shed only if the queue is full.
+func AsPatientGuest(ctx context.Context) context.Context {
+	return context.WithValue(AsGuest(ctx), patientKey{}, true)
+}
 
 type deadlineKey struct{}
 
@@ -63,7 +70,10 @@ type Queue struct {
 	waiting []*request // in order of arrival, but guests last
 	running int        // calls in progress
 	pace    pace
-	stats   Stats
+
+	extraSlots int // see adjustSlots
+
+	stats Stats
 }
 
 // Stats are a queue's figures for monitoring. All but Waiting only grow.
@@ -75,14 +85,15 @@ type Stats struct {
 }
 
 type request struct {
-	ctx      context.Context
-	model    ml.Model
-	rows     []ml.Row
-	isGuest  bool
-	arrived  time.Time
-	deadline time.Time
-	isAlone  bool        // it must not share a call
-	result   chan result // buffered
+	ctx       context.Context
+	model     ml.Model
+	rows      []ml.Row
+	isGuest   bool
+	isPatient bool
+	arrived   time.Time
+	deadline  time.Time
+	isAlone   bool        // it must not share a call
+	result    chan result // buffered
 }
 
 type result struct {
@@ -128,15 +139,15 @@ func (q *Queue) change(edit func()) {
 	edit()
 	q.waiting = slices.DeleteFunc(q.waiting, func(r *request) bool { return r.ctx.Err() != nil })
 	now := time.Now()
-	for len(q.waiting) > 0 && q.running < concurrency(q.waiting[0].model) {
+	for len(q.waiting) > 0 && q.running < q.slots(q.waiting[0]) {
 		q.running++
-		go q.call(q.takeBatch(now))
+		go q.call(q.takeBatch(now), q.running == 1)
 	}
 	q.shedExcess(now)
 }
 
 // call asks the model about the rows of a batch, and frees the slot.
-func (q *Queue) call(batch []*request) {
+func (q *Queue) call(batch []*request, isOnlyCall bool) {
 	rows := slices.Clip(batch[0].rows)
 	for _, r := range batch[1:] {
 		rows = append(rows, r.rows...)
@@ -154,7 +165,10 @@ func (q *Queue) call(batch []*request) {
 		q.stats.Calls++
 		q.stats.Rows += uint64(len(rows))
 		if err == nil {
-			q.pace.observe(len(rows), took)
+			q.pace.observe(len(rows), took, isOnlyCall)
+		}
+		if len(rows) == 1 {
+			q.adjustSlots(err != nil || predictions[0].IsBusy)
 		}
 		q.deliver(batch, result{predictions, err})
 	})
@@ -211,13 +225,6 @@ func (q *Queue) callContext(batch []*request) (context.Context, context.CancelFu
 		stop()
 		cancel()
 	}
-}
-
-func concurrency(model ml.Model) int {
-	if limited, ok := model.(Limited); ok {
-		return max(1, limited.Concurrency())
-	}
-	return 1
 }
 
 func isRowWise(model ml.Model) bool {

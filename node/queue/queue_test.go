@@ -20,7 +20,8 @@ type server struct {
 	perCall, perRow time.Duration
 	slots           int
 	isRowWise       bool
-	abstains        bool // it rejects a call with abstentions instead of an error
+	abstains        bool          // it rejects a call with abstentions instead of an error
+	turn            chan struct{} // if set, it works on one call at a time
 
 	mu            sync.Mutex
 	calls         []int // the rows of each call
@@ -41,6 +42,10 @@ func (s *server) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		if s.turn != nil {
+			s.turn <- struct{}{}
+			defer func() { <-s.turn }()
+		}
 		time.Sleep(s.perCall + s.perRow*time.Duration(len(rows)))
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -264,4 +269,60 @@ func TestAnOverloadedModelWorksForClientsThatStillWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestCapacityIsLearned(t *testing.T) {
+	run(t, "an app with many threads gets more calls at once", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 600 * time.Millisecond, slots: 8}
+		errs := inOrder(40, func(int) error { return ask(t.Context(), q, s, 1500*time.Millisecond, 1) })
+		if answered := count(errs, nil); answered < 36 {
+			t.Errorf("%d of 40 were answered", answered)
+		}
+		errs = inOrder(500, func(int) error { return ask(t.Context(), q, s, time.Minute, 1) })
+		if count(errs, nil) != 500 || s.peak != 64 {
+			t.Errorf("%d calls ran at once", s.peak)
+		}
+	})
+	run(t, "an app that answers in turn does not", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 50 * time.Millisecond, slots: 8, turn: make(chan struct{}, 1)}
+		errs := inOrder(200, func(int) error { return ask(t.Context(), q, s, time.Minute, 1) })
+		if count(errs, nil) != 200 || s.peak > 12 {
+			t.Errorf("%d calls ran at once", s.peak)
+		}
+	})
+	run(t, "a model with a high cost per call gets larger batches", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 700 * time.Millisecond, isRowWise: true}
+		inOrder(15, func(int) error { return ask(t.Context(), q, s, time.Minute, 1) })
+		if want := []int{1, 2, 4, 8}; !slices.Equal(s.calls, want) {
+			t.Errorf("calls of %v rows, want %v", s.calls, want)
+		}
+	})
+}
+
+func TestGuestsGoLast(t *testing.T) {
+	for name, asGuest := range map[string]func(context.Context) context.Context{
+		"although they have more time left":    queue.AsGuest,
+		"also if they are too patient to shed": queue.AsPatientGuest,
+	} {
+		run(t, name, func(t *testing.T, q *queue.Queue) {
+			s := &server{perCall: 600 * time.Millisecond}
+			_ = ask(t.Context(), q, s, time.Minute, 1) // shows the queue how long a call takes
+			errs := inOrder(4, func(i int) error {
+				if i < 3 {
+					return ask(asGuest(t.Context()), q, s, time.Minute, 1)
+				}
+				return ask(t.Context(), q, s, 1300*time.Millisecond, 1)
+			})
+			if err := errors.Join(errs...); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	run(t, "patient guests are not shed for a long wait", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 600 * time.Millisecond}
+		errs := inOrder(30, func(int) error { return ask(queue.AsPatientGuest(t.Context()), q, s, time.Minute, 1, 2) })
+		if err := errors.Join(errs...); err != nil {
+			t.Error(err)
+		}
+	})
 }

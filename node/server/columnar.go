@@ -53,7 +53,7 @@ func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, ask
 	case len(meta.Names) != len(rows[0]):
 		return q, asked, fmt.Errorf("the table has %d columns, but %d names", len(rows[0]), len(meta.Names))
 	case len(rows) > 1 && !s.HasPassword(c.Request):
-		if err := checkSize(len(rows), slices.Values(meta.Names), v.Self.Card.Card); err != nil {
+		if err := s.admitTable(c, len(rows), slices.Values(meta.Names), v.Self.Card.Card); err != nil {
 			return q, asked, err
 		}
 	}

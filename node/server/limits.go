@@ -39,6 +39,7 @@ func (s *Server) limit(c *gin.Context) {
 		}
 		budget = s.guestBytes
 		cost = s.guestCost(c)
+		defer s.releaseTable(c)
 	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {
 		maxBytes, timeout = maxUpload, time.Hour
 	}
@@ -48,8 +49,7 @@ func (s *Server) limit(c *gin.Context) {
 	}
 	if cost > 0 {
 		if !acquire(c.Request.Context(), budget, cost, wait) {
-			const text = "too many large requests without the password: try again in a second"
-			sendProblem(c, problem(http.StatusServiceUnavailable, text))
+			sendProblem(c, tooManyLargeRequests())
 			return
 		}
 		defer budget.Release(cost)
@@ -74,10 +74,37 @@ func (s *Server) guestCost(c *gin.Context) int64 {
 	if size < 0 || size >= slot || mayBePicture { // a 40-byte image can have millions of pixels
 		return slot
 	}
-	if size += int64(len(c.Request.URL.RawQuery)); size > smallBody {
-		return size
+	size += int64(len(c.Request.URL.RawQuery))
+	switch {
+	case size <= smallBody:
+		return 0
+	case c.FullPath() == "/consensus/table": // it is parsed in parts, so reserveTable cannot know its size
+		return slot
 	}
-	return 0
+	return size
+}
+
+func tooManyLargeRequests() error {
+	return problem(http.StatusServiceUnavailable, "too many large requests without the password: try again in a second")
+}
+
+// reservedKey is the key, in a gin.Context, of the bytes that the request has taken from Server.tableBytes.
+const reservedKey = "reserved bytes"
+
+// reserveTable waits until the memory for a guest's table is free, and holds it until the request ends. The size of the
+// request does not bound that memory, since each row gets all of the model's columns.
+func (s *Server) reserveTable(c *gin.Context, size int64) error {
+	if !acquire(c.Request.Context(), s.tableBytes, size, admissionTimeout) {
+		return tooManyLargeRequests()
+	}
+	c.Set(reservedKey, c.GetInt64(reservedKey)+size)
+	return nil
+}
+
+func (s *Server) releaseTable(c *gin.Context) {
+	if size := c.GetInt64(reservedKey); size > 0 {
+		s.tableBytes.Release(size)
+	}
 }
 
 // acquire takes cost from budget, and reports whether it got that in time.

@@ -91,7 +91,7 @@ func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (qu
 		return s.pictureRows(c, v, features)
 	}
 	if len(features) > 1 && !s.HasPassword(c.Request) {
-		if err := checkSize(len(features), namesIn(features), v.Self.Card.Card); err != nil {
+		if err := s.admitTable(c, len(features), namesIn(features), v.Self.Card.Card); err != nil {
 			return question.Rows{}, err
 		}
 	}
@@ -111,8 +111,9 @@ const (
 	maxPublicWhyBytes   = 64 << 10 // largest row for why=true, which explains a prediction by predicting hundreds of variants of the row
 )
 
-// checkSize refuses rows from a client without the password if they are too many, or would need too much memory as a table.
-func checkSize(rows int, names iter.Seq[string], card ml.Card) error {
+// admitTable reserves the memory for the rows of a client without the password. It refuses them if they are too many, or
+// would need too much.
+func (s *Server) admitTable(c *gin.Context, rows int, names iter.Seq[string], card ml.Card) error {
 	seen := map[string]bool{}
 	width := 0
 	for name := range names {
@@ -125,7 +126,7 @@ func checkSize(rows int, names iter.Seq[string], card ml.Card) error {
 	if limit := min(maxPublicRows, maxPublicTableBytes/width); rows > limit {
 		return tooManyRows(rows, limit)
 	}
-	return nil
+	return s.reserveTable(c, int64(rows*width))
 }
 
 // namesIn yields the feature names of each row.

@@ -52,6 +52,7 @@ type Server struct {
 	metrics      *metrics
 	guestStreams atomic.Int32        // number of open event streams of clients without the password
 	guestBytes   *semaphore.Weighted // bounds the requests in progress of clients without the password
+	tableBytes   *semaphore.Weighted // bounds the tables that those requests expand to
 	imageBytes   *semaphore.Weighted // bounds the image uploads in progress of clients with the password
 }
 
@@ -69,6 +70,7 @@ type Hooks struct {
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
 	s.guestBytes = semaphore.NewWeighted(maxBytesInProgress)
+	s.tableBytes = semaphore.NewWeighted(maxPublicTableBytes)
 	s.imageBytes = semaphore.NewWeighted(maxBytesInProgress)
 	gin.SetMode(gin.ReleaseMode)
 	g := gin.New()

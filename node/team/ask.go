@@ -213,7 +213,7 @@ func (r *remote) encode(ctx context.Context, rows []ml.Row, timeout time.Duratio
 	}
 	q := voteRequest{rows: rows, outOfFold: r.outOfFold}
 	if isExternal { // a built-in model has no queue
-		q.isGuest = len(rows) == 1 && queue.IsGuest(ctx)
+		q.isGuest = queue.IsGuest(ctx)
 		q.timeout = timeout
 	}
 	return q.encode(isExternal)
@@ -267,7 +267,9 @@ var errExpired = errors.New("its model did not respond in time")
 // predictFor asks this node's model on behalf of a teammate. Releases before 0.9.0 know no busy outcome, and do not
 // say who their client is, so their requests are never shed.
 func (t *Team) predictFor(ctx context.Context, q voteRequest, model ml.Model) ([]ml.Prediction, error) {
-	if q.isGuest {
+	if q.isGuest && len(q.rows) > 1 { // a released client would not send its batch again
+		ctx = queue.AsPatientGuest(ctx)
+	} else if q.isGuest {
 		ctx = queue.AsGuest(ctx)
 	}
 	if q.timeout > 0 {

@@ -64,7 +64,7 @@ type Profile struct {
 	version    uint32
 	builtIn    bool     // caches IsBuiltIn, which is too slow to call for each vote
 	keys       []string // ml.LabelKey of each label
-	paces      *[2]Pace // see Member.Pace
+	paces      *paces   // see Member.Pace
 
 	original *Profile // the profile before inUnitOf converted its target to this node's unit; nil if unconverted
 	factor   float64  // multiplies the model's predictions to convert them to this node's unit
@@ -124,7 +124,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	card.Order = card.Order[:min(len(card.Order), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
 	p.builtIn = p.IsBuiltIn()
-	p.paces = new([2]Pace)
+	p.paces = &paces{}
 	p.Importance = weight.ImportanceOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))

@@ -26,7 +26,7 @@ const (
 type voteRequest struct {
 	rows      []ml.Row
 	outOfFold bool
-	isGuest   bool          // the member may shed the request
+	isGuest   bool          // the sender's client has no password
 	timeout   time.Duration // how long the sender waits; 0 if it does not say
 }
 

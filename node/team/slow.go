@@ -16,12 +16,21 @@ type Pace struct {
 	hasLateVote atomic.Bool
 }
 
-// Pace returns the member's pace with batches, or with single rows. A model may be quick enough for only one of them.
-func (m *Member) Pace(isBatch bool) *Pace {
-	if isBatch {
-		return &m.paces[1]
+// paces has a Pace for each kind of request. A model may be quick enough only for single rows. And guests are served last,
+// so their misses must not make a member slow for the owner.
+type paces struct{ row, batch, guestRow, guestBatch Pace }
+
+// Pace returns the member's pace for one kind of request.
+func (m *Member) Pace(isBatch, isGuest bool) *Pace {
+	switch {
+	case isGuest && isBatch:
+		return &m.paces.guestBatch
+	case isGuest:
+		return &m.paces.guestRow
+	case isBatch:
+		return &m.paces.batch
 	}
-	return &m.paces[0]
+	return &m.paces.row
 }
 
 // IsSlow reports what SetSlow was last told.

@@ -11,6 +11,9 @@ from ._frames import is_frame, series_of, to_list
 from ._ids import ids_in_index
 
 BATCH_ROWS = 1000
+# A value takes 8 bytes, and a request at most 1 MB without the password, or 64 MB with it.
+GUEST_BATCH_VALUES = 100_000
+BATCH_VALUES = 4_000_000
 
 Reply = tuple[dict[str, Any], Columns]  # of /consensus, and its columns: the predictions, then each class's probability
 
@@ -32,11 +35,12 @@ class InputTable:
 
     def ask(self, node: Any, options: dict[str, Any]) -> Iterator[Reply]:
         """Yield the reply for each batch."""
-        size = BATCH_ROWS
+        values = BATCH_VALUES if node.password else GUEST_BATCH_VALUES
+        size = max(1, min(BATCH_ROWS, values // max(1, len(self._columns))))
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
         for start in range(0, self.count, size):
-            batch = [values[start : start + size] for values in self._columns]
+            batch = [column[start : start + size] for column in self._columns]
             if self._card.get("columnar"):
                 columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
                 yield reply, columns

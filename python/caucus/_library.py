@@ -88,6 +88,9 @@ def _is_one_of(model: Any, classes: dict[str, str]) -> bool:
 
 
 def _has_own_code(model: Any) -> bool:
-    """Return whether a parameter is a function or another estimator, which may look at all rows of a call."""
-    parameters = model.get_params().values()
+    """Return whether a parameter may be a function or another estimator, which can look at all rows of a call."""
+    try:
+        parameters = model.get_params().values()
+    except Exception:  # a pickle from another version of the library may lack a parameter
+        return True
     return any((callable(value) or hasattr(value, "fit")) and not isinstance(value, type) for value in parameters)

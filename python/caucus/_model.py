@@ -269,7 +269,9 @@ class Model:
 
     def votes_on(self, table: Any) -> list[dict[str, Any]]:
         """Return a vote for each row of a table that the model takes."""
-        shares = self.shares_of(table) if self.shares_of and not self.number else None
+        shares = None
+        if self.shares_of and not self.number:  # a model may change its input, as StandardScaler(copy=False) does
+            shares = self.shares_of(table.copy() if hasattr(table, "copy") else table)
         answers = None if shares is None or self.scores else argmax_of(self.model, shares)
         return self.read_votes(self.label_of(table) if answers is None else answers, shares)
 

@@ -14,6 +14,7 @@ from sklearn.compose import make_column_transformer
 from sklearn.ensemble import HistGradientBoostingClassifier, RandomForestClassifier
 from sklearn.linear_model import LogisticRegression
 from sklearn.model_selection import GridSearchCV
+from sklearn.neighbors import KNeighborsClassifier
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, StandardScaler
 from sklearn.svm import SVC
@@ -182,3 +183,24 @@ def test_one_thread_skips_abandoned_requests_and_survives_bad_ones() -> None:
         server.close()
     assert [row for row, _ in voter.calls] == ["first", "exit", "last"]
     assert len({thread for _, thread in voter.calls}) == 1
+
+
+def test_a_model_that_changes_its_input_gives_its_own_predictions() -> None:
+    shifted = X * 10 + 50
+    model = make_pipeline(StandardScaler(copy=False), KNeighborsClassifier()).fit(shifted.copy(), y)
+    votes = Model(model, shifted, y).predict(shifted.values.tolist())
+    assert [vote["label"] for vote in votes] == model.predict(shifted.copy()).tolist()
+    assert [vote["probabilities"] for vote in votes] == model.predict_proba(shifted.copy()).tolist()
+
+
+def test_a_model_from_an_older_library_is_shared() -> None:
+    model = LogisticRegression().fit(X, y)
+    del model.warm_start
+    assert Model(model, X, y).card["row_wise"] is False
+
+
+def test_a_guest_can_predict_a_wide_table(share: Share) -> None:
+    wide = pd.DataFrame(np.random.default_rng(0).integers(2, size=(1000, 140))).add_prefix("c")
+    model = DecisionTreeClassifier().fit(wide[:60], wide.c0[:60])
+    node = share(model, wide[:60], wide.c0[:60], held_out=False)
+    assert caucus.Classifier(node.url).predict(wide).tolist() == wide.c0.tolist()
