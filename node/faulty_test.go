@@ -60,7 +60,7 @@ func TestAUselessMemberWithManyRowsIsMutedAndNamed(t *testing.T) {
 		ana := lending(t, clinic(t, "ana", 80))
 		nodes := runAll(t, root, ana, lending(t, clinic(t, "bo", 80)), lending(t, noisyClinic(t, "cy", 1600)))
 		w := settledWeights(t, nodes[0])
-		if cy := w.Members[2]; !cy.IsMuted || cy.Counts > 0.001 || !strings.Contains(fmt.Sprint(w.Notes), "Brier score") {
+		if cy := w.Members[2]; !cy.IsMuted || cy.Counts > 0.001 || !strings.Contains(fmt.Sprint(w.Notes), "Brier loss") {
 			t.Errorf("the owner sees %+v", w)
 		}
 		c := reply(t, nodes[0], illPatient)
@@ -142,7 +142,7 @@ func TestLabelledRowsDecideADisputeAboutTheOwnTable(t *testing.T) {
 			ana := runAll(t, t.TempDir(), swappedClinic(t, "ana", 200), clinic(t, "bo", 200), clinic(t, "cy", 200))[0]
 			isDisputed := func() bool {
 				settledWeights(t, ana)
-				return strings.Contains(fmt.Sprint(reply(t, ana, illPatient).Notes), "agrees against the table of ana")
+				return strings.Contains(fmt.Sprint(reply(t, ana, illPatient).Notes), "the table of ana")
 			}
 			if !isDisputed() || reply(t, ana, illPatient).Label != "1" {
 				t.Errorf("without labelled rows: %+v", reply(t, ana, illPatient))
@@ -156,6 +156,31 @@ func TestLabelledRowsDecideADisputeAboutTheOwnTable(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLabelledRowsRefuteTheOwnTableInATeamOfTwo(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := runAll(t, t.TempDir(), swappedClinic(t, "ana", 200), clinic(t, "bo", 200))[0]
+		settledWeights(t, ana)
+		if notes := fmt.Sprint(reply(t, ana, illPatient).Notes); !strings.Contains(notes, "bo is muted") {
+			t.Errorf("without labelled rows: %s", notes)
+		}
+		teach(t, ana, patients(30, 9, "0", "1"))
+		settledWeights(t, ana)
+		if c := reply(t, ana, illPatient); c.Label != "1" || !strings.Contains(fmt.Sprint(c.Notes), "contradict the table") {
+			t.Errorf("with labelled rows: %s %v", c.Summary, c.Notes)
+		}
+	})
+}
+
+func TestHonestCopiesMuteAFaultyMember(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		configs := []node.Config{clinic(t, "bo1", 80), clinic(t, "bo2", 80), noisyClinic(t, "cy", 1600)}
+		w := settledWeights(t, runAll(t, t.TempDir(), configs...)[0])
+		if !w.Members[2].IsMuted || w.Worth.State != api.Measured || !strings.Contains(fmt.Sprint(w.Notes), "bo1 and bo2") {
+			t.Errorf("%+v", w)
+		}
+	})
 }
 
 // changingApp is an external model for the patients, whose owner can break it while its node keeps running.
@@ -237,6 +262,7 @@ func TestAnAppThatAnswersRandomlyHasABudget(t *testing.T) {
 		ana, app := teamWithApp(t)
 		app.isRandom.Store(true)
 		teach(t, ana, patients(100, 9, "0", "1"))
+		settledWeights(t, ana)
 		label := func(seeds ...uint64) int64 {
 			app.rows.Store(0)
 			for _, seed := range seeds {
@@ -245,10 +271,10 @@ func TestAnAppThatAnswersRandomlyHasABudget(t *testing.T) {
 			}
 			return app.rows.Load()
 		}
-		if first := label(10, 11, 12, 13); first > 5*130 {
+		if first := label(10, 11, 12, 13, 14, 15); first > 6*(106+16+2*5) { // labelled rows, centroids and rechecks
 			t.Errorf("the first labels sent %d rows", first)
 		}
-		if later := label(14, 15, 16, 17); later != 4 {
+		if later := label(16, 17, 18, 19); later != 4 {
 			t.Errorf("four later labels sent %d rows", later)
 		}
 	})
@@ -279,6 +305,14 @@ func TestShownWeightsAreThoseThatVote(t *testing.T) {
 		n := runAll(t, t.TempDir(), ana, clinic(t, "bo", 360))[0]
 		if shown := settledWeights(t, n).Members[0].Counts; math.Abs(shown-0.1) > 0.01 {
 			t.Errorf("a tenth of the rows has the weight %v", shown)
+		}
+	})
+	simulation.RunCase(t, "with fixed weights", func(t *simulation.T) {
+		ana := clinic(t, "ana", 40)
+		ana.Weights = api.FixedWeights{"bo": 3}
+		w := settledWeights(t, runAll(t, t.TempDir(), ana, clinic(t, "bo", 40))[0])
+		if bo := w.Members[1]; bo.Counts != 0.75 || bo.Weight != 0.75 || w.Reason != api.FixedReason {
+			t.Errorf("%+v", w)
 		}
 	})
 	simulation.RunCase(t, "on a file that an app may have seen", func(t *simulation.T) {

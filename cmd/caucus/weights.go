@@ -87,15 +87,25 @@ func showWeights(w api.Weights, votes []api.Vote) {
 		}
 		if votes == nil {
 			row = append(row, percent(meanWeight(w, m)))
-		}
-		for _, v := range votes {
-			if v.Node == m.Node && v.Outcome == api.OK {
-				row = append(row, percent(v.Weight), percent(v.Knows))
-			}
+		} else {
+			row = append(row, weightAndSimilarity(m, votes)...)
 		}
 		rows = append(rows, row)
 	}
 	printTable(os.Stdout, rows)
+}
+
+// weightAndSimilarity returns a member's two cells for one row. Only the method auto measures similarity.
+func weightAndSimilarity(m api.MemberWeight, votes []api.Vote) []string {
+	cells := []string{"-", "-"}
+	i := slices.IndexFunc(votes, func(v api.Vote) bool { return v.Node == m.Node && v.Outcome == api.OK })
+	if i >= 0 {
+		cells[0] = percent(votes[i].Weight)
+	}
+	if i >= 0 && slices.ContainsFunc(votes, func(v api.Vote) bool { return v.Knows > 0 }) {
+		cells[1] = percent(votes[i].Knows)
+	}
+	return cells
 }
 
 // meanWeight returns a member's mean share of a prediction. Without rows, earlier releases send only its learned weight.

@@ -20,10 +20,12 @@ func (r *Round) auditNotes() (notes []string) {
 	if note := r.DisputeNote(); note != "" {
 		notes = append(notes, note)
 	}
-	if len(r.Trust.Muted) == 0 {
-		return notes
+	var muted []*team.Member
+	for _, m := range r.Voters {
+		if r.isMuted(m) {
+			muted = append(muted, m)
+		}
 	}
-	muted := slices.DeleteFunc(slices.Clone(r.Voters), func(m *team.Member) bool { return !r.isMuted(m) })
 	if note := r.Trust.MutedNote(muted...); note != "" {
 		notes = append(notes, note)
 	}
@@ -52,7 +54,7 @@ func (r *Round) heaviestVoterDoubt(t tally) string {
 func (r *Round) hasTargetWarning(voter int) bool {
 	m := r.Voters[voter]
 	if voter == 0 {
-		return r.OwnValidation.IsDisputed && r.options.For != api.ForMe
+		return r.OwnValidation.TableDoubt != "" && r.options.For != api.ForMe
 	}
 	isAboutTarget := func(d api.Difference) bool { return d.Kind == api.InAnswer && slices.Contains(d.Members, m.Name) }
 	return !m.IsTrusted && (m.Doubt.Text != "" || slices.ContainsFunc(r.Findings(), isAboutTarget))

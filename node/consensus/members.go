@@ -34,7 +34,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		if i > 0 && m.SharesTask() {
 			out.Notes = team.UpdateNotes(all[0].Profile, m.Profile)
 		}
-		if note := view.Trust.MutedNote(m); note != "" {
+		if note := view.Trust.MutedRemark(m); note != "" {
 			out.Notes = append(out.Notes, note)
 		}
 		if note := view.DisputeNote(); note != "" && i == 0 {

@@ -39,8 +39,23 @@ func (t Trust) MutedNote(members ...*Member) string {
 	if len(names) > 1 {
 		verb = "are"
 	}
-	const text = "%s %s muted, since others do far better in this node's validation. You can overrule that (--trust %s)"
-	return fmt.Sprintf(text, question.WithAnd(names), verb, strings.Join(arguments, ","))
+	return question.WithAnd(names) + " " + verb + " " + t.mutedBecause(arguments)
+}
+
+// MutedRemark is MutedNote for a place that already names the member.
+func (t Trust) MutedRemark(m *Member) string {
+	if !t.IsMuted(m) || !m.CanVote() {
+		return ""
+	}
+	return "it is " + t.mutedBecause([]string{m.asArgument()})
+}
+
+func (t Trust) mutedBecause(arguments []string) string {
+	if t.IsPacked {
+		return "muted, since others did far better before the team was packed. Fixed weights overrule that (--weights)"
+	}
+	const text = "muted, since others do far better in this node's validation. The node's owner can overrule that (--trust %s)"
+	return fmt.Sprintf(text, strings.Join(arguments, ","))
 }
 
 var plainWord = regexp.MustCompile(`^\w[\w.-]*$`)
@@ -54,11 +69,25 @@ func (m *Member) asArgument() string {
 	return m.Name
 }
 
-// DisputeNote returns the warning that most of the team agrees against this node's table, or "".
+// A TableDoubt says why this node's own table may be the faulty one. It is usually empty.
+type TableDoubt string
+
+// The doubts about a table that seems to have swapped classes or another unit.
+const (
+	TableDisputed TableDoubt = "disputed" // most of the team agrees against it
+	TableRefuted  TableDoubt = "refuted"  // so do the labelled rows
+)
+
+// DisputeNote returns the warning about this node's own table, or "".
 func (v *View) DisputeNote() string {
-	if !v.OwnValidation.IsDisputed || v.Self.IsTrusted {
-		return ""
+	const cause = ", which may have swapped classes or another unit. "
+	switch {
+	case v.Self.IsTrusted:
+	case v.OwnValidation.TableDoubt == TableDisputed:
+		return "most of the team agrees against the table of " + v.Self.Name + cause +
+			"Labelled rows decide who is right, unless the node's owner vouches for that table (--trust me)"
+	case v.OwnValidation.TableDoubt == TableRefuted:
+		return "the labelled rows contradict the table of " + v.Self.Name + cause + "Validation now ignores that table"
 	}
-	return "most of the team agrees against the table of " + v.Self.Name + ", which may have swapped classes or " +
-		"another unit. Labelled rows decide who is right, unless you vouch for that table (--trust me)"
+	return ""
 }

@@ -28,6 +28,8 @@ type Trust struct {
 	// Since format 9.
 	Muted  IDs                         `json:"muted,omitempty"`   // members that failed the audit
 	CopyOf map[identity.ID]identity.ID `json:"copy_of,omitempty"` // equal values for the copies of one model
+
+	IsPacked bool `json:"-"` // it was read from a pack, so no validation will change it
 }
 
 // In returns the trust in a member: its fitted weight factor, or a negligible one if it is muted or its labels seem swapped.
@@ -72,9 +74,9 @@ type OwnValidation struct {
 	FromGroupMeans bool                          `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
 	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
 	Fading         weight.Fading                 `json:"fading,omitzero"`
-	IsDisputed     bool                          `json:"disputed,omitempty"` // most of the team agrees against this node's table
-	NoTeamVotes    bool                          `json:"-"`                  // no teammate has answered yet
-	Fingerprint    uint64                        `json:"-"`                  // View.Fingerprint at the test; 0 if it had no rows
+	TableDoubt     TableDoubt                    `json:"table_doubt,omitempty"`
+	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet
+	Fingerprint    uint64                        `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
 }
 
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.

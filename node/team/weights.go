@@ -1,6 +1,7 @@
 package team
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
@@ -25,6 +26,7 @@ func (v *View) MeanWeights() api.Weights {
 	out := v.weights.Weights
 	out.Worth = v.Worth()
 	out.Notes = slices.Concat([]string{v.DisputeNote(), v.Trust.MutedNote(v.Voters...)}, out.Notes)
+	out.Notes = append(out.Notes, v.copiesNotes()...)
 	out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return note == "" })
 
 	hasCounts := slices.ContainsFunc(out.Members, func(m api.MemberWeight) bool { return m.Counts > 0 })
@@ -34,7 +36,11 @@ func (v *View) MeanWeights() api.Weights {
 	}
 	trust := make([]float64, len(v.Voters))
 	for j, m := range v.Voters {
-		trust[j] = m.Trust
+		trust[j] = weight.Weigh(api.Learnt, vote.Ballot{}, m.Factors).Weight
+	}
+	if v.IsFixed() {
+		out.Method = api.Auto
+		out.Reason = api.FixedReason
 	}
 	out.Members = make([]api.MemberWeight, len(v.Voters))
 	for j, m := range v.Voters {
@@ -45,7 +51,7 @@ func (v *View) MeanWeights() api.Weights {
 		w.Node = string(m.ID)
 		w.Name = m.Name
 		w.Model = m.Kind
-		w.Weight = trust[j] / floats.Sum(trust)
+		w.Weight = trust[j] / cmp.Or(floats.Sum(trust), 1)
 		w.IsMuted = v.Trust.IsMuted(m)
 		w.CopyOf = v.CopyOf(m)
 		if counts != nil {
@@ -82,6 +88,22 @@ func (v *View) sharesOfAnyRow() []float64 {
 		}
 	}
 	return shares
+}
+
+// copiesNotes names the voters that share a vote.
+func (v *View) copiesNotes() (notes []string) {
+	names := make([][]string, len(v.Members)+1) // by CopyID
+	for _, m := range v.Voters {
+		if m.CanVote() && !v.IsFixed() {
+			names[m.CopyID] = append(names[m.CopyID], m.Name)
+		}
+	}
+	for _, copies := range names[1:] {
+		if len(copies) > 1 {
+			notes = append(notes, question.WithAnd(copies)+" are copies of one model, and share one vote")
+		}
+	}
+	return notes
 }
 
 // CopyOf names another member that has the same model as m, or returns "". Of several copies, each names the next one.

@@ -49,6 +49,7 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 		ev.Means, ev.Problem = e.onMeans(ctx, v, ev.NeedsMeans())
 	}
 	ev.Failed = e.votes.Failed()
+	ev.HasChanged = e.votes.Changed(v)
 	return ev
 }
 

@@ -70,6 +70,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		found = append(found, finding.RowsSent.With())
 	}
 	evaluation := board.OfFile(answered, o.Here, found...)
+	notes = slices.DeleteFunc(notes, func(note string) bool { return slices.Contains(evaluation.Notes, note) })
 	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(table.Notes, notes)...)
 	return evaluation, nil
 }

@@ -88,6 +88,7 @@ func read(packed []byte) (*file, *team.Facts, error) {
 func (f file) facts() (team.Facts, error) {
 	facts := team.Facts{Trust: f.Trust, For: api.ForAnyone, Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
 	facts.Fixed = f.Fixed
+	facts.Trust.IsPacked = true
 	if len(f.Members) == 0 || len(f.Members) > lend.MaxCopies+1 {
 		return facts, fmt.Errorf("it has %d members", len(f.Members))
 	}

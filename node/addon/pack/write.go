@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,7 +24,6 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/node/vote/weight"
 )
 
 const (
@@ -131,12 +129,13 @@ func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 func (f *file) renumberTrust(ids map[identity.ID]identity.ID) {
 	old := f.Trust
 	f.Trust = team.Trust{Reason: old.Reason, Power: old.Power, Margin: old.Margin, Best: ids[old.Best]}
-	trust := map[identity.ID]float64{}
-	maps.Copy(trust, old.Of)
-	for _, id := range old.Muted { // as a weight, which all releases read
-		trust[id] = weight.Negligible
+	f.Trust.Of = withNewIDs(old.Of, ids)
+	for _, id := range old.Muted {
+		if ids[id] != "" {
+			f.Trust.Muted = append(f.Trust.Muted, ids[id])
+			f.Version = 9 // earlier releases would count its vote
+		}
 	}
-	f.Trust.Of = withNewIDs(trust, ids)
 	for _, id := range old.Disbelieved {
 		f.Trust.Disbelieved = append(f.Trust.Disbelieved, ids[id])
 	}

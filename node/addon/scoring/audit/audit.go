@@ -5,8 +5,10 @@
 // or in regression the absolute error. A member is audited on the rows that it can be expected to know, and is muted if
 // both of these hold:
 //
-//  1. It is beaten: another model is significantly better, and has more than four times its gain.
-//  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's.
+//  1. It is beaten: another model is significantly better, and has more than four times its gain. It is also
+//     better if each class counts equally, so a model is not muted for weighting a rare class up.
+//  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's. That may be
+//     counted with or without copies: in a class, all the honest members may have the same model.
 //
 // The quorum keeps one node's table from muting teammates whose populations merely differ from it.
 // docs/concepts/faults.md has the measurements.
@@ -32,7 +34,25 @@ type Evidence struct {
 	Audited   weight.ValidationSet // the votes that may count against their own member
 	Witnesses weight.ValidationSet // the votes that may count against other members, because they are free of leakage
 
-	Seats []float64 // each voter's part in the quorum: 1, less for copies of one model, and 0 if it cannot vote
+	Seats Seats
+}
+
+// Seats has each voter's part in a majority: 1, or 1/n for each of n copies of a model, or 0 if it cannot vote.
+type Seats []float64
+
+// Share returns which share of the team some voters are, if copies count once, and if each member counts.
+func (s Seats) Share(voters []bool) (ofModels, ofMembers float64) {
+	members := 0.0
+	for j, seat := range s {
+		if seat > 0 {
+			members++
+		}
+		if seat > 0 && voters[j] {
+			ofModels += seat
+			ofMembers++
+		}
+	}
+	return ofModels / max(floats.Sum(s), 1), ofMembers / max(members, 1)
 }
 
 // A Verdict is the result for one member. It is the zero value if too few rows could be used.
@@ -71,8 +91,9 @@ func (e Evidence) verdict(voter int) Verdict {
 	own := lossesOf(audited, voter, baseline)
 	v := Verdict{Rows: len(own), Loss: stat.Mean(own, nil), Baseline: stat.Mean(baseline, nil), Best: -1}
 	gain := v.Baseline - v.Loss
-	ahead := 0.0 // the seats of the voters that beat both the member and the baseline
-	for i, seat := range e.Seats {
+	isAhead := make([]bool, len(e.Seats)) // whether a voter beats both the member and the baseline
+	balance := balancingWeights(audited)
+	for i := range e.Seats {
 		if i == voter {
 			continue
 		}
@@ -82,16 +103,29 @@ func (e Evidence) verdict(voter int) Verdict {
 			v.Best = i
 			v.BestLoss = loss
 		}
-		if loss < min(v.Loss, v.Baseline) {
-			ahead += seat
-		}
+		isAhead[i] = loss < min(v.Loss, v.Baseline)
 		isFarBehind := gain < minGainShare*max(v.Baseline-loss, 0)
-		if isFarBehind && weight.ZScore(floats.SubTo(other, own, other)) > significantZ {
+		excess := floats.SubTo(other, own, other)
+		if isFarBehind && weight.ZScore(excess) > significantZ && stat.Mean(excess, balance) > 0 {
 			v.IsBeaten = true
 		}
 	}
-	v.HasQuorum = ahead > floats.Sum(e.Seats)/2+vote.Epsilon
+	ofModels, ofMembers := e.Seats.Share(isAhead)
+	v.HasQuorum = max(ofModels, ofMembers) > 0.5+vote.Epsilon
 	return v
+}
+
+// balancingWeights returns a weight for each row with which all classes count equally. In regression, all are equal.
+func balancingWeights(rows weight.ValidationSet) []float64 {
+	counts := map[int]float64{}
+	for _, row := range rows {
+		counts[row.Label]++
+	}
+	weights := make([]float64, len(rows))
+	for k, row := range rows {
+		weights[k] = 1 / counts[row.Label]
+	}
+	return weights
 }
 
 // lossesOf returns a voter's loss on each row. Where it has no vote, it gets the loss of the baseline.

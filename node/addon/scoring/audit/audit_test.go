@@ -2,6 +2,7 @@ package audit_test
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -47,7 +48,7 @@ var (
 // evidence returns leak-free votes on some rows, which are near the training data of all models.
 func evidence(rows int, models ...model) audit.Evidence {
 	random := rand.New(rand.NewPCG(1, 1))
-	e := audit.Evidence{Seats: slices.Repeat([]float64{1}, len(models))}
+	e := audit.Evidence{Seats: slices.Repeat(audit.Seats{1}, len(models))}
 	for k := range rows {
 		row := weight.Row{Label: k % 2, Number: float64(50 + k%20), Density: slices.Clone(e.Seats)}
 		if models[0](random, row).Probabilities == nil {
@@ -133,6 +134,32 @@ func TestCopiesHaveOneSeat(t *testing.T) {
 	e.Seats = []float64{1, 1, 1.0 / 3, 1.0 / 3, 1.0 / 3}
 	if got := muted(e); !slices.Equal(got, []int{2, 3, 4}) {
 		t.Errorf("as copies: muted %v", got)
+	}
+}
+
+func TestHonestCopiesAreAQuorum(t *testing.T) {
+	e := evidence(100, good, good, good, swapped, swapped)
+	e.Seats = audit.Seats{1.0 / 3, 1.0 / 3, 1.0 / 3, 1, 1}
+	if got := muted(e); !slices.Equal(got, []int{3, 4}) {
+		t.Errorf("muted %v", got)
+	}
+}
+
+// One class has a tenth of the rows. The models see one noisy feature, and differ only in their prior.
+func TestAModelWithBalancedClassWeightsIsNotMuted(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	e := audit.Evidence{Seats: audit.Seats{1, 1, 1, 1}}
+	for k := range 1000 {
+		row := weight.Row{Label: k % 10 / 9, Density: []float64{1, 1, 1, 1}}
+		likelihoodRatio := math.Exp(float64(row.Label) + random.NormFloat64() - 0.5)
+		for _, odds := range []float64{likelihoodRatio / 9, likelihoodRatio / 9, likelihoodRatio, 100} {
+			row.Votes = append(row.Votes, vote.Ballot{Probabilities: []float64{1 / (1 + odds), odds / (1 + odds)}})
+		}
+		e.Audited = append(e.Audited, row)
+	}
+	e.Witnesses = e.Audited
+	if verdicts := audit.Run(e); verdicts[2].IsBeaten || !verdicts[3].IsBeaten {
+		t.Errorf("the balanced model: %+v; one that always predicts the rare class: %+v", verdicts[2], verdicts[3])
 	}
 }
 

@@ -20,10 +20,10 @@ import (
 // few cached rows again. If it answers differently, all its votes on that set of rows are collected afresh.
 //
 // A model that answers randomly always seems to have changed, so refreshes have a budget: after the first few, the pause
-// before the next recheck doubles each time. That allows 15 refreshes in a month.
+// before the next recheck doubles each time. That allows 18 refreshes in a month.
 const (
 	recheckRows   = 5
-	freeRefreshes = 3
+	freeRefreshes = 6
 	firstPause    = 10 * time.Minute
 )
 
@@ -50,6 +50,16 @@ func (c *Cache) Recheck(id identity.ID) {
 		c.due = map[identity.ID]bool{}
 	}
 	c.due[id] = true
+}
+
+// Changed returns the voters whose models a recheck has found changed since their nodes started.
+func (c *Cache) Changed(v *team.View) (changed team.IDs) {
+	for from, used := range c.refreshes {
+		if m := v.Member(from.ID); m != nil && !m.HasRestartedSince(used.version) {
+			changed = append(changed, m.ID)
+		}
+	}
+	return changed
 }
 
 // hasChanged does a recheck if one is due, and reports whether m's answers differ from the cached ones.

@@ -62,7 +62,7 @@ var (
 		"{{if .swapped}}. Its class labels seem swapped, so it has no weight{{end}}"}
 	MissedTest    = Kind{"missed_test", "not evaluated: it is offline, and has not predicted the current test set"}
 	NoAnswer      = Kind{"no_answer", "no prediction for any row"}
-	Untestable    = Kind{"untestable", "cannot be evaluated on its own training rows"}
+	Untestable    = Kind{"untestable", "cannot be evaluated on its own training rows{{if .bound}}, which can only flatter it{{end}}"}
 	ByCopy        = Kind{"by_copy", "{{if .answers}}its lent predictions voted. If its model{{else}}its lent model voted. If that{{end}} was trained on these rows, the score is optimistic"}
 	OtherRows     = Kind{"other_rows", "has another table. If that has some of your rows in another form, the score is optimistic"}
 	FewInCommon   = Kind{"few_in_common", "no rank: the held-out rows of this large table hardly overlap with yours. " + newRows}
@@ -99,7 +99,7 @@ var (
 	Better      = Kind{"better", "The ensemble beats your model on your rows."}
 	Worse       = Kind{"worse", "The ensemble is worse than your model on your rows{{with .way}}: its predictions of {{$.target}} are {{.}} than yours{{end}}."}
 	CannotTell  = Kind{"cannot_tell", "It is not clear yet whether the ensemble beats your model on your rows."}
-	OnCentroids = Kind{"on_centroids", "The weights rest on centroids alone, which can underrate a good model. " +
+	OnCentroids = Kind{"on_centroids", "The weights of teammates with other tables rest on centroids alone, which can underrate a good model. " +
 		"To measure them, label 30 rows{{if .lend}}, or ask your teammates to lend their models (--lend){{end}}."}
 	AskToLend = Kind{"ask_to_lend", "Ask your teammates to lend their models (--lend). Otherwise your node cannot validate them " +
 		"on your rows, and their votes may increase your error."}
@@ -116,7 +116,8 @@ var (
 	ByHelp      = Kind{"by_help", "a member has more weight if its votes improved the ensemble on " + labelledRows}
 	MostTrusted = Kind{"most_trusted", "{{.member}} scored best on " + labelledRows}
 
-	AuditFigures = Kind{"audit", `on {{rows .rows ""}}, {{.member}} has {{if .number}}an MAE{{else}}a Brier score{{end}} of ` +
+	AuditFigures = Kind{"audit", `on {{rows .rows ""}}{{if .centroids}} or their centroids{{end}}, {{.member}} has ` +
+		"{{if .number}}an MAE{{else}}a Brier loss{{end}} of " +
 		"{{off .loss}}, against {{off .best_loss}} for {{.best}} and {{off .baseline}} for the baseline"}
 )
 

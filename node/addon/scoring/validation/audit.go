@@ -26,7 +26,7 @@ func (r *Result) audit() []audit.Verdict {
 		e.Audited = append(e.Audited, r.onlyVotes(row, r.isAuditable))
 		e.Witnesses = append(e.Witnesses, r.onlyVotes(row, r.isWitness))
 	}
-	if r.isDisputed {
+	if r.tableDoubt != "" {
 		return audit.Run(e)
 	}
 	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose trust is
@@ -106,7 +106,8 @@ func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
 		}
 		notes = append(notes, finding.AuditFigures.With(
 			"member", m.Name, "rows", verdict.Rows, "number", r.View.Self.Number != nil, "loss", verdict.Loss,
-			"best", r.View.Voters[verdict.Best].Name, "best_loss", verdict.BestLoss, "baseline", verdict.Baseline))
+			"best", r.View.Voters[verdict.Best].Name, "best_loss", verdict.BestLoss, "baseline", verdict.Baseline,
+			"centroids", j > 0 && len(r.Means) > 0))
 	}
 	return notes
 }

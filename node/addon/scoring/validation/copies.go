@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/cluster/identity"
+	"caucus/node/addon/scoring/audit"
 	"caucus/node/vote"
 )
 
@@ -52,13 +53,12 @@ func voteAlike(rows []Row, i, j int) bool {
 	return compared > 0
 }
 
-// seats returns each voter's part in a majority of the team: 1, or 1/n for each of n copies, or 0 if it cannot vote.
-func (r *Result) seats() []float64 {
+func (r *Result) seats() audit.Seats {
 	copies := map[identity.ID]float64{}
 	for _, first := range r.copyOf {
 		copies[first]++
 	}
-	seats := make([]float64, len(r.View.Voters))
+	seats := make(audit.Seats, len(r.View.Voters))
 	for j, m := range r.View.Voters {
 		if m.CanVote() {
 			seats[j] = 1 / max(1, copies[r.copyOf[m.ID]])

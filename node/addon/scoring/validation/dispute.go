@@ -6,51 +6,53 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
 
 // checkTable finds out whether this node's table is the faulty one. By that table, the honest teammates would seem to swap
-// their classes or to use another unit. So the table is disputed if most of the team sides with such a teammate. Labelled
-// rows then decide: they end the dispute, or replace the table.
+// their classes or to use another unit. Labelled rows decide between such a teammate and this node's model, and replace a
+// table that they refute. Without them, the table is disputed if most of the team sides with the teammate.
 func (r *Result) checkTable() {
-	accused := r.opponent()
-	if accused < 0 {
+	if r.View.Self.IsTrusted || len(r.View.Voters) == 1 {
 		return
 	}
-	isRanked := func(o vote.Origin) bool { return o.Allows(vote.Rank) }
-	labelled := r.labelled()
-	excess := lossesOf(labelled, 0, isRanked).minus(lossesOf(labelled, accused, isRanked)).sample()
-	r.isDisputed = excess.rows == 0 || excess.mean > 0
-	if excess.mean > 0 {
-		r.table = nil
-		r.Means = nil
-	}
-}
-
-// opponent returns a teammate whose targets seem to mean something else than those of this node's table, and with whom most
-// of the team agrees. It returns -1 if there is none, or if the user trusts this node.
-func (r *Result) opponent() int {
-	seats := r.seats()
-	if r.View.Self.IsTrusted || floats.Sum(seats) <= 2 {
-		return -1
-	}
 	set := r.validationSet(vote.Answer, r.withStandIns(r.trainingRows()), 1, r.equalTrust())
-	for accused := 1; accused < len(seats); accused++ {
+	for accused := 1; accused < len(r.View.Voters); accused++ {
 		if r.doubtAbout(accused, set, r.table).Text == "" {
 			continue
 		}
-		side := 0.0
-		for j, seat := range seats {
-			if sidesWith(set, j, accused) {
-				side += seat
-			}
+		excess := r.excessLoss(accused)
+		hasMajority := r.hasMajority(set, accused)
+		if excess.isAboveZero() || excess.mean > 0 && hasMajority {
+			r.tableDoubt = team.TableRefuted
+			r.table = nil
+			r.Means = nil
+			return
 		}
-		if side > floats.Sum(seats)/2+vote.Epsilon {
-			return accused
+		if excess.rows == 0 && hasMajority {
+			r.tableDoubt = team.TableDisputed
 		}
 	}
-	return -1
+}
+
+// excessLoss compares this node's model with a teammate's, on the rows like its own that its user has labelled.
+func (r *Result) excessLoss(teammate int) sample {
+	isUnfair := func(row Row) bool { return !row.IsFairTo(0) || math.IsNaN(row.Number) }
+	rows := slices.DeleteFunc(slices.Concat(r.Labelled, r.Test), isUnfair)
+	isRanked := func(o vote.Origin) bool { return o.Allows(vote.Rank) }
+	return lossesOf(rows, 0, isRanked).minus(lossesOf(rows, teammate, isRanked)).sample()
+}
+
+// hasMajority reports whether most members side with a teammate against this node, and have at least half of the models.
+func (r *Result) hasMajority(set weight.ValidationSet, teammate int) bool {
+	side := make([]bool, len(r.View.Voters))
+	for j := range side {
+		side[j] = sidesWith(set, j, teammate)
+	}
+	ofModels, ofMembers := r.seats().Share(side)
+	return ofMembers > 0.5+vote.Epsilon && ofModels > 0.5-vote.Epsilon
 }
 
 // sidesWith reports whether a voter's predictions are closer to those of a teammate than to those of this node.

@@ -176,7 +176,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 			extendToChance(s, len(v.Labels))
 		}
 		if kind != (finding.Kind{}) {
-			note := kind.With(append(values, "member", m.Name)...)
+			note := kind.With(append(values, "member", m.Name, "bound", s.AtMost != nil)...)
 			s.Note, e.Findings = note.Text, append(e.Findings, note)
 		}
 		if kind == finding.NotAsked && m.Online {
@@ -188,6 +188,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		if m.CanVote() && (s.Counted > 0 || !isSilenced(b.Trust.Learnt(m.ID))) {
 			canVote++
 		}
+		allUnseen = allUnseen && s.AtMost == nil
 		if s.Counted > 0 {
 			measured++
 			// A vote marked NewRow does not prove that the row was unseen: the row may be an edited copy of a training row.

@@ -74,7 +74,9 @@ func (r *Result) measure() team.OwnValidation {
 	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
-	own := r.measureOwnRows(all)
+	doubts := r.findDoubts(r.validationSet(vote.Answer, all, 1, r.equalTrust()))
+	from := r.withoutNeedlessMeans(doubts)
+	own := from.measureOwnRows(from.ownRows(), doubts)
 	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnValidation.SelfWeight {
 		return r.keepLastResult(own)
 	}
@@ -93,19 +95,40 @@ func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 	return own
 }
 
-// measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, which
-// teammates seem to mean something else by their labels, the prediction interval, and whether the team beats this node
-// alone. The result's State is api.Measured if a teammate took part.
-func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
+// isStopped reports whether a voter has no part in the predictions for this node's rows.
+func (r *Result) isStopped(m *team.Member, doubts map[identity.ID]compare.Doubt) bool {
+	isSwappedByOthers := m.Doubt.Swapped && r.View.OwnValidation.Doubts[m.ID].Text == ""
+	return isSwappedByOthers || doubts[m.ID].Swapped || doubts[m.ID].OtherCodes || r.Trust.FailsAudit(m)
+}
+
+// withoutNeedlessMeans returns r without its centroids if only stopped voters needed them, since real rows show more.
+func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Doubt) *Result {
+	onTable := *r
+	onTable.Means = nil
+	for j, m := range r.View.Voters {
+		needsMeans := j > 0 && r.anyUsable(vote.Answer, r.Means, j) && !r.anyUsable(vote.Answer, r.table, j)
+		if needsMeans && !r.isStopped(m, doubts) {
+			return r
+		}
+	}
+	if len(onTable.ownRows()) < len(r.ownRows()) {
+		return r
+	}
+	return &onTable
+}
+
+// measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, the
+// prediction interval, and whether the team beats this node alone. The result's State is api.Measured if a teammate took
+// part.
+func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt) (own team.OwnValidation) {
 	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalTrust())
-	own.Doubts = r.findDoubts(unweighed)
+	own.Doubts = doubts
 	factors := r.equalTrust()
 	// Find out which sorts of teammates voted. stacked is true if a teammate's trust is learnt from this node's training
 	// table. apart is true if a teammate's trust cannot be learnt there; only then does this node's vote get a self weight.
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
-		byOthers := m.Doubt.Swapped && v.OwnValidation.Doubts[m.ID].Text == ""
-		stopped := byOthers || own.Doubts[m.ID].Swapped || own.Doubts[m.ID].OtherCodes || r.Trust.FailsAudit(m)
+		stopped := r.isStopped(m, doubts)
 		factors[j].Trust = r.Trust.In(m, compare.Doubt{Swapped: stopped})
 		factors[j].Fixed = m.Fixed
 		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
@@ -145,7 +168,7 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnValidation) {
 	anyone := set.Answers(f)
 	personal := set.PersonalAnswers(f, anyone)
 	if apart || stacked {
-		own.Worth = worth(v, set, f.SelfWeight, anyone, personal, onMeans)
+		own.Worth = r.worth(set, f.SelfWeight, anyone, personal, onMeans)
 	}
 	if !otherTable {
 		own.Choice = ""
@@ -183,7 +206,7 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Do
 		if previous := v.OwnValidation.Doubts[m.ID]; !hasVoted && !previous.FromFile {
 			doubt = previous
 		}
-		if doubt.Swapped && r.isDisputed && len(r.trainingRows()) > 0 { // the swap may be in this node's table
+		if doubt.Swapped && r.tableDoubt == team.TableDisputed { // the swap may be in this node's table
 			continue
 		}
 		if doubt.Text != "" {

@@ -17,9 +17,16 @@ import (
 )
 
 // labelled returns the labelled rows: those labelled at this node or by the members in --labels-from, and the
-// hidden test's. It skips test rows whose answer no model can give, such as a label unknown to the team.
+// hidden test's. It skips test rows whose answer no model can give, such as a label unknown to the team, and the
+// test votes of models that have changed since.
 func (e *Evidence) labelled() []Row {
 	test := slices.DeleteFunc(slices.Clone(e.Test), func(row Row) bool { return math.IsNaN(row.Number) })
+	for j, m := range e.View.Voters {
+		for k := 0; k < len(test) && e.HasChanged.Has(m.ID); k++ {
+			test[k].Votes = slices.Clone(test[k].Votes)
+			test[k].Votes[j] = NoVote
+		}
+	}
 	return slices.Concat(test, e.Taught, e.Labelled)
 }
 

@@ -46,6 +46,7 @@ type Evidence struct {
 	FileResults map[identity.ID]FileResult // results of earlier evaluations on test files, by member
 	FileSwaps   map[identity.ID]FileSwap   // the members whose classes were swapped on a test file
 	HasCells    map[identity.ID]bool       // by member: passed its own leakage check, on cells that this node's table also has
+	HasChanged  team.IDs                   // members whose models have changed since they predicted the hidden test
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none
@@ -92,7 +93,7 @@ type Result struct {
 	table     []Row      // Evidence.Table without the rows that are also in Labelled
 
 	copyOf     map[identity.ID]identity.ID // see findCopies
-	isDisputed bool                        // see checkTable
+	tableDoubt team.TableDoubt             // see checkTable
 	verdicts   []audit.Verdict             // by voter
 }
 
@@ -109,7 +110,7 @@ func Run(e Evidence) *Result {
 	if r.Own = r.measure(); r.Own.Doubts == nil { // without own rows, only test files can raise a doubt
 		r.Own.Doubts = r.fileDoubts()
 	}
-	r.Own.IsDisputed = r.isDisputed
+	r.Own.TableDoubt = r.tableDoubt
 	r.Weights = r.weights()
 	return r
 }

@@ -44,9 +44,12 @@ func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
 
 // worth reports whether the team predicts better than this node's model alone. Both lists hold the ensemble's predictions: personal
 // gives this node's own vote its extra weight (selfWeight), and anyone does not.
-func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, personal []vote.Result, onMeans bool) api.Worth {
+func (r *Result) worth(
+	set weight.ValidationSet, selfWeight float64, anyone, personal []vote.Result, onMeans bool,
+) api.Worth {
+	v := r.View
 	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
-	if !slices.ContainsFunc(set, func(r weight.Row) bool { return r.Label != set[0].Label }) && len(v.Self.Labels) == 1 {
+	if !slices.ContainsFunc(set, func(row weight.Row) bool { return row.Label != set[0].Label }) && len(v.Self.Labels) == 1 {
 		w.Text = finding.OneLabel.With().Text
 		return w
 	}
@@ -79,7 +82,7 @@ func worth(v *team.View, set weight.ValidationSet, selfWeight float64, anyone, p
 	default:
 		found = append(found, finding.CannotTell.With())
 	}
-	if onMeans {
+	if onMeans && len(r.labelled()) < weight.MinRows && !v.IsFixed() {
 		found = append(found, finding.OnCentroids.With("lend", needsCopies && !isNumber))
 	}
 	// Ask teammates to lend their models: cluster means hide the strengths of this node's model, so its vote counts too little.
