@@ -151,7 +151,8 @@ func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *simulation.T) {
 		return fmt.Sprint(show(e), fmt.Sprint(e.Unasked, " ", e.File))
 	})
 	const marked = "has another table. If that has some of your rows in another form, the score is optimistic"
-	want = []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 1 " + marked, "tree 200 100 " + marked} // one row of svm is equal by chance
+	const bounded = cannot + ", which can only flatter it"
+	want = []string{"boost 0 200 " + bounded, "linear 200 200 ", "svm 200 1 " + marked, "tree 200 100 " + marked} // one row of svm is equal by chance
 	if e := onFile(t, n, mine); !slices.Equal(show(e), want) || e.Members[3].Accuracy > 0.97 {
 		t.Errorf("got %q, and %+v", show(e), e.Members[3])
 	}

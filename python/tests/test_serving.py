@@ -201,6 +201,6 @@ def test_a_model_from_an_older_library_is_shared() -> None:
 
 def test_a_guest_can_predict_a_wide_table(share: Share) -> None:
     wide = pd.DataFrame(np.random.default_rng(0).integers(2, size=(1000, 140))).add_prefix("c")
-    model = DecisionTreeClassifier().fit(wide[:60], wide.c0[:60])
-    node = share(model, wide[:60], wide.c0[:60], held_out=False)
-    assert caucus.Classifier(node.url).predict(wide).tolist() == wide.c0.tolist()
+    model = DecisionTreeClassifier().fit(wide[:120], y)
+    node = share(model, wide[:120], y, held_out=False)
+    assert caucus.Classifier(node.url).predict(wide).tolist() == model.predict(wide).tolist()

@@ -185,7 +185,8 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
 			notes = append(notes, finding.Twins.With("member", m.Name))
 		}
-		if m.CanVote() && (s.Counted > 0 || !isSilenced(b.Trust.Learnt(m.ID))) {
+		hasWeight := !isSilenced(b.Trust.Learnt(m.ID)) && !b.Trust.IsMuted(m)
+		if m.CanVote() && (s.Counted > 0 || hasWeight) {
 			canVote++
 		}
 		allUnseen = allUnseen && s.AtMost == nil
