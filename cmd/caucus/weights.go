@@ -108,7 +108,8 @@ func weightAndSimilarity(m api.MemberWeight, votes []api.Vote) []string {
 	return cells
 }
 
-// meanWeight returns a member's mean share of a prediction. Without rows, earlier releases send only its learned weight.
+// meanWeight returns a member's mean share of a prediction. Without rows, earlier releases send only its learned
+// weight.
 func meanWeight(w api.Weights, m api.MemberWeight) float64 {
 	if slices.ContainsFunc(w.Members, func(other api.MemberWeight) bool { return other.Counts > 0 }) {
 		return m.Counts
@@ -130,7 +131,8 @@ func labelledScore(m api.MemberWeight) string {
 	return fmt.Sprintf("at most %d of %d correct", bound.Correct, bound.Counted)
 }
 
-// showWeightChanges prints what new labelled rows have shown: each member's score, its new errors, and how its weight moved.
+// showWeightChanges prints what new labelled rows have shown: each member's score, its new errors, and how its weight
+// moved.
 func showWeightChanges(before, after api.Weights) {
 	if len(after.Members) < 2 {
 		return

@@ -9,7 +9,8 @@ import (
 	"caucus/node/team"
 )
 
-// isMuted reports whether the audit has taken m's weight in this round. Methods without learned weights ignore the audit.
+// isMuted reports whether the audit has taken m's weight in this round. Methods without learned weights ignore the
+// audit.
 func (r *Round) isMuted(m *team.Member) bool {
 	usesTrust := r.options.Method == api.Auto || r.options.Method == api.Learnt
 	return usesTrust && r.Trust.IsMuted(m)
@@ -32,7 +33,8 @@ func (r *Round) auditNotes() (notes []string) {
 	return notes
 }
 
-// heaviestVoterDoubt returns why the vote with the most weight may be meaningless, or "". Equal weights have several such votes.
+// heaviestVoterDoubt returns why the vote with the most weight may be meaningless, or "". Equal weights have several
+// such votes.
 func (r *Round) heaviestVoterDoubt(t tally) string {
 	most := floats.Max(t.weights)
 	for i := range r.voters {

@@ -11,9 +11,9 @@ import (
 	"caucus/node/team"
 )
 
-// A member that misses its default timeout is slow. Later rounds skip its vote, unless that comes soon after the others.
-// It is asked by one of them at a time, or the abandoned requests would keep it slow. That vote runs on after its round,
-// and if it meets the timeout, the member is no longer slow.
+// A member that misses its default timeout is slow. Later rounds skip its vote, unless that comes soon after the
+// others. It is asked by one of them at a time, or the abandoned requests would keep it slow. That vote runs on after
+// its round, and if it meets the timeout, the member is no longer slow.
 //
 // A request that sets a timeout, or is patient, neither marks nor skips a member.
 

@@ -45,8 +45,8 @@ func (p *pace) atLeast(rows int) time.Duration {
 // wasQuick reports whether the last call was quick.
 func (p *pace) wasQuick() bool { return float64(p.last.call) <= quickRatio*float64(p.oneRow) }
 
-// allows reports whether so many rows may share a call whose first deadline is timeLeft away. After a quick call, it tries
-// twice the rows, or it would never learn that a slow model's cost is per call.
+// allows reports whether so many rows may share a call whose first deadline is timeLeft away. After a quick call, it
+// tries twice the rows, or it would never learn that a slow model's cost is per call.
 func (p *pace) allows(rows int, timeLeft time.Duration) bool {
 	isEstimatedToFit := p.perRow()*time.Duration(rows) <= min(maxMergedTime, timeLeft/2)
 	isWorthATry := p.wasQuick() && rows <= 2*p.last.rows && 5*p.last.call/2 <= timeLeft

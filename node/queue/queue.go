@@ -2,7 +2,8 @@
 //
 // It limits the calls that run at once, drops the requests whose callers have left, and merges those that are already
 // waiting if the model is [RowWise]. No request waits for a timer. Under overload it sheds guests, while all others
-// wait until their deadline. queue.go runs the calls, plan.go decides who is next and who is shed, and pace.go learns the model's capacity.
+// wait until their deadline. queue.go runs the calls, plan.go decides who is next and who is shed, and pace.go learns
+// the model's capacity.
 package queue
 
 import (

@@ -111,8 +111,8 @@ const (
 	maxPublicWhyBytes   = 64 << 10 // largest row for why=true, which explains a prediction by predicting hundreds of variants of the row
 )
 
-// admitTable reserves the memory for the rows of a client without the password. It refuses them if they are too many, or
-// would need too much.
+// admitTable reserves the memory for the rows of a client without the password. It refuses them if they are too many,
+// or would need too much.
 func (s *Server) admitTable(c *gin.Context, rows int, names iter.Seq[string], card ml.Card) error {
 	seen := map[string]bool{}
 	width := 0

@@ -54,14 +54,15 @@ func (t Trust) mutedBecause(arguments []string) string {
 	if t.IsPacked {
 		return "muted, since others did far better before the team was packed. Fixed weights overrule that (--weights)"
 	}
-	const text = "muted, since others do far better in this node's validation. The node's owner can overrule that (--trust %s)"
+	const text = "muted, since others do far better in this node's validation. " +
+		"The node's owner can overrule that (--trust %s)"
 	return fmt.Sprintf(text, strings.Join(arguments, ","))
 }
 
 var plainWord = regexp.MustCompile(`^\w[\w.-]*$`)
 
-// asArgument returns the word that means m in a list such as that of --trust: its name, unless a shell or that list would
-// read the name as something else.
+// asArgument returns the word that means m in a list such as that of --trust: its name, unless a shell or that list
+// would read the name as something else.
 func (m *Member) asArgument() string {
 	if !plainWord.MatchString(m.Name) || m.Name == Me || m.Name == AllMembers {
 		return string(m.ID)

@@ -16,8 +16,8 @@ type Pace struct {
 	hasLateVote atomic.Bool
 }
 
-// paces has a Pace for each kind of request. A model may be quick enough only for single rows. And guests are served last,
-// so their misses must not make a member slow for the owner.
+// paces has a Pace for each kind of request. A model may be quick enough only for single rows. And guests are served
+// last, so their misses must not make a member slow for the owner.
 type paces struct{ row, batch, guestRow, guestBatch Pace }
 
 // Pace returns the member's pace for one kind of request.

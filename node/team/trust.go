@@ -32,7 +32,8 @@ type Trust struct {
 	IsPacked bool `json:"-"` // it was read from a pack, so no validation will change it
 }
 
-// In returns the trust in a member: its fitted weight factor, or a negligible one if it is muted or its labels seem swapped.
+// In returns the trust in a member: its fitted weight factor, or a negligible one if it is muted or its labels seem
+// swapped.
 func (t Trust) In(m *Member, doubt compare.Doubt) float64 {
 	if doubt.Swapped || t.FailsAudit(m) {
 		return weight.Negligible

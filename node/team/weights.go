@@ -20,8 +20,8 @@ type Weights struct {
 	Fingerprint uint64 // View.Fingerprint at that validation
 }
 
-// MeanWeights returns the reply of GET /weights. Its weights are those that vote in this view, even if the last validation
-// had other voters, or no rows to average over.
+// MeanWeights returns the reply of GET /weights. Its weights are those that vote in this view, even if the last
+// validation had other voters, or no rows to average over.
 func (v *View) MeanWeights() api.Weights {
 	out := v.weights.Weights
 	out.Worth = v.Worth()

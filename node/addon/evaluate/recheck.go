@@ -13,11 +13,11 @@ import (
 // recheckInterval is the least time between the rechecks that predictions trigger. An idle node makes none.
 const recheckInterval = 5 * time.Minute
 
-// rechecks decides when the cached votes of external models are tested again: after an outage, after new labelled rows, and
-// now and then during use. Only isDueAfterRound is safe for concurrent use.
+// rechecks decides when the cached votes of external models are tested again: after an outage, after new labelled rows,
+// and now and then during use. Only isDueAfterRound is safe for concurrent use.
 type rechecks struct {
 	labelled  int                  // View.Labelled in the previous view
-	wasUp     map[identity.ID]bool // by member that has been up since this node started: whether it was in the previous view
+	wasUp     map[identity.ID]bool // for each member that has ever been up: whether it was in the previous view
 	isUseDue  atomic.Bool
 	lastInUse atomic.Int64 // Unix time of the last recheck that a prediction triggered, or of the start
 }

@@ -152,8 +152,8 @@ func (f *file) renumberTrust(ids map[identity.ID]identity.ID) {
 	}
 }
 
-// fixWeights saves the fixed weights of the packed members, which are the keys of ids. Releases before 0.9.0 would ignore
-// them, so they must refuse the file.
+// fixWeights saves the fixed weights of the packed members, which are the keys of ids. Releases before 0.9.0 would
+// ignore them, so they must refuse the file.
 func (f *file) fixWeights(v *team.View, ids map[identity.ID]identity.ID) error {
 	f.Version = 9
 	f.Fixed = api.FixedWeights{}

@@ -2,8 +2,8 @@ package weight
 
 import "caucus/node/vote"
 
-// ShareAmongCopies divides the weights of a row's ballots in place, so that the copies of one model have one vote together.
-// Only the copies that voted share it. Call it once, after Weigh.
+// ShareAmongCopies divides the weights of a row's ballots in place, so that the copies of one model have one vote
+// together. Only the copies that voted share it. Call it once, after Weigh.
 func ShareAmongCopies(ballots []vote.Ballot) {
 	var copies map[int]float64
 	for i := range ballots {

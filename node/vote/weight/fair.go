@@ -17,8 +17,8 @@ const (
 // IsNear reports whether the row resembles a voter's training data.
 func (r Row) IsNear(voter int) bool { return r.Density[voter] >= minDensity }
 
-// IsFairTo reports whether a voter voted on the row, and could be expected to get it right: the row is within its classes,
-// its region and its columns.
+// IsFairTo reports whether a voter voted on the row, and could be expected to get it right: the row is within its
+// classes, its region and its columns.
 func (r Row) IsFairTo(voter int) bool {
 	b := &r.Votes[voter]
 	knowsClass := !slices.Contains(b.Unseen, r.Label)

@@ -139,8 +139,8 @@ func lossesOf(rows weight.ValidationSet, voter int, baseline []float64) []float6
 	return losses
 }
 
-// baselineLosses returns the losses of the best constant prediction: the class frequencies, or the median. The voter must
-// have voted on the first row.
+// baselineLosses returns the losses of the best constant prediction: the class frequencies, or the median. The voter
+// must have voted on the first row.
 func baselineLosses(rows weight.ValidationSet, voter int) []float64 {
 	frequencies := make([]float64, len(rows[0].Votes[voter].Probabilities))
 	targets := make([]float64, len(rows))

@@ -16,11 +16,11 @@ import (
 	"caucus/node/team"
 )
 
-// An external model can change while its node keeps running, so its cached votes can go stale. A recheck asks it about a
-// few cached rows again. If it answers differently, all its votes on that set of rows are collected afresh.
+// An external model can change while its node keeps running, so its cached votes can go stale. A recheck asks it about
+// a few cached rows again. If it answers differently, all its votes on that set of rows are collected afresh.
 //
-// A model that answers randomly always seems to have changed, so refreshes have a budget: after the first few, the pause
-// before the next recheck doubles each time. That allows 18 refreshes in a month.
+// A model that answers randomly always seems to have changed, so refreshes have a budget: after the first few, the
+// pause before the next recheck doubles each time. That allows 18 refreshes in a month.
 const (
 	recheckRows   = 5
 	freeRefreshes = 6
@@ -66,7 +66,7 @@ func (c *Cache) Changed(v *team.View) (changed team.IDs) {
 func (c *Cache) hasChanged(
 	ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, cached map[uint64]ml.Prediction,
 ) bool {
-	isOutOfFold := q.HeldOut != nil && validation.CanAskByIndex(m) // these votes were computed once, and the rows stay here
+	isOutOfFold := q.HeldOut != nil && validation.CanAskByIndex(m) // such votes are computed only once
 	if !c.due[m.ID] || !CanChange(m) || m.Copy != nil || isOutOfFold || m.IsDown() {
 		return false
 	}
@@ -94,8 +94,8 @@ func (c *Cache) hasChanged(
 	return isChanged
 }
 
-// pickRows returns the indexes of a few cached rows, other ones for each seed. It prefers different predicted classes, or a
-// model that now always predicts the common class could pass.
+// pickRows returns the indexes of a few cached rows, other ones for each seed. It prefers different predicted classes,
+// or a model that now always predicts the common class could pass.
 func pickRows(keys []uint64, cached map[uint64]ml.Prediction, seed uint64) []int {
 	var candidates []int
 	for k, key := range keys {
@@ -119,8 +119,8 @@ func pickRows(keys []uint64, cached map[uint64]ml.Prediction, seed uint64) []int
 	return slices.Concat(firsts, others)[:min(recheckRows, len(candidates))]
 }
 
-// isLookedUp reports whether a node answered for a training row without its model. Whether it does depends on the other rows
-// of the request.
+// isLookedUp reports whether a node answered for a training row without its model. Whether it does depends on the other
+// rows of the request.
 func isLookedUp(p ml.Prediction) bool { return p.HeldOut || p.Trained && p.Abstain != "" }
 
 // differ reports whether two predictions for a row differ by more than the rounding errors of another batch size.

@@ -29,8 +29,8 @@ func (r *Result) audit() []audit.Verdict {
 	if r.tableDoubt != "" {
 		return audit.Run(e)
 	}
-	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose trust is
-	// fitted on them.
+	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose trust
+	// is fitted on them.
 	isAuditable := func(row Row, j int) bool {
 		return j > 0 && r.isAuditable(row, j) && !r.isUsable(vote.LowerTrust, row, j)
 	}
@@ -59,8 +59,8 @@ func (r *Result) onlyVotes(row Row, keep func(Row, int) bool) weight.Row {
 	return kept
 }
 
-// withTableMates gives this node's vote on a centroid to the teammates that cross-validate on the same table, since they
-// are not asked about centroids. Their votes on the real rows would be unfair to those who are.
+// withTableMates gives this node's vote on a centroid to the teammates that cross-validate on the same table, since
+// they are not asked about centroids. Their votes on the real rows would be unfair to those who are.
 func (r *Result) withTableMates(row Row) Row {
 	if row.Votes[0].Origin != vote.GroupMean {
 		return row
@@ -74,8 +74,8 @@ func (r *Result) withTableMates(row Row) Row {
 	return row
 }
 
-// mute returns the verdicts' muted members. An earlier verdict stands while its evidence is incomplete, or a faulty member
-// would regain its weight whenever an honest one closes a laptop.
+// mute returns the verdicts' muted members. An earlier verdict stands while its evidence is incomplete, or a faulty
+// member would regain its weight whenever an honest one closes a laptop.
 func (r *Result) mute(verdicts []audit.Verdict) (muted team.IDs) {
 	v := r.View
 	isGone := func(m *team.Member) bool { return v.Member(m.ID) == nil || !v.Member(m.ID).CanVote() }

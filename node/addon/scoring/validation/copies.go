@@ -11,8 +11,8 @@ import (
 	"caucus/node/vote"
 )
 
-// findCopies maps each copy of a model, including the first, to the first voter that has this model. Copies have the same
-// table and type, and the same probabilities on all the rows that both have voted on.
+// findCopies maps each copy of a model, including the first, to the first voter that has this model. Copies have the
+// same table and type, and the same probabilities on all the rows that both have voted on.
 func (e *Evidence) findCopies() map[identity.ID]identity.ID {
 	var copyOf map[identity.ID]identity.ID
 	rows := slices.Concat(e.Table, e.Means, e.Labelled, e.Taught, e.Test)

@@ -11,9 +11,9 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// checkTable finds out whether this node's table is the faulty one. By that table, the honest teammates would seem to swap
-// their classes or to use another unit. Labelled rows decide between such a teammate and this node's model, and replace a
-// table that they refute. Without them, the table is disputed if most of the team sides with the teammate.
+// checkTable finds out whether this node's table is the faulty one. By that table, the honest teammates would seem to
+// swap their classes or to use another unit. Labelled rows decide between such a teammate and this node's model, and
+// replace a table that they refute. Without them, the table is disputed if most of the team sides with the teammate.
 func (r *Result) checkTable() {
 	if r.View.Self.IsTrusted || len(r.View.Voters) == 1 {
 		return
@@ -45,7 +45,8 @@ func (r *Result) excessLoss(teammate int) sample {
 	return lossesOf(rows, 0, isRanked).minus(lossesOf(rows, teammate, isRanked)).sample()
 }
 
-// hasMajority reports whether most members side with a teammate against this node, and have at least half of the models.
+// hasMajority reports whether most members side with a teammate against this node, and have at least half of the
+// models.
 func (r *Result) hasMajority(set weight.ValidationSet, teammate int) bool {
 	side := make([]bool, len(r.View.Voters))
 	for j := range side {

@@ -12,8 +12,9 @@ import (
 // folds is the number of parts for cross-validating the ensemble prediction. A row is in fold Row.Index % folds.
 const folds = 5
 
-// foldFactors returns, for each fold, the voters' weight factors as fitted on the other folds. A teacher's node fits them
-// on its hidden test alone, so that its scores agree with the leaderboard that students see, which has only those votes.
+// foldFactors returns, for each fold, the voters' weight factors as fitted on the other folds. A teacher's node fits
+// them on its hidden test alone, so that its scores agree with the leaderboard that students see, which has only those
+// votes.
 func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 	for fold := range folds {
 		from := *r

@@ -118,8 +118,8 @@ func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Doubt) *Res
 }
 
 // measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, the
-// prediction interval, and whether the team beats this node alone. The result's State is api.Measured if a teammate took
-// part.
+// prediction interval, and whether the team beats this node alone. The result's State is api.Measured if a teammate
+// took part.
 func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt) (own team.OwnValidation) {
 	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalTrust())
 	own.Doubts = doubts

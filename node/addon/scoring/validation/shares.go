@@ -57,8 +57,9 @@ func (r *Result) meanShares(method, audience string) []float64 {
 	return normalized(shares)
 }
 
-// liveVotes returns the weighted votes that /consensus would count on a row. Leakage does not matter there, so every vote
-// counts. A member that was not asked gets a copy of the first vote, since its weight hardly depends on what it predicts.
+// liveVotes returns the weighted votes that /consensus would count on a row. Leakage does not matter there, so every
+// vote counts. A member that was not asked gets a copy of the first vote, since its weight hardly depends on what it
+// predicts.
 func (r *Result) liveVotes(row Row, method string, factors []weight.Factors) []vote.Ballot {
 	first := slices.IndexFunc(row.Votes, func(b vote.Ballot) bool { return b.Abstain == "" })
 	if first < 0 {

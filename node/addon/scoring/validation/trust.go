@@ -80,8 +80,8 @@ func (r *Result) allShareTable() bool {
 
 // trustFrom fits the voters' weights on "proven" votes: those on rows that the voter is known not to have trained on.
 // Unproven votes, such as the out-of-fold votes that an owner reports, may look better than they are. So they cannot
-// lift a member above the best proven member or the baseline (see reportedCeilings), but they lower its weight if they are
-// worse. A member with no usable votes gets the default weight.
+// lift a member above the best proven member or the baseline (see reportedCeilings), but they lower its weight if they
+// are worse. A member with no usable votes gets the default weight.
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}, CopyOf: r.copyOf}
 	proven := r.validationSet(vote.RaiseTrust, rows, 2, r.equalTrust())
@@ -113,8 +113,8 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 	return trust
 }
 
-// stack refits the trust of the stacked voters. Stacking fits what a vote counts in the end, which for a copy is only a part
-// of its trust.
+// stack refits the trust of the stacked voters. Stacking fits what a vote counts in the end, which for a copy is only a
+// part of its trust.
 func (r *Result) stack(set weight.ValidationSet, trust []float64) {
 	voters := r.stacked()
 	seats := r.seats()
