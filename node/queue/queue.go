@@ -2,8 +2,8 @@
 //
 // It limits the calls that run at once, drops the requests whose callers have left, and merges those that are already
 // waiting if the model is [RowWise]. No request waits for a timer. Under overload it sheds guests, while all others
-// wait until their deadline. queue.go runs the calls, plan.go decides who is next and who is shed, and pace.go learns
-// the model's capacity.
+// wait until their deadline. queue.go runs the calls, and plan.go decides who is next and who is shed. pace.go and
+// window.go learn the model's capacity.
 package queue
 
 import (
@@ -22,7 +22,7 @@ var ErrBusy = errors.New("its model is busy with other requests")
 
 // Limited is a model that serves only some calls at a time.
 type Limited interface {
-	Concurrency() int // how many calls of Predict may run at once; above 1, the queue tries more if they stay quick
+	Concurrency() int // how many calls of Predict may run at once, at most
 }
 
 // RowWise is a model whose prediction for a row does not depend on the other rows of the call. It must be comparable,
@@ -71,10 +71,8 @@ type Queue struct {
 	waiting []*request // in order of arrival, but guests last
 	running int        // calls in progress
 	pace    pace
-
-	extraSlots int // see adjustSlots
-
-	stats Stats
+	window  window
+	stats   Stats
 }
 
 // Stats are a queue's figures for monitoring. All but Waiting only grow.
@@ -140,7 +138,7 @@ func (q *Queue) change(edit func()) {
 	edit()
 	q.waiting = slices.DeleteFunc(q.waiting, func(r *request) bool { return r.ctx.Err() != nil })
 	now := time.Now()
-	for len(q.waiting) > 0 && q.running < q.slots(q.waiting[0]) {
+	for len(q.waiting) > 0 && q.running < q.window.slots(q.waiting[0]) {
 		q.running++
 		go q.call(q.takeBatch(now), q.running == 1)
 	}
@@ -168,8 +166,11 @@ func (q *Queue) call(batch []*request, isOnlyCall bool) {
 		if err == nil {
 			q.pace.observe(len(rows), took, isOnlyCall)
 		}
-		if len(rows) == 1 {
-			q.adjustSlots(err != nil || predictions[0].IsBusy)
+		switch isLate := time.Now().After(batch[0].deadline); {
+		case !isLate:
+			q.window.widen()
+		case len(rows) == 1 && !isOnlyCall && !q.pace.wasQuick():
+			q.window.halve(batch[0], start)
 		}
 		q.deliver(batch, result{predictions, err})
 	})

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -272,24 +273,38 @@ func TestAnOverloadedModelWorksForClientsThatStillWait(t *testing.T) {
 }
 
 func TestCapacityIsLearned(t *testing.T) {
-	run(t, "an app with many threads gets more calls at once", func(t *testing.T, q *queue.Queue) {
-		s := &server{perCall: 600 * time.Millisecond, slots: 8}
-		errs := inOrder(40, func(int) error { return ask(t.Context(), q, s, 1500*time.Millisecond, 1) })
-		if answered := count(errs, nil); answered < 36 {
-			t.Errorf("%d of 40 were answered", answered)
-		}
-		errs = inOrder(500, func(int) error { return ask(t.Context(), q, s, time.Minute, 1) })
-		if count(errs, nil) != 500 || s.peak != 64 {
-			t.Errorf("%d calls ran at once", s.peak)
+	run(t, "an app with many threads keeps all its slots", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 600 * time.Millisecond, slots: 32}
+		for range 3 {
+			errs := inOrder(40, func(int) error { return ask(t.Context(), q, s, 1500*time.Millisecond, 1) })
+			if err := errors.Join(errs...); err != nil || s.peak != 32 {
+				t.Errorf("%d calls ran at once: %v", s.peak, err)
+			}
 		}
 	})
-	run(t, "an app that answers in turn does not", func(t *testing.T, q *queue.Queue) {
-		s := &server{perCall: 50 * time.Millisecond, slots: 8, turn: make(chan struct{}, 1)}
-		errs := inOrder(200, func(int) error { return ask(t.Context(), q, s, time.Minute, 1) })
-		if count(errs, nil) != 200 || s.peak > 12 {
-			t.Errorf("%d calls ran at once", s.peak)
-		}
-	})
+	for _, perCall := range []time.Duration{50 * time.Millisecond, 300 * time.Millisecond} {
+		run(t, fmt.Sprint("an app that answers in turn in ", perCall, " gets fewer"), func(t *testing.T, q *queue.Queue) {
+			s := &server{perCall: perCall, slots: 32, turn: make(chan struct{}, 1)}
+			duration := 400 * perCall
+			end := time.Now().Add(duration)
+			var answers atomic.Int64
+			inOrder(200, func(i int) error {
+				time.Sleep(time.Duration(i) * 5 * time.Millisecond)
+				for tick := time.Tick(time.Second); time.Now().Before(end); <-tick {
+					if ask(queue.AsGuest(t.Context()), q, s, 1500*time.Millisecond, 1) == nil {
+						answers.Add(1)
+					}
+				}
+				return nil
+			})
+			time.Sleep(time.Minute)
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			if late := s.idleSince.Sub(end); answers.Load() < 200 || late > max(2*time.Second, 10*perCall) {
+				t.Errorf("%d of 400 possible answers, idle after %v", answers.Load(), late)
+			}
+		})
+	}
 	run(t, "a model with a high cost per call gets larger batches", func(t *testing.T, q *queue.Queue) {
 		s := &server{perCall: 700 * time.Millisecond, isRowWise: true}
 		inOrder(15, func(int) error { return ask(t.Context(), q, s, time.Minute, 1) })

@@ -20,7 +20,7 @@ const (
 	maxPublicTableReply = 16 << 20
 	maxPublicRows       = 20_000
 	smallBody           = 512             // bytes; a request up to this size is always admitted, unless it may be an image
-	slot                = maxPublicBody   // what an image or a body of unknown length counts for
+	slot                = 256 << 10       // the most that a request counts for; an image or an unknown length always does
 	maxBytesInProgress  = 2 * slot        // for each of Server.guestBytes and imageBytes
 	admissionTimeout    = 5 * time.Second // how long a larger request without the password waits for its turn
 	bodyTimeout         = 10 * time.Second

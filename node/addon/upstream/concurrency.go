@@ -12,5 +12,5 @@ func (s *Server) Concurrency() int {
 			return 1
 		}
 	}
-	return wire.MaxConcurrent
+	return wire.MaxCalls
 }

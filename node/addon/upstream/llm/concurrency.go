@@ -3,4 +3,4 @@ package llm
 import "caucus/node/addon/upstream/wire"
 
 // Concurrency implements queue.Limited.
-func (m *Model) Concurrency() int { return wire.MaxConcurrent }
+func (m *Model) Concurrency() int { return wire.MaxCalls }

@@ -23,7 +23,8 @@ import (
 // Limits for one server.
 const (
 	MaxReply      = 1 << 20 // bytes
-	MaxConcurrent = 8       // requests at a time
+	MaxConcurrent = 8       // requests at a time for one batch
+	MaxCalls      = 32      // predictions at a time; a 50 ms model that answers in turn finishes them within 2 s
 )
 
 const (
@@ -44,7 +45,7 @@ func NewClient(m *machine.Machine, server *url.URL) Client {
 	m = m.OrThis()
 	dialer := &net.Dialer{Timeout: 10 * time.Second}
 	transport := m.Transport(dialer)
-	transport.MaxIdleConnsPerHost = MaxConcurrent
+	transport.MaxIdleConnsPerHost = MaxCalls
 	transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) {
 		// For localhost, try IPv4 first. On a Mac, AirPlay listens on [::1]:5000 and a Flask app on 127.0.0.1:5000.
 		if port, ok := strings.CutPrefix(address, "localhost:"); ok {
