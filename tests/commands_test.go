@@ -235,6 +235,7 @@ func writeFiles(t *testing.T, folder string) {
 		return string(content)
 	}
 	for name, content := range map[string]string{
+		"reviews.csv": "text,sentiment\n" + strings.Repeat("a great and clever film,positive\na dull and tedious plot,negative\n", 20),
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
 		"patients.csv": patients + rows[:half], "new-patients.csv": patients + rows[half:],
 		"credit.csv": "Id,Status,Class,Sex,Age,Income\n" + rows,

@@ -15,7 +15,14 @@ import (
 
 // doubt returns why the prediction for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
 func (r *Round) doubt(row int, t tally) string {
-	warning := r.heaviestVoterDoubt(t)
+	if doubt := r.doubtAboutVotes(row, t); doubt != "" {
+		return doubt
+	}
+	return r.heaviestVoterDoubt(t)
+}
+
+// doubtAboutVotes returns what makes the votes on a row inconclusive, or "".
+func (r *Round) doubtAboutVotes(row int, t tally) string {
 	switch loss := r.missingColumnsDoubt(t); {
 	case t.counted == 0:
 		return "nobody voted"
@@ -27,8 +34,6 @@ func (r *Round) doubt(row int, t tally) string {
 		return loss
 	case r.expert != "":
 		return "the member trained on the most similar rows is missing"
-	case warning != "":
-		return warning
 	case len(r.Labels) == 0:
 		return r.doubtAboutNumber(row, t)
 	case t.Label != t.anyone.Label:

@@ -46,7 +46,7 @@ func (r *Round) heaviestVoterDoubt(t tally) string {
 			return v.Name + " has the most weight, and seems to ignore its input"
 		}
 		if r.hasTargetWarning(i) {
-			return v.Name + " has the most weight, and its target may mean something else than the others'"
+			return v.Name + " has the most weight, and a warning about its target"
 		}
 	}
 	return ""

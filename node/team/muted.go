@@ -81,7 +81,7 @@ const (
 
 // DisputeNote returns the warning about this node's own table, or "".
 func (v *View) DisputeNote() string {
-	const cause = ", which may have swapped classes or another unit. "
+	const cause = ", which may have swapped classes, another unit or another population. "
 	switch {
 	case v.Self.IsTrusted:
 	case v.OwnValidation.TableDoubt == TableDisputed:

@@ -3,6 +3,7 @@ package team
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -68,13 +69,14 @@ func (m *Member) takesFile() bool { return len(m.Columns) == 1 && m.Columns[0].P
 var ErrWentOffline = errors.New("it went offline before it voted")
 
 // whileOnline returns a context that ends with the cause ErrWentOffline when a member goes offline. Without it, a
-// patient request would go on dialling a frozen node.
+// patient request would go on dialling a frozen node. A node that stops gracefully still sends the votes that it owes.
 func (t *Team) whileOnline(ctx context.Context, id identity.ID) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		t.Await(ctx, func(v *View) bool {
-			m := v.Member(id)
-			return m == nil || !m.Online
+			known := slices.Concat(v.Members, v.Away)
+			i := slices.IndexFunc(known, func(m *Member) bool { return m.ID == id })
+			return i < 0 || !known[i].Online && !known[i].Left
 		})
 		cancel(ErrWentOffline)
 	}()
