@@ -2,7 +2,7 @@
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 STACK ?= current
 MARKS_current = not pretrained
-MARKS_oldest = not current
+MARKS_oldest = not current and not pretrained
 MARKS_pretrained = pretrained
 
 .PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page images joint owners contest peers peers-lock bench test-compose
