@@ -180,7 +180,7 @@ class HeldOut(unittest.TestCase):
         self.share(TREE, name="bo", join=node.join_link, held_out=tree.predict_proba(X) * 0.9 + 0.05)
         while len((board := node.evaluate())["members"]) < 2:
             time.sleep(0.1)
-        self.assertRegex(repr(board), r"(?s)ana +\d\d\.\d%.*bo +- .*bo: suspected leakage.*node.evaluate\(X_new")
+        self.assertRegex(repr(board), r"(?s)ana +\d\d\.\d%.*bo +at most .*bo: suspected leakage.*node.evaluate\(X_new")
         self.assertNotIn("<td>ensemble", board._repr_html_())
         board = node.evaluate(NEW_X, NEW_Y)
         self.assertEqual(board["members"][1]["accuracy"], TREE.score(NEW_X, NEW_Y))
