@@ -5,8 +5,9 @@
 // or in regression the absolute error. A member is audited on the rows that it can be expected to know, and is muted if
 // both of these hold:
 //
-//  1. It is beaten: another model is significantly better, and has more than four times its gain. It is also
-//     better if each class counts equally, so a model is not muted for weighting a rare class up.
+//  1. It is beaten: another model is significantly better, and has more than four times its gain. In classification,
+//     that model's balanced accuracy is also twice as far above chance. So nobody is muted for poor calibration alone,
+//     which strong regularisation or balanced class weights cause.
 //  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's. That may be
 //     counted with or without copies: in a class, all the honest members may have the same model.
 //
@@ -25,8 +26,9 @@ import (
 )
 
 const (
-	minGainShare = 0.25 // a member with less than this share of a better model's gain is beaten
-	significantZ = 2    // standard errors by which that model must be better, in a paired test
+	minGainShare     = 0.25 // a member with less than this share of a better model's gain is beaten
+	minAccuracyShare = 0.5  // unless it has more than this share of that model's balanced accuracy above chance
+	significantZ     = 2    // standard errors by which that model must be better, in a paired test
 )
 
 // Evidence has two sets of votes on the same rows, since leakage can flatter a model but never harm it.
@@ -92,7 +94,7 @@ func (e Evidence) verdict(voter int) Verdict {
 	v := Verdict{Rows: len(own), Loss: stat.Mean(own, nil), Baseline: stat.Mean(baseline, nil), Best: -1}
 	gain := v.Baseline - v.Loss
 	isAhead := make([]bool, len(e.Seats)) // whether a voter beats both the member and the baseline
-	balance := balancingWeights(audited)
+	accuracy := accuracyAboveChance(audited, voter)
 	for i := range e.Seats {
 		if i == voter {
 			continue
@@ -105,8 +107,8 @@ func (e Evidence) verdict(voter int) Verdict {
 		}
 		isAhead[i] = loss < min(v.Loss, v.Baseline)
 		isFarBehind := gain < minGainShare*max(v.Baseline-loss, 0)
-		excess := floats.SubTo(other, own, other)
-		if isFarBehind && weight.ZScore(excess) > significantZ && stat.Mean(excess, balance) > 0 {
+		isInaccurate := accuracy <= minAccuracyShare*max(accuracyAboveChance(witnesses, i), 0)+vote.Epsilon
+		if isFarBehind && isInaccurate && weight.ZScore(floats.SubTo(other, own, other)) > significantZ {
 			v.IsBeaten = true
 		}
 	}
@@ -115,17 +117,25 @@ func (e Evidence) verdict(voter int) Verdict {
 	return v
 }
 
-// balancingWeights returns a weight for each row with which all classes count equally. In regression, all are equal.
-func balancingWeights(rows weight.ValidationSet) []float64 {
+// accuracyAboveChance returns how far a voter's balanced accuracy lies above that of guessing. A missing vote counts as
+// a guess. In regression, it is 0.
+func accuracyAboveChance(rows weight.ValidationSet, voter int) (above float64) {
 	counts := map[int]float64{}
 	for _, row := range rows {
 		counts[row.Label]++
 	}
-	weights := make([]float64, len(rows))
-	for k, row := range rows {
-		weights[k] = 1 / counts[row.Label]
+	chance := 1 / float64(len(counts))
+	for _, row := range rows {
+		b := &row.Votes[voter]
+		switch share := chance / counts[row.Label]; {
+		case row.Label < 0 || b.Abstain != "":
+		case b.Label == row.Label:
+			above += share * (1 - chance)
+		default:
+			above -= share * chance
+		}
 	}
-	return weights
+	return above
 }
 
 // lossesOf returns a voter's loss on each row. Where it has no vote, it gets the loss of the baseline.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/node/addon/scoring/audit"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -89,6 +91,8 @@ func TestWhoIsMuted(t *testing.T) {
 		return vote.Ballot{Probabilities: []float64{1, 0}, Unseen: []int{1}}
 	}
 	weak := withAccuracy(0.6)
+	unsure := good.with(func(b *vote.Ballot) { b.Probabilities = vote.FromLabel(b.Label, 0.52, 2) })
+	constant := func(*rand.Rand, weight.Row) vote.Ballot { return vote.Ballot{Probabilities: []float64{0.5, 0.5}} }
 	for _, c := range []struct {
 		name   string
 		rows   int
@@ -99,6 +103,8 @@ func TestWhoIsMuted(t *testing.T) {
 		{"two of five", 100, []model{good, swapped, good, swapped, good}, []int{1, 3}},
 		{"another unit", 100, []model{scaled(1), scaled(1), scaled(2.2)}, []int{2}},
 		{"not a model that is merely weaker", 300, []model{good, good, withAccuracy(0.8)}, nil},
+		{"a model that has learned only the class frequencies", 100, []model{good, good, constant}, []int{2}},
+		{"not an accurate model with timid probabilities", 300, []model{good, good, unsure}, nil},
 		{"not on 19 rows", 19, []model{good, good, swapped}, nil},
 		{"not by half of the team", 100, []model{good, swapped}, nil},
 		{"not by a minority", 100, []model{good, swapped, swapped}, nil},
@@ -153,7 +159,8 @@ func TestAModelWithBalancedClassWeightsIsNotMuted(t *testing.T) {
 		row := weight.Row{Label: k % 10 / 9, Density: []float64{1, 1, 1, 1}}
 		likelihoodRatio := math.Exp(float64(row.Label) + random.NormFloat64() - 0.5)
 		for _, odds := range []float64{likelihoodRatio / 9, likelihoodRatio / 9, likelihoodRatio, 100} {
-			row.Votes = append(row.Votes, vote.Ballot{Probabilities: []float64{1 / (1 + odds), odds / (1 + odds)}})
+			probabilities := []float64{1 / (1 + odds), odds / (1 + odds)}
+			row.Votes = append(row.Votes, vote.Ballot{Label: floats.MaxIdx(probabilities), Probabilities: probabilities})
 		}
 		e.Audited = append(e.Audited, row)
 	}
