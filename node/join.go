@@ -35,7 +35,6 @@ func (n *Node) join(ctx context.Context, d discovery) {
 		n.joined <- nil
 		return
 	}
-	n.setJoinErr(errStillJoining)
 	n.working.Go(func() {
 		for attempt := 0; ; attempt++ {
 			unreached, err := n.joinOne(ctx, d, attempt%searchEvery == 0)

@@ -4,13 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/node"
+	"caucus/node/api"
 	"caucus/tests/simulation"
 )
 
@@ -104,5 +107,34 @@ func TestAnswersSayThatTheJoinHasFailed(t *testing.T) {
 		time.Sleep(time.Minute)
 		eventually(t, "false", says(cy, "NOT joined"))
 		eventually(t, "false", says(di, "NOT joined"))
+	})
+}
+
+// The cluster first saves its members after the port has begun to serve, and before the node tries to join.
+func TestANodeIsNotReadyBeforeItHasJoined(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		const address = "127.0.0.1:6002"
+		model := passengers(1, "Age")
+		link, _ := identity.ParseLink(start(t, t.TempDir(), "ana", model).JoinLink())
+		laptop := t.Local.MachineWith(t.TempDir())
+		write := laptop.Disk
+		var hasProbed atomic.Bool
+		laptop.Disk = func(path string, text []byte) error {
+			if filepath.Base(path) == "members.json" && !hasProbed.Swap(true) {
+				if api.NewClient("http://"+address, "").On(t.Local.Machine).Ready(t.Context()) == nil {
+					t.Error("bo is ready before it has joined")
+				}
+			}
+			return write(path, text)
+		}
+		c := node.Config{Name: "bo", Model: model, Listen: address, Join: []identity.Link{link}, Machine: laptop}
+		bo, err := node.Start(t.Context(), c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer bo.Close()
+		if err := <-bo.Joined(); err != nil || !hasProbed.Load() {
+			t.Errorf("joining: %v; probed: %v", err, hasProbed.Load())
+		}
 	})
 }

@@ -62,6 +62,9 @@ type Node struct {
 func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), links: c.Join, joined: make(chan error, 1)}
+	if len(c.Join) > 0 { // before the port serves, or /readyz could succeed at once
+		n.joinErr = errStillJoining
+	}
 	n.mailedFiles = c.MailedFiles
 	n.hasTokenFile = c.Token != nil
 	n.switches, n.drop, n.privacyFlags, n.addOns = c.Switches, c.Drop, c.privacyFlags(), noAddOns
