@@ -25,6 +25,7 @@ type trait int
 
 const (
 	inUp         trait = 1 << iota // "caucus up" and "caucus train" have the flag too
+	onlyInUp                       // "caucus up" has the flag too
 	inTrain                        // "caucus train" has the flag too
 	inExport                       // "caucus export" has the flag too, as well as those of "caucus train"
 	inProbe                        // "caucus probe" and "caucus aggregate" have the flag too, as well as those of "caucus up"
@@ -90,8 +91,8 @@ func table(m *Model, n *Node) []setting {
 		{"here", &c.Here, inExport | backedUp, "Predict locally, with your model and lent models; never send inputs or labelled rows to peers"},
 		{"members-only", &c.MembersOnly, inExport | backedUp, "Refuse predictions to clients without a password, here and on teammates' nodes"},
 		{"labels-from", &c.LabelsFrom, 0, "Also learn vote weights from the labelled rows of these members: `NAMES`, or \"members\" for all"},
-		{"weights", &n.weights, 0, "Fix the vote weights as `NAME=WEIGHT` pairs, such as knn=2,svm=1; unnamed members get 1, 0 excludes one, and --weights= learns them again"},
-		{"trust", &c.Trust, 0, "Take the out-of-fold predictions of these members at face value, and never mute them for disagreeing with the team: `NAMES`, or \"members\" for all"},
+		{"weights", &n.weights, onlyInUp, "Fix the vote weights as `NAME=WEIGHT` pairs, such as knn=2,svm=1; unnamed members get 1, 0 excludes one, and --weights= learns them again"},
+		{"trust", &c.Trust, onlyInUp, "Take the out-of-fold predictions of these members at face value, and never mute them for disagreeing with the team: `NAMES`, or \"members\" for all"},
 		{"allow-origin", &c.Origins, 0, "Allow cross-origin (CORS) requests from `ORIGINS`, such as https://ana.github.io; * allows all"},
 		{"config", new(""), selectsNode | filePath, "Read settings from the YAML `FILE`"},
 		{"token-file", &n.tokenFile, filePath, "Read the team's token from `FILE`, for nodes that start together; the first one creates it"},
@@ -134,7 +135,7 @@ func Flags(fs *pflag.FlagSet, m *Model, n *Node) {
 }
 
 // UpFlags declares the settings of "caucus up".
-func (m *Model) UpFlags(fs *pflag.FlagSet) { flagsWith(fs, m, new(Node), inUp) }
+func UpFlags(fs *pflag.FlagSet, m *Model, n *Node) { flagsWith(fs, m, n, inUp|onlyInUp) }
 
 // TrainFlags declares the settings of "caucus train".
 func (m *Model) TrainFlags(fs *pflag.FlagSet) { flagsWith(fs, m, new(Node), inUp|inTrain) }

@@ -19,7 +19,8 @@ import (
 )
 
 func upCommand() *cobra.Command {
-	var settings configs.Model
+	var model configs.Model
+	var settings configs.Node
 	var noBrowser bool
 	cmd := &cobra.Command{
 		Use:   "up [FILE]",
@@ -37,7 +38,11 @@ If --data is a folder, each file in it gets its own node. The built-in folder
 			if err := configs.Load(cmd.Flags()); err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
-			return thisHost.Up(cmd.Context(), settings.Data, func(n *node.Node, count int) error {
+			common, err := settings.Config(thisHost.Machine)
+			if err != nil {
+				return terminal.WithCode(terminal.ExitUsage, err)
+			}
+			return thisHost.Up(cmd.Context(), model.Data, common, func(n *node.Node, count int) error {
 				err := showExample(cmd.Context(), n, count)
 				if err == nil && !noBrowser && hasBrowser() {
 					openBrowser(n.PageLink())
@@ -46,7 +51,7 @@ If --data is a folder, each file in it gets its own node. The built-in folder
 			})
 		},
 	}
-	settings.UpFlags(cmd.Flags())
+	configs.UpFlags(cmd.Flags(), &model, &settings)
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "Do not open the web UI in a browser")
 	return cmd
 }

@@ -85,8 +85,10 @@ func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
 }
 
 // Up runs the nodes of "caucus up" until ctx ends. Once all have joined, it calls ready with the last node and the node
-// count.
-func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.Node, count int) error) error {
+// count. All nodes get the fixed weights and the trusted members of common.
+func (h *Host) Up(
+	ctx context.Context, data configs.Data, common node.Config, ready func(last *node.Node, count int) error,
+) error {
 	team, err := h.openTeam(data)
 	if err != nil {
 		return err
@@ -104,6 +106,8 @@ func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.
 			return err
 		}
 		config := node.Config{Name: s.name, Model: m, Table: s.table, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
+		config.Weights = common.Weights
+		config.Trust = common.Trust
 		config.Setup.Fixed = `"caucus up" is only a demo. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
 		config = h.assemble(draft{Config: config}, configs.Model{Groups: groups.MinRows})
 		if config.Folder, err = config.OpenFolder(); err != nil {

@@ -27,7 +27,8 @@ func TestUpSaysIfAnotherProgramHasItsPort(t *testing.T) {
 
 				var screen strings.Builder
 				h := &host.Host{Machine: program.Machine, Terminal: terminal.New(&screen, &screen)}
-				err := h.Up(t.Context(), configs.Data{}, func(*node.Node, int) error { return context.Canceled })
+				stop := func(*node.Node, int) error { return context.Canceled }
+				err := h.Up(t.Context(), configs.Data{}, node.Config{}, stop)
 				if err != context.Canceled || note.MatchString(screen.String()) != (name == "taken") {
 					t.Errorf("%v:\n%s", err, screen.String())
 				}
