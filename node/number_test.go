@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/ml/train"
@@ -160,4 +162,29 @@ func post(n *running, path, body string) string {
 	defer resp.Body.Close()
 	reply, _ := io.ReadAll(resp.Body)
 	return string(reply)
+}
+
+// meanPrice is an external model that always predicts one price. Its card has its errors on its own table.
+type meanPrice struct{ card ml.Card }
+
+func (m meanPrice) Card() ml.Card { return m.card }
+
+func (meanPrice) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	return slices.Repeat([]ml.Prediction{{Number: 185_000}}, len(rows)), nil
+}
+
+func TestAPoorModelDoesNotGetTheIntervalOfItsStandIn(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		c := town(t, "ana", 1)
+		card := ml.Card{Kind: "onnx", Target: "price", Columns: c.Table.Columns, Number: c.Table.NumberCard()}
+		card.Number.Most = 90_000
+		c.Model = meanPrice{card}
+		ana := run(t, t.TempDir(), c)
+		settledWeights(t, ana)
+		var got api.Consensus
+		err := json.Unmarshal([]byte(get(ana, "/consensus?area=140&year=1970")), &got)
+		if err != nil || got.Interval == nil || got.Interval[1]-got.Interval[0] < 170_000 {
+			t.Errorf("the interval is %v (%v), want 90,000 to each side", got.Interval, err)
+		}
+	})
 }

@@ -18,6 +18,9 @@ type OutOfFold struct {
 	Blurred []ml.Prediction // predictions for altered versions of the rows; see CrossValPredict's blur parameter
 }
 
+// Untuned tells CrossValPredict to use Auto's default mix, which is mostly linear, for regression. It cannot predict.
+var Untuned = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
+
 // FittedOn reports whether New has fitted m on t. m may be nil.
 func (m *Model) FittedOn(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
 
@@ -36,10 +39,10 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	d.Keys = table.Pick(keys, sample)
 	ours := f != nil && len(f.card.Labels) == d.Labels
 	if !ours {
-		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
+		f = Untuned
 	}
 	fitterOf := func(int) fitter { return f.refit }
-	if !ours && d.Labels != 1 { // the untuned mix is mostly linear, and on some tables far worse than Auto
+	if !ours && d.Labels != 1 { // on some tables, the default mix is far worse than Auto
 		search := newEnsembleSearch(d, algorithms.Options{})
 		if _, err := search.run(ctx); err != nil {
 			return OutOfFold{}, err

@@ -28,7 +28,7 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 	case !needsTable(v):
 		return nil, nil
 	default:
-		baseline, err := e.outOfFold(ctx, e.baselineModel(v))
+		baseline, err := e.outOfFold(ctx, v, e.baselineModel(v))
 		if err != nil {
 			return nil, err
 		}
@@ -83,7 +83,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 		return nil, nil
 	}
 	model, _ := v.Self.Model.(*train.Model)
-	unseen, err := e.outOfFold(ctx, model)
+	unseen, err := e.outOfFold(ctx, v, model)
 	if err != nil {
 		return nil, err
 	}
@@ -170,7 +170,7 @@ func (e *Evaluator) baselineModel(v *team.View) *train.Model {
 
 // baseline returns the baseline model's out-of-fold vote on each table row, keyed by row index.
 func (e *Evaluator) baseline(ctx context.Context, v *team.View) (map[int]vote.Ballot, error) {
-	unseen, err := e.outOfFold(ctx, e.baselineModel(v))
+	unseen, err := e.outOfFold(ctx, v, e.baselineModel(v))
 	votes := map[int]vote.Ballot{}
 	for k := 0; k < len(unseen.Rows) && err == nil; k++ {
 		votes[unseen.Rows[k]], err = e.ownBallot(v, unseen.Answers[k])
@@ -184,7 +184,10 @@ func (e *Evaluator) baseline(ctx context.Context, v *team.View) (map[int]vote.Ba
 // outOfFold is like scikit-learn's cross_val_predict on this node's table; a nil model means train.Auto. Each row is
 // predicted twice: as it is (Answers), and replaced by the mean of its cluster (Blurred). The result is cached, since
 // refitting is slow.
-func (e *Evaluator) outOfFold(ctx context.Context, model *train.Model) (train.OutOfFold, error) {
+func (e *Evaluator) outOfFold(ctx context.Context, v *team.View, model *train.Model) (train.OutOfFold, error) {
+	if model == nil && v.Self.Number != nil && !v.Self.HasFolds() {
+		model = train.Untuned // its errors give the intervals of a model of unknown quality, so it should be modest
+	}
 	e.fitting.Lock()
 	defer e.fitting.Unlock()
 	if unseen, ok := e.refits[model]; ok {

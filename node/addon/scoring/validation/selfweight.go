@@ -173,7 +173,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	if !otherTable {
 		own.Choice = ""
 	}
-	if v.Self.Number != nil && len(set) >= weight.MinRows {
+	if v.Self.Number != nil && len(set) >= weight.MinRows && !r.standInFlatters(set) {
 		own.Spread = spread(set, personal)
 	}
 	return own
@@ -236,6 +236,18 @@ func (r *Result) doubtAbout(voter int, set weight.ValidationSet, scored []Row) c
 		return compare.Inverted(v.Labels)
 	}
 	return doubt
+}
+
+// standInFlatters reports whether the stand-in for this node's regression model has smaller errors than that model has
+// even on its own table. Its prediction intervals would then be too narrow.
+func (r *Result) standInFlatters(set weight.ValidationSet) bool {
+	var errors []float64
+	for _, row := range set {
+		if b := row.Votes[0]; b.Origin == vote.StandIn {
+			errors = append(errors, math.Abs(b.Number-row.GroupMeanShift-row.Number))
+		}
+	}
+	return errors != nil && ml.ErrorBound(errors) < r.View.Self.Number.Most
 }
 
 // spread estimates prediction intervals from the errors of the predictions. If the team predicted a cluster mean instead of the
