@@ -118,3 +118,14 @@ func TestWideRowsOfGuestsAreMerged(t *testing.T) {
 		}
 	})
 }
+
+func TestAnExplanationNamesTheMemberThatWasTooBusyForIt(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := start(t, t.TempDir(), "ana", &serial{always: passengers(1, "Age")})
+		start(t, t.TempDir(), "bo", passengers(1, "Age"), ana)
+		replies := crowd(ana, 80, "/consensus?wait=all", `{"features": [30], "why": true}`, "")
+		if countWith(replies, "too busy to take part in the explanation: ana") == 0 {
+			t.Errorf("the last reply: %s", replies[79])
+		}
+	})
+}

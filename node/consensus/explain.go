@@ -44,6 +44,9 @@ func (r *Round) explain(ctx context.Context) {
 	}
 	o.Explain, o.OnVote, o.WaitAll, o.Internal = false, nil, true, true
 	varied := Ask(ctx, r.View, questions, o)
+	if names := varied.namesOf(func(v *voter) bool { return v.outcome == api.Busy }); names != nil {
+		c.Notes = append(c.Notes, "too busy to take part in the explanation: "+withAnd(names))
+	}
 	baseline := varied.count(0)
 	if baseline.counted == 0 {
 		return
