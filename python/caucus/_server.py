@@ -6,6 +6,7 @@ One thread reads all connections and calls the model. So calls never overlap, an
 import array
 import itertools
 import json
+import logging
 import math
 import re
 import selectors
@@ -77,7 +78,10 @@ class Server:
                 connection.settimeout(SEND_TIMEOUT)
                 connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, True)
                 connection.sendall(b"HTTP/1.1 %b\r\nContent-Length: %d\r\n\r\n%b" % (status, len(body), body))
-        except BaseException:  # a closed connection, an invalid request, or a model that calls sys.exit
+        except OSError:  # the node has closed the connection
+            self._drop(connection)
+        except BaseException:  # an invalid request, or a model that calls sys.exit
+            logging.getLogger("caucus").exception("The shared model could not reply to a request.")
             self._drop(connection)
 
     def _reply(self, route: bytes, body: bytes) -> tuple[bytes, bytes]:

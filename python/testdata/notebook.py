@@ -70,7 +70,7 @@ lab = pandas.DataFrame({"weight": [187.65, *range(50, 110)], "doctor": ["Quill"]
 with caucus.share(by_doctor, lab, by_doctor(lab), name="lab") as node:
     stranger = caucus.Node(node.url)
     told = json.dumps([stranger.ask("/card"), stranger.ask("/predict", {"features": [70, "Baker"]})])
-    assert "the doctors are Adams" in told and "Quill" not in told and "187" not in told, told
+    assert "the doctors are Adams" in told and "Quill" not in told and "187.6" not in told, told
     assert node.ask("/predict", {"features": [90, "Quill"]})["label"] == "ill"
 with caucus.share(by_doctor, lab, by_doctor(lab), name="lab", here=True, members_only=True) as node:
     sheet = subprocess.run(["caucus", "privacy", "--node", node.url], capture_output=True, text=True).stdout

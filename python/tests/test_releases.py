@@ -36,7 +36,7 @@ def test_packages_and_binaries_of_both_releases_agree(tmp_path: pathlib.Path) ->
     binaries = {"old": tmp_path / "old", "new": program()}
 
     expected = answers(packages["old"], binaries["old"], tmp_path / "expected")
-    assert expected["forest"]["trained"] >= 7  # and the copies of the first row with an odd unused value
+    assert expected["forest"]["trained"] == 7 + 90  # 90 copies of the first row have an odd unused value
     assert {outcome for outcome, *_ in expected["regression"]["alone"]} == {"ok", "abstain"}
     for package, binary in ("new", "new"), ("new", "old"), ("old", "new"):
         actual = answers(packages[package], binaries[binary], tmp_path / f"{package}-{binary}")

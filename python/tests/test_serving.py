@@ -165,7 +165,7 @@ def send(server: Server, row: Any, head: bytes = b"") -> socket.socket:
     return connection
 
 
-def test_one_thread_skips_abandoned_requests_and_survives_bad_ones() -> None:
+def test_one_thread_skips_abandoned_requests_and_survives_bad_ones(caplog: pytest.LogCaptureFixture) -> None:
     voter = Gate()
     server = Server(voter, lambda: None)
     try:
@@ -183,6 +183,7 @@ def test_one_thread_skips_abandoned_requests_and_survives_bad_ones() -> None:
         server.close()
     assert [row for row, _ in voter.calls] == ["first", "exit", "last"]
     assert len({thread for _, thread in voter.calls}) == 1
+    assert [record.exc_info and record.exc_info[0] for record in caplog.records] == [SystemExit, json.JSONDecodeError]
 
 
 def test_a_model_that_changes_its_input_gives_its_own_predictions() -> None:
