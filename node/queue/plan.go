@@ -119,7 +119,7 @@ func (q *Queue) shedExcess(now time.Time) {
 		}
 		kept = append(kept, r)
 		if r.isAlone { // a row in a shared call may cost next to nothing
-			turn = turn.Add(q.pace.atLeast(len(r.rows)) / time.Duration(q.window.slots(r)))
+			turn = turn.Add(q.pace.atLeast(len(r.rows)) / time.Duration(q.slots(r)))
 		}
 	}
 	clear(q.waiting[len(kept):])

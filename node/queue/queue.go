@@ -72,6 +72,7 @@ type Queue struct {
 	running int        // calls in progress
 	pace    pace
 	window  window
+	guests  guestWindow
 	stats   Stats
 }
 
@@ -138,15 +139,16 @@ func (q *Queue) change(edit func()) {
 	edit()
 	q.waiting = slices.DeleteFunc(q.waiting, func(r *request) bool { return r.ctx.Err() != nil })
 	now := time.Now()
-	for len(q.waiting) > 0 && q.running < q.window.slots(q.waiting[0]) {
+	for len(q.waiting) > 0 && q.running < q.slots(q.waiting[0]) {
 		q.running++
-		go q.call(q.takeBatch(now), q.running == 1)
+		go q.call(q.takeBatch(now), q.running)
 	}
 	q.shedExcess(now)
 }
 
-// call asks the model about the rows of a batch, and frees the slot.
-func (q *Queue) call(batch []*request, isOnlyCall bool) {
+// call asks the model about the rows of a batch, and frees the slot. running counts the calls at its start, itself too.
+func (q *Queue) call(batch []*request, running int) {
+	isOnlyCall := running == 1
 	rows := slices.Clip(batch[0].rows)
 	for _, r := range batch[1:] {
 		rows = append(rows, r.rows...)
@@ -165,6 +167,9 @@ func (q *Queue) call(batch []*request, isOnlyCall bool) {
 		q.stats.Rows += uint64(len(rows))
 		if err == nil {
 			q.pace.observe(len(rows), took, isOnlyCall)
+		}
+		if err == nil && len(rows) == 1 && batch[0].isGuest {
+			q.guests.observe(running, &q.pace)
 		}
 		switch isLate := time.Now().After(batch[0].deadline); {
 		case !isLate:

@@ -314,6 +314,23 @@ func TestCapacityIsLearned(t *testing.T) {
 	})
 }
 
+// flood lets guests with long deadlines ask again and again until ctx ends, and returns how many answers they got.
+func flood(ctx context.Context, q *queue.Queue, s *server, guests int) int64 {
+	var answers atomic.Int64
+	var all sync.WaitGroup
+	for range guests {
+		all.Go(func() {
+			for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+				if ask(queue.AsGuest(ctx), q, s, 30*time.Second, 1) == nil {
+					answers.Add(1)
+				}
+			}
+		})
+	}
+	all.Wait()
+	return answers.Load()
+}
+
 func TestGuestsGoLast(t *testing.T) {
 	for name, asGuest := range map[string]func(context.Context) context.Context{
 		"although they have more time left":    queue.AsGuest,
@@ -333,6 +350,29 @@ func TestGuestsGoLast(t *testing.T) {
 			}
 		})
 	}
+	for _, perCall := range []time.Duration{50 * time.Millisecond, 200 * time.Millisecond, 400 * time.Millisecond} {
+		run(t, fmt.Sprint("also inside an app that answers in turn in ", perCall), func(t *testing.T, q *queue.Queue) {
+			s := &server{perCall: perCall, slots: 32, turn: make(chan struct{}, 1)}
+			ctx, stop := context.WithCancel(t.Context())
+			defer stop()
+			go flood(ctx, q, s, 60)
+			time.Sleep(time.Second + 32*perCall) // the first calls are already inside the app
+			for range 100 {
+				time.Sleep(time.Second)
+				if err := ask(t.Context(), q, s, 1500*time.Millisecond, 1); err != nil {
+					t.Fatal(err)
+				}
+			}
+		})
+	}
+	run(t, "but keep the slots of a slow app with many threads", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: time.Second, slots: 32}
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		defer stop()
+		if answers := flood(ctx, q, s, 32); answers < 32*55 {
+			t.Errorf("%d answers in a minute", answers)
+		}
+	})
 	run(t, "patient guests are not shed for a long wait", func(t *testing.T, q *queue.Queue) {
 		s := &server{perCall: 600 * time.Millisecond}
 		errs := inOrder(30, func(int) error { return ask(queue.AsPatientGuest(t.Context()), q, s, time.Minute, 1, 2) })

@@ -43,3 +43,30 @@ func (w *window) widen() {
 		w.size += 1 / w.size
 	}
 }
+
+// maxGuestCall is half of a vote's default timeout.
+const maxGuestCall = 750 * time.Millisecond
+
+// A guestWindow is a further limit for guests, or 0. Their calls may have long deadlines, and so never be
+// late. But in an app that answers in turn, they would stand in line ahead of the owner's.
+type guestWindow float64
+
+// observe follows a guest's call for one row, which began as one of so many running calls. One slow call may be chance,
+// so only two in a row narrow the window: to as many calls as fit into maxGuestCall.
+func (w *guestWindow) observe(running int, p *pace) {
+	limit := max(maxGuestCall, 2*p.oneRow)
+	switch took := min(p.last.call, p.previous.call); {
+	case took > limit:
+		*w = guestWindow(max(1, float64(running)*float64(limit)/float64(p.last.call)))
+	case *w > 0 && running >= int(*w):
+		*w += 1 / *w
+	}
+}
+
+// slots returns how many calls may be running once that of r has begun.
+func (q *Queue) slots(r *request) int {
+	if r.isGuest && q.guests > 0 {
+		return min(q.window.slots(r), int(q.guests))
+	}
+	return q.window.slots(r)
+}
