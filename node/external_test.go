@@ -131,6 +131,17 @@ func TestTeammatesSeeAnAppGoDownAndComeBack(t *testing.T) {
 	})
 }
 
+func TestAnAppThatRepliesWith429IsBusy(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, _ := startApp(t, "ana")
+		bo, app := startApp(t, "bo", ana)
+		app.isLimited.Store(true)
+		for _, n := range []*running{ana, bo} {
+			shows(t, n, "/consensus?feature0=7.7&feature1=3&feature2=6.1&feature3=2.3&wait=all", "bo is busy")
+		}
+	})
+}
+
 func TestRowsThatAnAppWasTooBusyForAreAskedAgain(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, _ := startApp(t, "ana")

@@ -248,6 +248,9 @@ func (r *Round) setOutcome(limited context.Context, v *voter, given []ml.Row, er
 		v.outcome, v.reason = api.Error, err.Error()
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
+		if ballots[0].IsBusy {
+			v.outcome = api.Busy
+		}
 	case v.byID && m.Lacking(r.Rows.Names) != nil: // its model had all its columns when it gave these predictions
 		for k := range ballots {
 			ballots[k].MissingShare = 0

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"caucus/cluster"
@@ -89,7 +90,7 @@ func (m *Member) finish(
 	} else if err != nil && m.outOfFold {
 		return nil, errDown
 	} else if err != nil {
-		predictions, err = abstain(len(rows), err.Error()), nil // a local failure, such as a dead model server, is an abstention
+		predictions, err = abstainFor(len(rows), err), nil // a local failure, such as a dead model server, is an abstention
 	}
 	if len(predictions) != len(rows) {
 		return nil, fmt.Errorf("it predicted %d of %d rows", len(predictions), len(rows))
@@ -111,6 +112,7 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 	for i, p := range predictions {
 		switch b := &ballots[i]; {
 		case p.Abstain != "":
+			b.IsBusy = p.IsBusy
 		case m.Number != nil:
 			*b, err = m.numberBallot(&p)
 		default:
@@ -165,6 +167,13 @@ func abstain(rows int, why string) []ml.Prediction {
 	return slices.Repeat([]ml.Prediction{{Abstain: why}}, rows)
 }
 
+// abstainFor returns the abstentions that stand for a model's error.
+func abstainFor(rows int, err error) []ml.Prediction {
+	var refusal interface{ IsBusy() bool }
+	isBusy := errors.As(err, &refusal) && refusal.IsBusy()
+	return slices.Repeat([]ml.Prediction{{Abstain: err.Error(), IsBusy: isBusy}}, rows)
+}
+
 // remote is an ml.Model that asks another member over the network.
 type remote struct {
 	team      *Team
@@ -194,6 +203,8 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	}
 	reply, err := r.team.Cluster.Ask(ctx, r.id, topic, r.encode(ctx, rows, timeout))
 	switch {
+	case err != nil && strings.HasSuffix(err.Error(), errExpired.Error()): // the member's clock ran out first
+		return nil, context.DeadlineExceeded
 	case err != nil:
 		return nil, cmp.Or(context.Cause(ctx), err)
 	case string(reply) == busyReply && len(rows) > 0:
@@ -248,7 +259,7 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 		case err != nil && q.outOfFold:
 			return nil, errDown
 		case err != nil:
-			predictions = abstain(len(rows), err.Error())
+			predictions = abstainFor(len(rows), err)
 		case q.outOfFold && own.lookUp != nil:
 			own.lookUp(from, rows, predictions)
 		}

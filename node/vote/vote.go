@@ -27,6 +27,7 @@ type Ballot struct {
 	OtherCodes   bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1
 
 	Abstain   string // why the member does not vote; empty if it votes
+	IsBusy    bool   // it abstains only because its model server is overloaded
 	Origin    Origin // whether the member was trained on the row, which matters when its accuracy is measured
 	Twins     bool   // the member has several training rows with these features: see ml.Prediction
 	LabelOnly bool   // the member gave no probabilities

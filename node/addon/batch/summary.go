@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -149,6 +150,9 @@ func (s *summary) addReply(reply api.ScoredTable, rows [][]string) {
 	}
 	s.differ, s.asked = s.differ+reply.Differ, s.asked+len(rows)
 	for _, v := range reply.Votes {
+		if v.Outcome == api.Offline && strings.HasPrefix(v.Reason, "since ") {
+			v.Reason = "it has been offline " + v.Reason
+		}
 		s.reasons[v.Name] = cmp.Or(v.Reason, s.reasons[v.Name])
 	}
 	for _, note := range reply.Notes {

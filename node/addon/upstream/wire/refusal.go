@@ -54,6 +54,9 @@ const (
 
 func (r *Refusal) Error() string { return r.Reason }
 
+// IsBusy returns Busy, for packages that do not know this type.
+func (r *Refusal) IsBusy() bool { return r.Busy }
+
 // AsRefusal returns the *Refusal in err's chain, or nil.
 func AsRefusal(err error) *Refusal {
 	r, _ := errors.AsType[*Refusal](err)
