@@ -22,7 +22,9 @@ def adapt(model: Any, y: Any) -> Any:
     raise ValueError(f"a {type(model).__name__} is no text-classification or image-classification pipeline. {advice}")
 
 
-class _Pipeline:
+class Pipeline:
+    """What the pipelines for texts and for images have in common."""
+
     def __init__(self, pipeline: Any, y: Any) -> None:
         config = pipeline.model.config
         if config.num_labels < 2 or config.problem_type in ("regression", "multi_label_classification"):
@@ -34,6 +36,15 @@ class _Pipeline:
         spellings = {x.lower(): x for x in ([] if y is None else answers_of(y)[0]) if isinstance(x, str)}
         self.classes_ = [spellings.get(name.lower(), name) for name in self._names]  # y may have positive for POSITIVE
 
+    def in_class_order(self, labels: list[Any]) -> list[Any]:
+        """Move each label that names one of the model's classes to its place. The others keep their order."""
+        names = [name.lower() for name in self._names]
+        named = {str(label).lower(): label for label in labels}
+        if len(named) != len(names):  # Model reports that
+            return labels
+        others = iter(label for key, label in named.items() if key not in names)
+        return [named[name] if name in named else next(others) for name in names]
+
     def _probabilities(self, scores: list[dict[str, Any]]) -> list[float]:
         """Return the scores, which come sorted, in the order of the classes. ImageNet has two classes named crane."""
         totals = dict.fromkeys(self._names, 0.0)
@@ -42,7 +53,7 @@ class _Pipeline:
         return list(totals.values())
 
 
-class TextPipeline(_Pipeline):
+class TextPipeline(Pipeline):
     """A model for one column of texts. predict returns probabilities, so the network runs once."""
 
     def predict(self, table: Any) -> list[list[float]]:
@@ -54,7 +65,7 @@ class TextPipeline(_Pipeline):
         return list(map(self._probabilities, outputs))
 
 
-class ImagePipeline(_Pipeline):
+class ImagePipeline(Pipeline):
     """A model for one PIL image."""
 
     def predict(self, image: Any) -> dict[str, float]:

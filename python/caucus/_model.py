@@ -112,11 +112,11 @@ class Model:
         self.right, sample = right, right and pick(right, self.sample_indexes)
         self.sample_answers = [x if math.isfinite(x) else None for x in sample] if self.number else self.named(sample)
         self.scores = None if self.number else self.find_scores(tried, right[::step])
+        self.card["row_wise"] = decide_row_wise(self, rowwise)
         self.vote(self.read_all(transpose(rows[:1])))  # if the model does not work, people should see it now
         self.own_step = 1 + len(rows) // (10 if "patience_s" in self.card else 200)
         self.own_votes = []
         self.doubt = doubt(pick(X, self.indexes[:: self.own_step]), self.tables, self.try_on)
-        self.card["row_wise"] = decide_row_wise(self, rowwise)
         if test is not None:
             self.measure(self.predict(rows_of(_with_columns_of(X, test[0]))), answers_of(test[1])[0])
 

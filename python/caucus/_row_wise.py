@@ -1,5 +1,6 @@
 """Decides whether a model treats each row independently, so that its node may merge the requests of several clients."""
 
+import math
 from typing import Any
 
 from ._folds import take
@@ -7,6 +8,7 @@ from ._library import is_row_wise
 
 CHECKED_ROWS = 8
 TOLERANCE = 0.01  # of a probability, or of the range of the predictions. Half precision on a GPU needs that much
+NOISE_FACTOR = 5  # a random model may differ by so many times as much as between two equal calls
 ADVICE = "Leave out rowwise, or compute statistics such as means and counts once, on the training rows"
 
 Vote = dict[str, Any]
@@ -32,28 +34,28 @@ def _find_dependence(voter: Any) -> str:
     rows += [[None if index == n % len(row) else x for index, x in enumerate(row)] for n, row in enumerate(rows)]
     together = voter.predict(rows)
     alone = [voter.predict([row])[0] for row in rows]
-    if wrong := _count_changes(together, alone):
-        is_random = _count_changes(together, voter.predict(rows))
-        return "" if is_random else f"{wrong} of {len(rows)} checked rows get another prediction alone than together"
+    noise = max(map(_distance, together, voter.predict(rows)))
+    if wrong := _count_changes(together, alone, noise):
+        return f"{wrong} of {len(rows)} checked rows get another prediction alone than together"
     if not voter.prepare:
         return ""
     features = take(voter.prepare.made, [voter.indexes[voter.sample_indexes[place]] for place in places])
-    if wrong := _count_changes(voter.votes_on(features), alone):
+    if wrong := _count_changes(voter.votes_on(features), alone, noise):
         return f"{wrong} of {len(places)} checked rows get another prediction when prepare has only them, not all of X"
     return ""
 
 
-def _count_changes(expected: list[Vote], actual: list[Vote]) -> int:
+def _count_changes(expected: list[Vote], actual: list[Vote], noise: float) -> int:
     values = [vote["prediction"] for vote in expected if "prediction" in vote]
     scale = max(values) - min(values) or abs(values[0]) if values else 1
-    return sum(_differ(a, b, TOLERANCE * scale) for a, b in zip(expected, actual))
+    return sum(_distance(a, b) > max(TOLERANCE * scale, NOISE_FACTOR * noise) for a, b in zip(expected, actual))
 
 
-def _differ(a: Vote, b: Vote, tolerance: float) -> bool:
+def _distance(a: Vote, b: Vote) -> float:
     if "error" in a or "error" in b:
-        return ("error" in a) != ("error" in b)
+        return 0 if "error" in a and "error" in b else math.inf
     if "prediction" in a:
-        return bool(abs(a["prediction"] - b["prediction"]) > tolerance)
+        return float(abs(a["prediction"] - b["prediction"]))
     if a["probabilities"]:
-        return any(abs(x - y) > tolerance for x, y in zip(a["probabilities"], b["probabilities"]))
-    return bool(a["label"] != b["label"])
+        return float(max(abs(x - y) for x, y in zip(a["probabilities"], b["probabilities"])))
+    return float(a["label"] != b["label"])

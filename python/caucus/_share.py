@@ -10,7 +10,7 @@ from ._child import Child
 from ._copies import LentRows, await_copies, is_table, paths_of, tell_holders, with_flag
 from ._drift import check_prepare
 from ._held_out import HeldOut
-from ._huggingface import PLACEHOLDER_TEXTS, TextPipeline, adapt
+from ._huggingface import PLACEHOLDER_TEXTS, Pipeline, TextPipeline, adapt
 from ._ids import training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
@@ -93,6 +93,9 @@ def share(
     """
     join = join and Secret(join)
     model = adapt(model, y)
+    columns = [columns] if isinstance(columns, str) else columns
+    if labels is not None and isinstance(model, Pipeline):
+        labels = model.in_class_order(list(labels))
     has_placeholders = X is None and isinstance(model, TextPipeline)
     if has_placeholders:
         X, columns = PLACEHOLDER_TEXTS, ["text"] if columns is None else columns

@@ -44,6 +44,12 @@ def test_a_text_pipeline_votes(share: Share, sentiment: Any, arguments: list[Any
     np.testing.assert_allclose(team.predict_proba(NEW), expected, atol=1e-5)
 
 
+@pytest.mark.parametrize("labels", [["positive", "negative"], ["negative", "positive"], ["positive", "other"]])
+def test_labels_are_matched_by_name(share: Share, sentiment: Any, labels: list[str]) -> None:
+    team = caucus.Classifier(share(sentiment, columns="review", labels=labels))
+    assert list(team.predict(["A wonderful film."])) == ["positive"]
+
+
 def test_a_text_pipeline_takes_one_column(share: Share, sentiment: Any) -> None:
     with pytest.raises(ValueError, match="takes one column, but X has 2"):
         share(sentiment, pd.DataFrame({"review": REVIEWS, "stars": [5, 1, 5, 2]}))

@@ -109,7 +109,10 @@ def test_the_declaration_decides(model: Any, declared: bool | None, expected: bo
 @pytest.mark.parametrize(("model", "prepare"), [
     pytest.param(lambda rows: plain.predict(centred(rows)), None, id="the model centres its rows"),
     pytest.param(lambda rows: plain.predict_proba(rows.fillna(rows.max()).fillna(0)), None, id="it imputes from them"),
+    pytest.param(lambda rows: plain.predict_proba(centred(rows) + np.random.normal(0, 0.002, rows.shape)), None,
+                 id="a little noise does not hide that"),
     pytest.param(plain, centred, id="prepare centres them"),
+    pytest.param(plain, lambda rows: rows if len(rows) > 1 else rows.iloc[:, 1:], id="it loses a column for one row"),
     pytest.param(plain, lambda rows: rows * (len(rows) > 100), id="prepare needs all of X"),
 ])
 def test_a_false_declaration_is_refused(model: Any, prepare: Any) -> None:
