@@ -233,6 +233,19 @@ func TestAnAppLosesAndRegainsItsWeightWithOneLabel(t *testing.T) {
 	})
 }
 
+func TestAnAppThatBrokeWhileTheNodeWasOffIsRechecked(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root, app := t.TempDir(), &changingApp{}
+		nodes := runAll(t, root, clinic(t, "ana", 80), clinic(t, "bo", 80), node.Config{Name: "cy", Model: app})
+		settledWeights(t, nodes[0])
+		nodes[0].Close()
+		app.isBroken.Store(true)
+		if cy := settledWeights(t, run(t, root, clinic(t, "ana", 80), nodes[1])).Members[2]; !cy.IsMuted {
+			t.Errorf("%+v", cy)
+		}
+	})
+}
+
 func TestAnAppIsRecheckedDuringUseButNotWhileIdle(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, app := teamWithApp(t)

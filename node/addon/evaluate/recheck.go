@@ -1,11 +1,9 @@
 package evaluate
 
 import (
-	"slices"
 	"sync/atomic"
 	"time"
 
-	"caucus/cluster/identity"
 	"caucus/node/addon/scoring/collect"
 	"caucus/node/team"
 )
@@ -13,11 +11,11 @@ import (
 // recheckInterval is the least time between the rechecks that predictions trigger. An idle node makes none.
 const recheckInterval = 5 * time.Minute
 
-// rechecks decides when the cached votes of external models are tested again: after an outage, after new labelled rows,
-// and now and then during use. Only isDueAfterRound is safe for concurrent use.
+// rechecks decides when the cached votes of external models are tested again: after an outage, also this node's own,
+// after new labelled rows, and now and then during use. Only isDueAfterRound is safe for concurrent use.
 type rechecks struct {
-	labelled  int                  // View.Labelled in the previous view
-	wasUp     map[identity.ID]bool // for each member that has ever been up: whether it was in the previous view
+	labelled  int      // View.Labelled in the previous view
+	wasUp     team.IDs // the external models that were up in it
 	isUseDue  atomic.Bool
 	lastInUse atomic.Int64 // Unix time of the last recheck that a prediction triggered, or of the start
 }
@@ -37,21 +35,15 @@ func (r *rechecks) isDueAfterRound() bool {
 func (r *rechecks) schedule(v *team.View, cache *collect.Cache) (isDue bool) {
 	isAllDue := r.isUseDue.Swap(false) || v.Labelled != r.labelled
 	r.labelled = v.Labelled
-	isUp := map[identity.ID]bool{}
+	var isUp team.IDs
 	for _, m := range v.Voters {
 		if !collect.CanChange(m) || m.ModelDown {
 			continue
 		}
-		isUp[m.ID] = true
-		wasUp, isKnown := r.wasUp[m.ID]
-		if isAllDue || isKnown && !wasUp {
+		isUp = append(isUp, m.ID)
+		if isAllDue || !r.wasUp.Has(m.ID) {
 			cache.Recheck(m.ID)
 			isDue = true
-		}
-	}
-	for _, m := range slices.Concat(v.Members, v.Away) {
-		if _, isKnown := r.wasUp[m.ID]; isKnown && !isUp[m.ID] {
-			isUp[m.ID] = false
 		}
 	}
 	r.wasUp = isUp
