@@ -3,11 +3,15 @@
 package web_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
 
 	"caucus/ml/dataset"
+	"caucus/node"
+	"caucus/node/api"
 )
 
 func TestTheTeamIsOneTableWithAbsentMembers(t *testing.T) {
@@ -30,5 +34,44 @@ func TestTheTeamIsOneTableWithAbsentMembers(t *testing.T) {
 	p.eval("window.confirm = () => true")
 	p.press(".member-details button", kb.Enter)
 	p.see("#members-online", "2 of 2 online")
+	p.clean()
+}
+
+func TestAMutedMemberIsMarked(t *testing.T) {
+	csv := "length,width,kind\n"
+	for i := range 200 {
+		csv += fmt.Sprintf("%d,%d,%s\n", i, i*37%101, []string{"bean", "cone"}[i/100])
+	}
+	swapped := strings.NewReplacer("bean", "cone", "cone", "bean").Replace(csv)
+	var tables []*dataset.Dataset
+	for _, text := range []string{csv, swapped + "7,7,cone\n"} {
+		table, err := dataset.Read(strings.NewReader(text), dataset.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		tables = append(tables, table)
+	}
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	var nodes []*node.Node
+	for i, table := range []*dataset.Dataset{tables[0], tables[0], tables[1]} {
+		c := member(t, table, i)
+		c.Table = table
+		nodes = append(nodes, startNode(t, c, nodes))
+	}
+	p := openInFront(t, nodes[0].PageLink())
+	p.openTab("#to-team")
+	p.wait(`[...document.querySelectorAll(".member")].filter(({innerText}) => /muted[^]*\s0%$/.test(innerText)).length === 1`)
+	p.clean()
+}
+
+func TestAFixedWeightOfZeroIsNoWarning(t *testing.T) {
+	nodes := startNodes(t, dataset.Iris(), 2)
+	c := member(t, dataset.Iris(), 2)
+	c.Weights = api.FixedWeights{nodes[0].Name(): 0}
+	p := openInFront(t, startNode(t, c, nodes).PageLink())
+	p.see("#node", "Team of 3")
+	p.click("#ask")
+	p.see("#votes", "not asked")
+	p.wait(`!document.body.innerText.includes("Not all members voted") && !document.querySelector("#votes .bad-text")`)
 	p.clean()
 }

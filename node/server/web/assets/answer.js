@@ -130,7 +130,8 @@ function judge(answer) {
   if (answer.expert) return [["warn", "The member that was trained on similar rows is missing.", `Try again when ${answer.expert} is back.`], ...all];
   if (status === "unsure") return all;
   if (status === "minority") return [["bad", "Low confidence:", `${doubt}.`], ...all];
-  if (answer.votes.some((vote) => vote.outcome !== "ok" && vote.needed !== false)) {
+  const isExcluded = (vote) => status === "ok" && vote.outcome === "not asked"; // its fixed weight is 0
+  if (answer.votes.some((vote) => vote.outcome !== "ok" && vote.needed !== false && !isExcluded(vote))) {
     return [["warn", "Not all members voted.", clear ? "" : `Low confidence: ${doubt}.`], ...all];
   }
   if (isNumber(answer) && answer.anyone && !clear) return [["warn", "Low confidence:", `${doubt}.`], ...all];

@@ -45,6 +45,8 @@ let team;
 /** @type {Map<string, number>} */
 let weights = new Map(); // by the id of the member
 /** @type {Set<string>} */
+let muted = new Set(); // ids
+/** @type {Set<string>} */
 const opened = new Set(); // ids
 
 /**
@@ -64,11 +66,12 @@ export function showMembers(news) {
 
 /**
  * showMemberWeights takes the members of GET /weights. Their mean shares are known only if there are rows to measure on.
- * @param {{node: string, weight: number, counts: number}[]} members
+ * @param {{node: string, weight: number, counts: number, muted?: boolean}[]} members
  */
 export function showMemberWeights(members) {
   const hasShares = members.some(({ counts }) => counts > 0);
   weights = new Map(members.map(({ node, weight, counts }) => [node, hasShares ? counts : weight]));
+  muted = new Set(members.filter((m) => m.muted).map((m) => m.node));
   draw();
 }
 
@@ -110,7 +113,7 @@ function drawRow(m, format) {
     el("th", { scope: "row" },
       el("button", { id: `member-${m.id}`, class: "opener", "aria-expanded": String(isOpen) }, whole(m.name)),
       m.id === team?.self && el("span", { class: "pill" }, "this node"),
-      Boolean(m.notes?.length) && el("span", { class: "pill warn" }, "note")),
+      Boolean(m.notes?.length) && el("span", { class: "pill warn" }, muted.has(m.id) ? "muted" : "note")),
     el("td", null, whole(m.model || none)),
     el("td", null, el("span", { class: isOn ? "state is-on" : "state" }, status(m)), m.asks && el("small", { class: "muted" }, `sends rows to ${m.asks}`)),
     el("td", { class: "muted" }, whole(m.url || none)),

@@ -44,6 +44,7 @@ const below = (text) => el("small", { class: "muted whole", title: text }, text)
 function says({ outcome, needed, down, skipped, label, prediction, probabilities }) {
   if (!outcome) return el("span", { class: "muted" }, "waiting\u2026");
   if (needed === false) return el("span", { class: "muted", title: "It cannot change the prediction." }, "not needed");
+  if (outcome === "not asked") return el("span", { class: "muted" }, outcome);
   if (outcome !== "ok") return el("span", { class: "bad-text" }, down ? "down" : skipped ? "skipped as slow" : outcome);
   if (prediction !== undefined) return grouped(label);
   return [tag(label), probabilities && below(`p=${(probabilities[label] ?? 0).toFixed(2)}`)];
