@@ -58,6 +58,7 @@ type interval struct {
 type verdicts struct {
 	given, confirmed   map[string]int // per verdict: how often it was given, and how often the test rows agreed
 	teammates, tooGood int            // teammates judged, and how many were suspected of leakage, though all are honest
+	muted, disputed    int            // teammates that were muted, and nodes that doubt their own table: all false alarms
 }
 
 func main() {
@@ -95,7 +96,8 @@ func main() {
 		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", v.given[verdict], verdict, v.confirmed[verdict])
 	}
 	fmt.Println(v.given[api.Unknown], "cannot tell yet")
-	fmt.Println(v.tooGood, "of", v.teammates, "teammates are suspected of leakage")
+	fmt.Println(v.tooGood, "of", v.teammates, "teammates are suspected of leakage, and", v.muted, "are muted")
+	fmt.Println(v.disputed, "nodes doubt their own table")
 }
 
 // ownersOf groups the rows by owner. It drops the owner column, which people's own files would not have.
@@ -192,6 +194,14 @@ func (v *verdicts) count(n teams.Node, gain float64) {
 	teams.Check(err)
 	v.teammates += len(weights.Members) - 1
 	v.tooGood += len(n.TooGood())
+	for _, m := range weights.Members {
+		if m.IsMuted {
+			v.muted++
+		}
+	}
+	if slices.ContainsFunc(weights.Notes, func(note string) bool { return strings.Contains(note, " the table of ") }) {
+		v.disputed++
+	}
 	verdict := weights.Worth.Verdict
 	v.given[verdict]++
 	if verdict == api.Better && gain > 0 || verdict == api.Worse && gain < 0 {
