@@ -121,9 +121,11 @@ func meanWeight(w api.Weights, m api.MemberWeight) float64 {
 func labelledScore(m api.MemberWeight) string {
 	bound := m.AtMost
 	switch {
+	case m.Counted == 0 && bound == nil:
+		return "not scored"
 	case m.Counted > 0 && m.Error > 0:
 		return fmt.Sprintf("MAE %s on %s", errorText(m.Error), countRows(m.Counted))
-	case m.Counted > 0 || bound == nil:
+	case m.Counted > 0:
 		return fmt.Sprintf("%d of %d correct", m.Correct, m.Counted)
 	case bound.Error > 0:
 		return fmt.Sprintf("MAE at least %s on %s", errorText(bound.Error), countRows(bound.Counted))

@@ -6,7 +6,7 @@
 // both of these hold:
 //
 //  1. It is beaten: another model is significantly better, and has more than four times its gain. In classification,
-//     the member also has at most three quarters of that model's balanced accuracy above chance. So nobody is muted
+//     the member also has at most 90% of that model's balanced accuracy above chance. So nobody is muted
 //     for poor calibration alone, which strong regularisation or balanced class weights cause.
 //  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's. That may be
 //     counted with or without copies: in a class, all the honest members may have the same model.
@@ -27,7 +27,7 @@ import (
 
 const (
 	minGainShare     = 0.25 // a member with less than this share of a better model's gain is beaten
-	minAccuracyShare = 0.75 // unless it has more than this share of that model's balanced accuracy above chance
+	minAccuracyShare = 0.9  // unless it has more than this share of that model's balanced accuracy above chance
 	significantZ     = 2    // standard errors by which that model must be better, in a paired test
 )
 

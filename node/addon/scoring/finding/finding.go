@@ -63,6 +63,7 @@ var (
 	MissedTest    = Kind{"missed_test", "not evaluated: it is offline, and has not predicted the current test set"}
 	NoAnswer      = Kind{"no_answer", "no prediction for any row"}
 	Untestable    = Kind{"untestable", "cannot be evaluated on its own training rows{{if .bound}}, which can only flatter it{{end}}"}
+	UnknownRows   = Kind{"untestable", "no rank: its training data is unknown, and may include these rows. " + newRows}
 	ByCopy        = Kind{"by_copy", "{{if .answers}}its lent predictions voted. If its model{{else}}its lent model voted. If that{{end}} was trained on these rows, the score is optimistic"}
 	OtherRows     = Kind{"other_rows", "has another table. If that has some of your rows in another form, the score is optimistic"}
 	FewInCommon   = Kind{"few_in_common", "no rank: the held-out rows of this large table hardly overlap with yours. " + newRows}

@@ -82,7 +82,8 @@ func (r *Result) worth(
 	default:
 		found = append(found, finding.CannotTell.With())
 	}
-	if onMeans && len(r.labelled()) < weight.MinRows && !v.IsFixed() {
+	isUnseen := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match < team.SameGroups }
+	if onMeans && len(r.labelled()) < weight.MinRows && !v.IsFixed() && slices.ContainsFunc(v.Voters, isUnseen) {
 		found = append(found, finding.OnCentroids.With("lend", needsCopies && !isNumber))
 	}
 	// Ask teammates to lend their models: cluster means hide the strengths of this node's model, so its vote counts too little.
