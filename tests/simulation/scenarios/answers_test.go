@@ -56,12 +56,42 @@ func (s *scenario) consensus(p *person, colour string, here bool) (api.Consensus
 	return answer, true
 }
 
+// askWithout fixes the weights for one request, which may skip slow members. The votes must count exactly so.
+func (s *scenario) askWithout(p *person, words []string) {
+	if !p.hasTable() || words[0] == p.Name {
+		return
+	}
+	fixed := api.FixedWeights{p.Name: 2, words[0]: 0}
+	q := api.Question{Features: question("red"), Options: api.Options{Weights: fixed, Unlisted: true}}
+	answer, err := laptop.Call[api.Consensus](p.Laptop, "POST /consensus", q)
+	if err != nil {
+		s.note("refused: %v", err)
+		return
+	}
+	wanted, total := weights{}, 0.0
+	for _, vote := range answer.Votes {
+		weight, isNamed := fixed[vote.Name]
+		if !isNamed {
+			weight = 1
+		}
+		if vote.Outcome == api.OK {
+			wanted[vote.Name] = weight
+			total += weight
+		}
+	}
+	for _, vote := range answer.Votes {
+		if vote.Outcome == api.OK && (vote.Name == words[0] || !isNear(vote.Weight, wanted[vote.Name]/total)) {
+			s.broken("a vote does not have its fixed weight", "%s has %+v", p.Name, answer.Votes)
+		}
+	}
+}
+
 // weights has how much each vote on one row counts, by the name of its member.
 type weights map[string]float64
 
 // keepsWeights reports whether a step is only a restart, a request, or time.
 func keepsWeights(s step) bool {
-	return slices.Contains([]string{"wait", "calm", "asks", "stops", "is-killed"}, s.verb) || s.verb == "types" && len(s.words) == 0
+	return slices.Contains([]string{"wait", "calm", "asks", "weighs", "stops", "is-killed"}, s.verb) || s.verb == "types" && len(s.words) == 0
 }
 
 // checkAnswers asks each node after a calm minute. All that are online must vote. If there were only restarts since the

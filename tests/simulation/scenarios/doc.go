@@ -11,7 +11,8 @@
 //
 //  1. After a quiet minute, all who can reach each other list the same members. They have each other's newest model card,
 //     lent model and labelled rows, as far as their privacy settings allow (calm_test.go).
-//  2. A reply names every member that is missing. A restart changes no weight (answers_test.go).
+//  2. A reply names every member that is missing. A restart changes no weight, and fixed weights count exactly
+//     (answers_test.go).
 //  3. What Caucus reported as saved is never lost: labelled rows, settings (settings_test.go) and hidden-test scores
 //     (contest_test.go).
 //  4. Planted secret values never appear in outgoing plaintext (secrets_test.go). Rows and columns that were kept

@@ -166,6 +166,9 @@ func (w *writer) changeTeam(who string) {
 }
 
 func (w *writer) useTeam(who string) {
+	if w.chance(0.5) {
+		w.step(who, "weighs", w.anybody())
+	}
 	for range 1 + w.IntN(3) {
 		w.step(who, w.pick("asks", "asks here", "labels 2", "labels 5", "labels 11", "labels undo", "labels clear", "asks", "rotates"))
 		if w.chance(0.4) {

@@ -46,6 +46,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"has":     whileRunning((*scenario).expectCopies), // ana has bo cy; only in written scenarios
 	"ranks":   whileRunning((*scenario).expectRanked), // ana ranks bo cy; only in written scenarios
 	"asks":    whileRunning((*scenario).ask),          // ana asks [here]
+	"weighs":  whileRunning((*scenario).askWithout),   // ana weighs bo: with 0, and herself with 2
 	"labels":  whileRunning((*scenario).label),        // ana labels 5|undo|clear
 	"edits":   (*scenario).edit,                       // ana edits sort|shuffle|delete|add|answers|ages|unit|case|swap|undo
 
@@ -65,7 +66,7 @@ var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
 	is-at-home|tunnels|renames|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
-	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
+	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| id=(id|none)| with=(none|PERSON)|
 	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|allow-guessing|here|members-only|hand-out)=(true|false))*))$`))
