@@ -15,19 +15,19 @@ METHODS = {
 
 
 def table() -> list[list[str]]:
-    """Each cell shows the best of a method's settings, so MLServer's cells may come from different ones."""
+    """Each cell compares a method's best setting with the setting of MLServer against which it does worst."""
     rounds = results.load("serving", "rounds.json")
 
     def medians(method: str, measure: str) -> dict[str, float]:
         return {name: statistics.median(run[measure] for run in runs)
                 for name, runs in rounds.items() if name.split(":")[0] == method}
 
+    def paired(name: str, rival: str, measure: str) -> float:
+        return float(statistics.median(a[measure] / b[measure] for a, b in zip(rounds[name], rounds[rival])))
+
     def speed(method: str, measure: str) -> str:
         rivals = medians("mlserver", measure) | medians("batching", measure)
-        base = rounds[max(rivals, key=rivals.__getitem__)]
-        own = medians(method, measure)
-        runs = rounds[max(own, key=own.__getitem__)]
-        ratio = statistics.median(run[measure] / other[measure] for run, other in zip(runs, base))
+        ratio = max(min(paired(name, rival, measure) for rival in rivals) for name in medians(method, measure))
         return f"{ratio:.0f}" if ratio >= 10 else f"{ratio:.2f}"
 
     rows = [["Server", "Requests/s ÷ MLServer's best, 1 connection", "The same, 32 connections", "CPU ms per request",
