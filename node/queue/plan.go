@@ -73,16 +73,22 @@ func (q *Queue) next(now time.Time) int {
 
 // takeBatch removes the requests for the next call: the next one, and those that can share its call. Guests that it
 // passes over are shed. If nobody can meet the deadline, the estimate may be outdated, so it takes the request with the
-// most time left.
+// most time left. It returns nil if that request has no slot.
 func (q *Queue) takeBatch(now time.Time) []*request {
 	next := q.next(now)
-	if next < 0 {
-		r := slices.MaxFunc(q.waiting, byDeadline)
-		q.waiting = slices.DeleteFunc(q.waiting, func(other *request) bool { return other == r })
-		return []*request{r}
+	isHopeless := next < 0
+	if isHopeless {
+		next = slices.Index(q.waiting, slices.MaxFunc(q.waiting, byDeadline))
 	}
 	first := q.waiting[next]
+	if q.running >= q.slots(first) {
+		return nil
+	}
 	batch := []*request{first}
+	if isHopeless {
+		q.waiting = slices.Delete(q.waiting, next, next+1)
+		return batch
+	}
 	rows := len(first.rows)
 	timeLeft := first.deadline.Sub(now)
 	var left []*request

@@ -126,7 +126,7 @@ func (q *Queue) Predict(ctx context.Context, model ml.Model, rows []ml.Row) ([]m
 	case got := <-r.result:
 		return got.predictions, got.err
 	case <-ctx.Done():
-		q.change(func() {}) // drops r, so that its rows are freed
+		q.change(func() { q.guests.noteLeft(r) }) // drops r, so that its rows are freed
 		return nil, ctx.Err()
 	}
 }
@@ -140,8 +140,12 @@ func (q *Queue) change(edit func()) {
 	q.waiting = slices.DeleteFunc(q.waiting, func(r *request) bool { return r.ctx.Err() != nil })
 	now := time.Now()
 	for len(q.waiting) > 0 && q.running < q.slots(q.waiting[0]) {
+		batch := q.takeBatch(now)
+		if batch == nil {
+			break
+		}
 		q.running++
-		go q.call(q.takeBatch(now), q.running)
+		go q.call(batch, q.running)
 	}
 	q.shedExcess(now)
 }

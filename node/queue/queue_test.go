@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -22,6 +23,7 @@ type server struct {
 	slots           int
 	isRowWise       bool
 	abstains        bool          // it rejects a call with abstentions instead of an error
+	slowShare       float64       // so many of its calls take 1.2 s longer
 	turn            chan struct{} // if set, it works on one call at a time
 
 	mu            sync.Mutex
@@ -48,6 +50,9 @@ func (s *server) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 			defer func() { <-s.turn }()
 		}
 		time.Sleep(s.perCall + s.perRow*time.Duration(len(rows)))
+		if rand.Float64() < s.slowShare {
+			time.Sleep(1200 * time.Millisecond)
+		}
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.running--
@@ -323,6 +328,8 @@ func flood(ctx context.Context, q *queue.Queue, s *server, guests int) int64 {
 			for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
 				if ask(queue.AsGuest(ctx), q, s, 30*time.Second, 1) == nil {
 					answers.Add(1)
+				} else {
+					time.Sleep(200 * time.Millisecond)
 				}
 			}
 		})
@@ -355,22 +362,23 @@ func TestGuestsGoLast(t *testing.T) {
 			s := &server{perCall: perCall, slots: 32, turn: make(chan struct{}, 1)}
 			ctx, stop := context.WithCancel(t.Context())
 			defer stop()
-			go flood(ctx, q, s, 60)
-			time.Sleep(time.Second + 32*perCall) // the first calls are already inside the app
-			for range 100 {
-				time.Sleep(time.Second)
-				if err := ask(t.Context(), q, s, 1500*time.Millisecond, 1); err != nil {
+			go flood(ctx, q, s, 40)
+			recovery := time.Now().Add(4*time.Second + 40*perCall) // the first calls are already inside the app
+			for range 40 {
+				time.Sleep(700 * time.Millisecond)
+				isDue := time.Now().After(recovery)
+				if err := ask(t.Context(), q, s, 1500*time.Millisecond, 1); err != nil && isDue {
 					t.Fatal(err)
 				}
 			}
 		})
 	}
-	run(t, "but keep the slots of a slow app with many threads", func(t *testing.T, q *queue.Queue) {
-		s := &server{perCall: time.Second, slots: 32}
-		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	run(t, "but keep the slots of an app whose latency varies", func(t *testing.T, q *queue.Queue) {
+		s := &server{perCall: 50 * time.Millisecond, slowShare: 0.3, slots: 32}
+		ctx, stop := context.WithTimeout(t.Context(), 30*time.Second)
 		defer stop()
-		if answers := flood(ctx, q, s, 32); answers < 32*55 {
-			t.Errorf("%d answers in a minute", answers)
+		if answers := flood(ctx, q, s, 16); answers < 900 || q.Stats().Shed > 0 { // about 1,150 are possible
+			t.Errorf("%d answers, %+v", answers, q.Stats())
 		}
 	})
 	run(t, "patient guests are not shed for a long wait", func(t *testing.T, q *queue.Queue) {

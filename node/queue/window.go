@@ -44,29 +44,43 @@ func (w *window) widen() {
 	}
 }
 
-// maxGuestCall is half of a vote's default timeout.
-const maxGuestCall = 750 * time.Millisecond
+const (
+	maxGuestCall = 750 * time.Millisecond // half of a vote's default timeout
+	missMemory   = 10 * time.Minute
+)
 
-// A guestWindow is a further limit for guests, or 0. Their calls may have long deadlines, and so never be
-// late. But in an app that answers in turn, they would stand in line ahead of the owner's.
-type guestWindow float64
+// A guestWindow is a further limit for guests. Their calls may have long deadlines, and so never be late. But in an app
+// that answers in turn, they stand in line ahead of the owner's. An app whose latency merely varies looks alike, so this
+// window narrows only after somebody else has missed a deadline.
+type guestWindow struct {
+	size     float64 // 0 until it has narrowed
+	missedAt time.Time
+}
+
+// noteLeft follows a request whose caller has left without an answer.
+func (w *guestWindow) noteLeft(r *request) {
+	const clockError = 50 * time.Millisecond // a teammate may give up just before its deadline passes here
+	if !r.isGuest && len(r.rows) == 1 && time.Until(r.deadline) < clockError {
+		w.missedAt = time.Now()
+	}
+}
 
 // observe follows a guest's call for one row, which began as one of so many running calls. One slow call may be chance,
 // so only two in a row narrow the window: to as many calls as fit into maxGuestCall.
 func (w *guestWindow) observe(running int, p *pace) {
 	limit := max(maxGuestCall, 2*p.oneRow)
-	switch took := min(p.last.call, p.previous.call); {
-	case took > limit:
-		*w = guestWindow(max(1, float64(running)*float64(limit)/float64(p.last.call)))
-	case *w > 0 && running >= int(*w):
-		*w += 1 / *w
+	switch {
+	case min(p.last.call, p.previous.call) > limit && time.Since(w.missedAt) < missMemory:
+		w.size = max(1, float64(running)*float64(limit)/float64(p.last.call))
+	case w.size > 0 && running >= int(w.size):
+		w.size += 1 / w.size
 	}
 }
 
 // slots returns how many calls may be running once that of r has begun.
 func (q *Queue) slots(r *request) int {
-	if r.isGuest && q.guests > 0 {
-		return min(q.window.slots(r), int(q.guests))
+	if r.isGuest && q.guests.size > 0 {
+		return min(q.window.slots(r), int(q.guests.size))
 	}
 	return q.window.slots(r)
 }
