@@ -139,6 +139,10 @@ func TestAnAppThatRepliesWith429IsBusy(t *testing.T) {
 		for _, n := range []*running{ana, bo} {
 			shows(t, n, "/consensus?feature0=7.7&feature1=3&feature2=6.1&feature3=2.3&wait=all", "bo is busy")
 		}
+		batch := crowd(ana, 1, "/consensus", `{"instances": [[5.1, 3.5, 1.4, 0.2], [7.7, 3, 6.1, 2.3]]}`, password(ana))
+		if !strings.Contains(batch[0], "the model server of bo was too busy for some rows") {
+			t.Error(batch)
+		}
 	})
 }
 

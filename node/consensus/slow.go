@@ -9,6 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
+	"caucus/node/vote"
 )
 
 // A member that misses its default timeout is slow. Later rounds skip its vote, unless that comes soon after the
@@ -101,8 +102,12 @@ func (r *Round) lostVotesNotes() (notes []string) {
 	if !r.isBatch() {
 		return nil
 	}
-	if names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy }); names != nil {
+	if names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy && v.ballots == nil }); names != nil {
 		notes = append(notes, "too busy to vote: "+withAnd(names)+". Try again later, or send the password to wait in line")
+	}
+	isRefused := func(b vote.Ballot) bool { return b.IsBusy }
+	if names := r.namesOf(func(v *voter) bool { return slices.ContainsFunc(v.ballots, isRefused) }); names != nil {
+		notes = append(notes, "the model server of "+withAnd(names)+" was too busy for some rows. Try again later")
 	}
 	if names := r.namesOf(func(v *voter) bool { return v.skipped }); names != nil {
 		notes = append(notes, "skipped as slow: "+withAnd(names)+". To wait for every vote, use wait=all or a timeout")
