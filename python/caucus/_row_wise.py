@@ -34,7 +34,8 @@ def _find_dependence(voter: Any) -> str:
     rows += [[None if index == n % len(row) else x for index, x in enumerate(row)] for n, row in enumerate(rows)]
     together = voter.predict(rows)
     alone = [voter.predict([row])[0] for row in rows]
-    noise = max(map(_distance, together, voter.predict(rows)))
+    repeated = voter.predict(rows) + [voter.predict([row])[0] for row in rows]
+    noise = max(map(_distance, together + alone, repeated))
     if wrong := _count_changes(together, alone, noise):
         return f"{wrong} of {len(rows)} checked rows get another prediction alone than together"
     if not voter.prepare:

@@ -100,6 +100,7 @@ def test_a_known_model_is_called_once(share: Share, monkeypatch: pytest.MonkeyPa
     pytest.param(plain, False, False, id="False overrides the guess"),
     pytest.param(plain.predict_proba, None, False, id="a function is unknown"),
     pytest.param(plain.predict_proba, True, True, id="True declares it"),
+    pytest.param(lambda rows: np.random.dirichlet([1] * 3, 1).repeat(len(rows), 0), True, True, id="one draw per call"),
     pytest.param(lambda rows: np.random.dirichlet([1] * 3, len(rows)), True, True, id="chance disproves nothing"),
 ])
 def test_the_declaration_decides(model: Any, declared: bool | None, expected: bool) -> None:
