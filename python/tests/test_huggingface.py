@@ -46,8 +46,8 @@ def test_a_text_pipeline_votes(share: Share, sentiment: Any, arguments: list[Any
 
 @pytest.mark.parametrize("labels", [["positive", "negative"], ["negative", "positive"], ["positive", "other"]])
 def test_labels_are_matched_by_name(share: Share, sentiment: Any, labels: list[str]) -> None:
-    team = caucus.Classifier(share(sentiment, columns="review", labels=labels))
-    assert list(team.predict(["A wonderful film."])) == ["positive"]
+    node = share(sentiment, columns="review", labels=labels)
+    assert node.ask("/predict", {"features": {"review": "A wonderful film."}})["label"] == "positive"
 
 
 def test_a_text_pipeline_takes_one_column(share: Share, sentiment: Any) -> None:

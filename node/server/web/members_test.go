@@ -60,7 +60,7 @@ func TestAMutedMemberIsMarked(t *testing.T) {
 	}
 	p := openInFront(t, nodes[0].PageLink())
 	p.openTab("#to-team")
-	p.wait(`[...document.querySelectorAll(".member")].filter(({innerText}) => /muted[^]*\s0%$/.test(innerText)).length === 1`)
+	p.wait(`[...document.querySelectorAll(".member")].filter((m) => /muted[^]*\s0%$/.test(m.innerText)).length === 1`)
 	p.clean()
 }
 

@@ -91,7 +91,8 @@ type weights map[string]float64
 
 // keepsWeights reports whether a step is only a restart, a request, or time.
 func keepsWeights(s step) bool {
-	return slices.Contains([]string{"wait", "calm", "asks", "weighs", "stops", "is-killed"}, s.verb) || s.verb == "types" && len(s.words) == 0
+	harmless := []string{"wait", "calm", "asks", "weighs", "stops", "is-killed"}
+	return slices.Contains(harmless, s.verb) || s.verb == "types" && len(s.words) == 0
 }
 
 // checkAnswers asks each node after a calm minute. All that are online must vote. If there were only restarts since the

@@ -304,6 +304,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 }
 
 var notesOn = map[vote.Origin]finding.Kind{
-	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows, vote.Learnt: finding.Untestable, vote.Unchecked: finding.UnknownRows,
+	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows,
+	vote.Learnt: finding.Untestable, vote.Unchecked: finding.UnknownRows,
 	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
 }
