@@ -8,7 +8,7 @@ const quickRatio = 1.5
 // pace estimates the duration of a call from the last two. It trusts the faster one, so that one stall sheds nobody.
 type pace struct {
 	last, previous timing
-	oneRow         time.Duration // the latest call that had one row, and began while no other was running
+	oneRow         time.Duration // the latest call that had one row, and began and ended while no other was running
 }
 
 type timing struct {

@@ -170,7 +170,8 @@ func (q *Queue) call(batch []*request, running int) {
 		q.stats.Calls++
 		q.stats.Rows += uint64(len(rows))
 		if err == nil {
-			q.pace.observe(len(rows), took, isOnlyCall)
+			// The first call of a burst begins alone, but the others may overtake it.
+			q.pace.observe(len(rows), took, isOnlyCall && q.running == 0)
 		}
 		if err == nil && len(rows) == 1 && batch[0].isGuest {
 			q.guests.observe(running, &q.pace)

@@ -368,7 +368,7 @@ func TestGuestsGoLast(t *testing.T) {
 				time.Sleep(700 * time.Millisecond)
 				isDue := time.Now().After(recovery)
 				if err := ask(t.Context(), q, s, 1500*time.Millisecond, 1); err != nil && isDue {
-					t.Fatal(err)
+					t.Errorf("%v after the recovery: %v", time.Since(recovery), err)
 				}
 			}
 		})
