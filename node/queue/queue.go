@@ -176,10 +176,10 @@ func (q *Queue) call(batch []*request, running int) {
 		if err == nil && len(rows) == 1 && batch[0].isGuest {
 			q.guests.observe(running, &q.pace)
 		}
-		switch isLate := time.Now().After(batch[0].deadline); {
-		case !isLate:
+		switch timeLeft := time.Until(batch[0].deadline); {
+		case timeLeft > took/time.Duration(running) || timeLeft > 0 && q.pace.wasQuick():
 			q.window.widen()
-		case len(rows) == 1 && !isOnlyCall && !q.pace.wasQuick():
+		case timeLeft <= 0 && len(rows) == 1 && !isOnlyCall && !q.pace.wasQuick():
 			q.window.halve(batch[0], start)
 		}
 		q.deliver(batch, result{predictions, err})

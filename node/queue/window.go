@@ -7,7 +7,8 @@ const maxBatchCalls = 8
 
 // A window limits the calls that run at once, as TCP's congestion window does. No fixed number suits both an app with many
 // threads and one that answers in turn, where the last of many calls would miss their deadlines. So it starts fully open,
-// is halved when a call is late because of the others, and widens by one for each full window of calls in time.
+// is halved when a call is late because of the others, and widens by one for each full window of calls with time to
+// spare.
 type window struct {
 	size     float64 // 0 until a call was late
 	halvedAt time.Time
@@ -37,7 +38,7 @@ func (w *window) halve(r *request, start time.Time) {
 	w.halvedAt = time.Now()
 }
 
-// widen follows a call that was in time.
+// widen follows a call that would have been in time even behind one more.
 func (w *window) widen() {
 	if w.size > 0 {
 		w.size += 1 / w.size
