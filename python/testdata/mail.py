@@ -68,7 +68,7 @@ class Mail(unittest.TestCase):
         ana = self.share("ana")
         with self.share("bo", C=0.01, lend=TEST, join=ana.join_link):
             self.assert_bo_votes(ana, TRAIN, OTHER)
-        cy = self.share("cy", join=ana.join_link)
+        cy = self.share("cy", join=ana.join_link, trust="bo")  # or the audit would mute so unsure a model
         ana.close()
         self.assert_bo_votes(cy, TRAIN, TEST)
         for rows in OTHER, ROWS[100:]:

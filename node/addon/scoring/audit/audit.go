@@ -7,7 +7,7 @@
 //
 //  1. It is beaten: another model is significantly better, and has more than four times its gain. In classification,
 //     the member also has at most 90% of that model's balanced accuracy above chance. So nobody is muted
-//     for poor calibration alone, which strong regularisation or balanced class weights cause.
+//     for poor calibration alone, such as balanced class weights cause.
 //  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's. That may be
 //     counted with or without copies: in a class, all the honest members may have the same model.
 //
