@@ -114,6 +114,16 @@ func inOrder(n int, request func(i int) error) []error {
 	return errs
 }
 
+// everySecond returns a function that waits as a receive from time.Tick does. In a synctest bubble, many expired timer
+// channels at once can crash the race detector.
+func everySecond() (tick func()) {
+	next := time.Now().Add(time.Second)
+	return func() {
+		time.Sleep(time.Until(next))
+		next = next.Add(time.Since(next).Truncate(time.Second) + time.Second)
+	}
+}
+
 func count(errs []error, target error) (n int) {
 	for _, err := range errs {
 		if errors.Is(err, target) {
@@ -260,7 +270,7 @@ func TestAnOverloadedModelWorksForClientsThatStillWait(t *testing.T) {
 			answers := make(chan struct{}, duration/perRow)
 			inOrder(200, func(i int) error {
 				time.Sleep(time.Duration(i) * 5 * time.Millisecond)
-				for tick := time.Tick(time.Second); ctx.Err() == nil; <-tick {
+				for tick := everySecond(); ctx.Err() == nil; tick() {
 					if ask(ctx, q, s, c.timeout, float64(i)) == nil {
 						answers <- struct{}{}
 					}
@@ -295,7 +305,7 @@ func TestCapacityIsLearned(t *testing.T) {
 			var answers atomic.Int64
 			inOrder(200, func(i int) error {
 				time.Sleep(time.Duration(i) * 5 * time.Millisecond)
-				for tick := time.Tick(time.Second); time.Now().Before(end); <-tick {
+				for tick := everySecond(); time.Now().Before(end); tick() {
 					if ask(queue.AsGuest(t.Context()), q, s, 1500*time.Millisecond, 1) == nil {
 						answers.Add(1)
 					}
