@@ -145,6 +145,9 @@ func (q *Queue) change(edit func()) {
 			break
 		}
 		q.running++
+		if batch[0].isGuest {
+			q.guests.running++
+		}
 		go q.call(batch, q.running)
 	}
 	q.shedExcess(now)
@@ -167,6 +170,9 @@ func (q *Queue) call(batch []*request, running int) {
 	}
 	q.change(func() {
 		q.running--
+		if batch[0].isGuest {
+			q.guests.running--
+		}
 		q.stats.Calls++
 		q.stats.Rows += uint64(len(rows))
 		if err == nil {

@@ -385,6 +385,10 @@ func TestGuestsGoLast(t *testing.T) {
 	}
 	run(t, "but keep the slots of an app whose latency varies", func(t *testing.T, q *queue.Queue) {
 		s := &server{perCall: 50 * time.Millisecond, slowShare: 0.3, slots: 32}
+		if ask(t.Context(), q, s, time.Millisecond, 1) == nil { // no guest is to blame for this miss
+			t.Error("the owner's request was in time")
+		}
+		time.Sleep(2 * time.Second)
 		ctx, stop := context.WithTimeout(t.Context(), 30*time.Second)
 		defer stop()
 		if answers := flood(ctx, q, s, 16); answers < 900 || q.Stats().Shed > 0 { // about 1,150 are possible

@@ -52,16 +52,17 @@ const (
 
 // A guestWindow is a further limit for guests. Their calls may have long deadlines, and so never be late. But in an app
 // that answers in turn, they stand in line ahead of the owner's. An app whose latency merely varies looks alike, so this
-// window narrows only after somebody else has missed a deadline.
+// window narrows only after somebody else has missed a deadline while guests' calls were running.
 type guestWindow struct {
 	size     float64 // 0 until it has narrowed
+	running  int     // guests' calls in progress
 	missedAt time.Time
 }
 
 // noteLeft follows a request whose caller has left without an answer.
 func (w *guestWindow) noteLeft(r *request) {
 	const clockError = 50 * time.Millisecond // a teammate may give up just before its deadline passes here
-	if !r.isGuest && len(r.rows) == 1 && time.Until(r.deadline) < clockError {
+	if w.running > 0 && !r.isGuest && len(r.rows) == 1 && time.Until(r.deadline) < clockError {
 		w.missedAt = time.Now()
 	}
 }
