@@ -9,9 +9,28 @@ permissions:
   contents: read
 
 jobs:
-  linux:
+  vet:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: .ci/run vet
+
+  linux:
+    name: ${{ matrix.stage }}
+    needs: vet
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, go, python, python-oldest, interop, compose]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
@@ -20,9 +39,10 @@ jobs:
       # .ci/run wants a Debian machine of its own: it installs packages, and makes networks and containers.
       - run: >-
           docker run --rm --init --privileged --volume /var/lib/docker --volume "$PWD:/checkout:ro"
-          golang:1.26-bookworm sh -c 'cp -r /checkout /src && /src/.ci/run'
+          golang:1.26-bookworm sh -c 'cp -r /checkout /src && /src/.ci/run ${{ matrix.stage }}'
 
   others:
+    needs: vet
     strategy:
       fail-fast: false
       matrix:
