@@ -4,8 +4,10 @@ STACK ?= current
 MARKS_current = not pretrained
 MARKS_oldest = not current and not pretrained
 MARKS_pretrained = pretrained
+# $(call measure,PACKAGE,TEST) runs a benchmark in its folder, where go test shows what it prints.
+measure = go test -C $(1) -tags bench -timeout 1h -run '^$(2)$$'
 
-.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many lint lint-page images joint owners contest peers peers-lock bench test-compose
+.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners contest peers peers-lock speed bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -69,16 +71,18 @@ faults: ## inject random faults for half an hour: kills, partitions, new address
 	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./tests/e2e
 
 many: ## simulate 250 members, which needs 10 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
-	GOMEMLIMIT=7GiB go test -tags bench -count=1 -timeout 1h -run TestMany -v ./tests/simulation/laptop
-	go test -tags bench -count=1 -run TestMany -v ./cluster | grep 'want\|FAIL'
-	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./tests/e2e | grep 'want\|FAIL'
-	CAUCUS_MANY=100 go test -tags bench -count=1 -run TestMany -v ./tests/e2e | grep 'want\|FAIL'
-	go test -tags bench -count=1 -timeout 30m -run TestClass -v ./tests/e2e | grep 'want\|FAIL'
+	GOMEMLIMIT=7GiB $(call measure,tests/simulation/laptop,TestMany)
+	$(call measure,cluster,TestMany)
+	CAUCUS_MANY=60 $(call measure,tests/e2e,TestMany)
+	CAUCUS_MANY=100 $(call measure,tests/e2e,TestMany)
+	$(call measure,tests/e2e,TestClass)
 
-lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflows
+vet: ## check the formatting, and run go vet
 	@out=$$(go run mvdan.cc/gofumpt@v0.12.0 -l .); test -z "$$out" || { echo "run gofumpt -w on: $$out"; exit 1; }
 	go vet ./...
 	go vet -tags full,compose,bench,simulate,images,nomsgpack ./...
+
+lint: vet ## also run staticcheck, build for Windows and macOS, and check go.mod and the workflows
 	go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags full,simulate,nomsgpack ./...
 	GOOS=windows CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' ./...
 	GOOS=darwin CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' ./...
@@ -111,10 +115,12 @@ peers-lock: ## pin the newest versions for make peers
 		uv pip compile --quiet --upgrade --universal --python-version 3.11 --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
 	done
 
-bench: many ## measure the speed, as ratios against baselines of the same run
-	go test -tags bench -count=1 -timeout 30m -v ./bench
-	go test -tags bench -count=1 -timeout 1h -run TestAWholeLesson -v ./tests/simulation/laptop
-	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./tests/e2e | grep 'want\|FAIL'
+speed: ## the part of make bench that needs no root: throughput, training and batches: make speed [ONLY=TestNoRegression]
+	$(call measure,bench,$(or $(ONLY),.*))
+
+bench: speed many ## print each figure beside its goal; fails on a regression against the previous release
+	$(call measure,tests/simulation/laptop,TestAWholeLesson)
+	$(call measure,tests/e2e,TestLent)
 
 test-compose: ## run docker-compose.yml as a user would (needs Docker with Compose v2)
 	go test -tags compose -count=1 -timeout 15m -run TestCompose -v ./tests

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"caucus/bench/goal"
 )
 
 // TestLargeFile has three members with auto answer 300,000 rows, in turn with the same models in pandas and
@@ -27,24 +29,17 @@ func TestLargeFile(t *testing.T) {
 	}
 	output(t, python, "large.py", "make", folder, os.Getenv("CAUCUS_TABLE"))
 	program := build(t)
-	var urls []string
-	var nodes []*exec.Cmd
-	for i := range 3 {
-		args := []string{"serve", "--data", filepath.Join(folder, fmt.Sprint(i, ".csv")), "--model", "auto"}
-		fmt.Print(output(t, program, append([]string{"train"}, args[1:]...)...)) // what it is made of
-		args = append(args, "--listen", "127.0.0.1:0", "--nearby=false")
-		if i > 0 {
-			args = append(args, "--join", strings.TrimPrefix(urls[0], "http://"))
-		}
-		url, node := serve(t, program, args)
-		urls, nodes = append(urls, url), append(nodes, node)
-	}
-	waitForAll(t, urls[0]+"/consensus?age=40")
+	url, nodes := serveTeam(t, program, func(i int) []string {
+		flags := []string{"--data", filepath.Join(folder, fmt.Sprint(i, ".csv")), "--model", "auto"}
+		fmt.Print(output(t, program, append([]string{"train"}, flags...)...)) // what it is made of
+		return flags
+	})
+	waitForAll(t, url+"/consensus?age=40")
 
 	// answer returns the seconds, and the memory of all four programs at their peaks.
 	answer := func(file string, rows int) (seconds float64, mib int) {
 		out := filepath.Join(t.TempDir(), "out.csv")
-		cmd, start := exec.Command(program, "consensus", file, "--node", urls[0], "--save", out), time.Now()
+		cmd, start := exec.Command(program, "consensus", file, "--node", url, "--save", out), time.Now()
 		reported, err := cmd.CombinedOutput()
 		seconds = time.Since(start).Seconds()
 		if err != nil || bytes.Contains(reported, []byte("did not vote")) || countLines(t, out) != 1+rows {
@@ -67,13 +62,13 @@ func TestLargeFile(t *testing.T) {
 		fmt.Printf("%-58s %.1f s; scikit-learn %.1f s, with n_jobs=-1 %.1f s\n", "300,000 rows", ours, plain, allCores)
 		ratios, tuned, usual = append(ratios, plain/ours), append(tuned, allCores/ours), mib
 	}
-	judge(t, "a large file, against pandas and scikit-learn", ratios, 2.5)
+	judge("a large file, against pandas and scikit-learn", ratios, 2.5)
 	slices.Sort(tuned)
 	fmt.Printf("%-58s %.2f times\n", "the same, if its forests have n_jobs=-1", tuned[1])
 
 	_, most := answer(tenTimes(t, filepath.Join(folder, "new.csv")), 10*rows)
-	fmt.Printf("%-58s %d MiB, and %d MiB for ten times the rows\n", "memory of the nodes and the command", usual, most)
-	if most > usual*5/4 {
+	fmt.Printf("%-58s %d MiB\n", "memory of the nodes and the command", usual)
+	if !goal.AtMost("the same for ten times the rows", float64(most), "MiB", 1.25*float64(usual)) {
 		t.Errorf("the memory grows with the file, from %d to %d MiB", usual, most)
 	}
 }

@@ -11,16 +11,14 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"caucus/bench/goal"
 )
 
 // TestPictures learns from 2,000 photos, in turn with Pillow and scikit-learn, and then looks at the memory for large
 // ones. CAUCUS_PHOTOS can name a real folder of .jpg files.
 func TestPictures(t *testing.T) {
-	python, folder := findPython("sklearn", "PIL"), t.TempDir()
-	if python == "" {
-		t.Fatal("the baseline needs scikit-learn and Pillow: apt-get install python3-sklearn python3-pil")
-	}
-	output(t, python, "pictures.py", "make", folder)
+	python, folder := makePhotos(t)
 	program, photos := build(t), cmp.Or(os.Getenv("CAUCUS_PHOTOS"), filepath.Join(folder, "photos"))
 	var ratios []float64
 	for range 3 {
@@ -29,12 +27,12 @@ func TestPictures(t *testing.T) {
 		fmt.Printf("%-58s %.1f s (CPU %.1f s, %d MiB); Pillow and scikit-learn %.1f s (CPU %.1f s)\n", "training on photos", ours, ourCPU, mib, theirs, theirCPU)
 		ratios = append(ratios, theirs/ours)
 	}
-	judge(t, "photos, against Pillow and scikit-learn", ratios, 1/1.5)
+	judge("photos, against Pillow and scikit-learn", ratios, 1/1.5)
 
 	_, _, few := timed(t, program, "train", copies(t, filepath.Join(folder, "12.jpg"), 20))
 	_, _, many := timed(t, program, "train", copies(t, filepath.Join(folder, "12.jpg"), 100))
-	fmt.Printf("%-58s %d MiB, and %d MiB for 100\n", "memory to train on 20 photos of 12 million pixels", few, many)
-	if many > few*3/2 {
+	fmt.Printf("%-58s %d MiB\n", "memory to train on 20 photos of 12 million pixels", few)
+	if !goal.AtMost("the same for 100", float64(many), "MiB", 1.5*float64(few)) {
 		t.Errorf("the memory grows with the files, from %d to %d MiB", few, many)
 	}
 
@@ -49,10 +47,19 @@ func TestPictures(t *testing.T) {
 	}
 	phones.Wait()
 	mib := memory(node, "VmHWM:")
-	fmt.Printf("%-58s %d MiB (want under 950)\n", "memory for 30 photos of 48 million pixels at once", mib)
-	if mib >= 950 {
+	if !goal.AtMost("memory for 30 photos of 48 million pixels at once", float64(mib), "MiB", 949) {
 		t.Errorf("%d MiB are a gigabyte", mib)
 	}
+}
+
+// makePhotos returns a Python with Pillow, and a folder with the made-up photos of pictures.py.
+func makePhotos(t *testing.T) (python, folder string) {
+	python, folder = findPython("sklearn", "PIL"), t.TempDir()
+	if python == "" {
+		t.Fatal("the baseline needs scikit-learn and Pillow: apt-get install python3-sklearn python3-pil")
+	}
+	output(t, python, "pictures.py", "make", folder)
+	return python, folder
 }
 
 // timed runs a program, and returns its seconds on the clock and in all cores, and its memory at the peak.

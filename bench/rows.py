@@ -24,7 +24,8 @@ def speeds(tmp: str) -> None:
         column = {"fit": -2, "predict": -1}[step]
         ratio = means["ours"][column] / means[other][column]
         what = f"{kind}, {step}, {len(x) * 4 // 5:,} x {x.shape[1]}, against {other}"
-        print(f"{what:58} {ratio:.2f} times the CPU time (want {want})", flush=True)
+        verdict = "met" if ratio <= want else "missed"
+        print(f"{what:58} {ratio:.2f} times the CPU time; goal at most {want}: {verdict}", flush=True)
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"caucus/bench/goal"
 	"caucus/ml/train"
 )
 
@@ -39,7 +40,7 @@ func TestRowsMemory(t *testing.T) {
 			want = 0.4
 		}
 		cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-		fmt.Printf("%-58s %.2f GB (want %v), %.0f s of CPU time\n", kind+", to train on 1,000,000 x 10", peak(cmd)/1e9, want, cpu.Seconds())
+		goal.AtMost(kind+", to train on 1,000,000 x 10", peak(cmd)/1e9, fmt.Sprintf("GB (%.0f s of CPU time)", cpu.Seconds()), want)
 	}
 }
 

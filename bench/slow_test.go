@@ -15,10 +15,13 @@ import (
 	"testing"
 	"time"
 
+	"caucus/bench/goal"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
 )
+
+const gemRequest = "/consensus?weight=1&cut=Good&colour=E&clarity=SI1&depth=62&top=57&x=6.4&y=6.4&z=4"
 
 // gems makes up a regression table of six rounded measurements and three grades, with its header first.
 func gems(rows int) []string {
@@ -49,21 +52,10 @@ func writePart(t *testing.T, lines []string, member int) string {
 
 // TestFrozenMember stops one of three nodes, and times the requests until the others take it for offline.
 func TestFrozenMember(t *testing.T) {
-	const question = "/consensus?weight=1&cut=Good&colour=E&clarity=SI1&depth=62&top=57&x=6.4&y=6.4&z=4"
 	program, lines := build(t), gems(3000)
-	var first string
-	var last *os.Process
-	for i := range 3 {
-		args := []string{"serve", writePart(t, lines, i), "--model", "tree", "--listen", "127.0.0.1:0", "--nearby=false"}
-		if i > 0 {
-			args = append(args, "--join", strings.TrimPrefix(first, "http://"))
-		}
-		url, node := serve(t, program, args)
-		if last = node.Process; i == 0 {
-			first = url
-		}
-	}
-	waitForAll(t, first+question)
+	first, nodes := serveTeam(t, program, func(i int) []string { return []string{writePart(t, lines, i), "--model", "tree"} })
+	waitForAll(t, first+gemRequest)
+	last := nodes[2].Process
 	if err := last.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +63,7 @@ func TestFrozenMember(t *testing.T) {
 	var latencies []time.Duration
 	for range 21 {
 		start := time.Now()
-		if !bytes.Contains(get(t, first+question), []byte(`"outcome":"timeout"`)) {
+		if !bytes.Contains(get(t, first+gemRequest), []byte(`"outcome":"timeout"`)) {
 			t.Fatal("the frozen member went offline too early. Was the machine idle?")
 		}
 		latencies = append(latencies, time.Since(start).Round(time.Millisecond))
@@ -79,8 +71,8 @@ func TestFrozenMember(t *testing.T) {
 	timeout := latencies[0]
 	slices.Sort(latencies)
 	median := latencies[len(latencies)/2]
-	fmt.Printf("%-58s %v, after %v for the first (want a tenth)\n", "median latency with a frozen member", median, timeout)
-	if median > timeout/10 {
+	unit := fmt.Sprintf("s (%v for the first)", timeout)
+	if !goal.AtMost("median latency with a frozen member", median.Seconds(), unit, timeout.Seconds()/10) {
 		t.Errorf("%v is over a tenth of %v", median, timeout)
 	}
 }
@@ -107,8 +99,7 @@ func TestUpload(t *testing.T) {
 			}
 		}
 		sent := float64(asked.Traffic().Sent-before) / 1e6
-		fmt.Printf("%-58s %.2f MB (want %.1f)\n", "upload for 50,000 rows to two members", sent, wantMB)
-		if sent > wantMB {
+		if !goal.AtMost("upload for 50,000 rows to two members", sent, "MB", wantMB) {
 			t.Errorf("%.2f MB is over %.1f", sent, wantMB)
 		}
 	})

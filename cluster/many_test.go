@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/bench/goal"
 	"caucus/cluster"
 )
 
@@ -44,14 +45,14 @@ func TestMany(t *testing.T) {
 	}
 	join(1, many-1)
 	pairs := (many - 1) * (many - 2) / 2
-	fmt.Printf("%-58s %.2f (want 1.13)\n", "handshakes for each pair of 59 nodes that join at once", float64(accepted.Load())/float64(pairs))
+	goal.AtMost("handshakes of 59 nodes that join at once", float64(accepted.Load())/float64(pairs), "per pair", 1.13)
 
 	const settled = 15 * time.Second // until what they have just learnt was told to all
 	time.Sleep(settled)
 	before := carried.Load()
 	join(many-1, many)
 	time.Sleep(settled)
-	fmt.Printf("%-58s %.2f MB (want 0.2 MB)\n", "traffic until all know the 60th", float64(carried.Load()-before)/1e6)
+	goal.AtMost("traffic until all know the 60th", float64(carried.Load()-before)/1e6, "MB", 0.2)
 }
 
 // TestRest counts the bytes of six nodes that nobody asks. Five can only call out, so all passes the sixth.
@@ -67,5 +68,5 @@ func TestRest(t *testing.T) {
 	hub.OnChange(func() { changes.Add(1) })
 	before := carried.Load()
 	time.Sleep(50 * time.Second)
-	fmt.Printf("%-58s %d, with %d changes (want 0 changes)\n", "bytes/s to and from a relay for five at rest", (carried.Load()-before)/50, changes.Load())
+	goal.AtMost("a relay for five at rest", float64(changes.Load()), fmt.Sprintf("changes (%d bytes/s)", (carried.Load()-before)/50), 0)
 }

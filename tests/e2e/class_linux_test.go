@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/bench/goal"
 	"caucus/ml/train"
 	"caucus/node/api"
 )
@@ -52,5 +53,6 @@ func TestClass(t *testing.T) {
 		}
 	}
 	took := time.Since(start)
-	fmt.Printf("%-58s %.2f (want 2 at most): %.1f s for %.1f s\n", "30 students on the leaderboard / training their models", took.Seconds()/alone.Seconds(), took.Seconds(), alone.Seconds())
+	unit := fmt.Sprintf("times (%.1f s for %.1f s)", took.Seconds(), alone.Seconds())
+	goal.AtMost("30 students on the leaderboard / training their models", took.Seconds()/alone.Seconds(), unit, 2)
 }

@@ -43,7 +43,7 @@ func TestOldNodesInAClass(t *testing.T) {
 	if out, err := m.command(program, "table", teacher.invite, "--save", file).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for version := range releases {
+	for _, version := range releases {
 		newMachine(t).serveRelease(version, "--join", teacher.invite, "--name", version, "--data", file, "--label", "Status", "--model", "tree")
 	}
 	newMachine(t).serveRelease("0.5.0", "--join", teacher.invite, "--name", "no-file")

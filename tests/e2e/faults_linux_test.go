@@ -121,7 +121,7 @@ func TestFaults(t *testing.T) {
 		switch release := map[int]string{1: "0.1.0", 3: "0.2.0", 4: "0.3.0"}[i]; {
 		case i == 0:
 			nodes = append(nodes, m.serve())
-		case releases[release] != "":
+		case slices.Contains(releases, release):
 			nodes = append(nodes, m.run(oldProgram+release, "--join", nodes[0].invite))
 		default:
 			nodes = append(nodes, m.serve("--join", nodes[0].invite))

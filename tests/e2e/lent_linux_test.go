@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"caucus/bench/goal"
 )
 
 // TestLent has a team of three forests answer a million rows: each member at home behind a line that sends
@@ -58,5 +60,5 @@ func TestLent(t *testing.T) {
 			n.stop(syscall.SIGINT)
 		}
 	}
-	fmt.Printf("%-58s %.1f times as quick (want 2)\n", "1,000,000 rows, three forests: lent against asked", seconds[false]/seconds[true])
+	goal.AtLeast("1,000,000 rows, three forests: lent against asked", seconds[false]/seconds[true], "times as quick", 2)
 }

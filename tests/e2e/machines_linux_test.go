@@ -63,7 +63,7 @@ func runIn(private []string) int {
 	program := filepath.Join(folder, "caucus")
 	old, err := buildOld(dir)
 	if err != nil {
-		fmt.Println("The end-to-end tests build earlier releases, so they need the whole history (git fetch --unshallow):", err)
+		fmt.Println(err)
 		return 1
 	}
 	cmd := exec.Command("unshare", append(private, os.Args...)...)

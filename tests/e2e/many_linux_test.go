@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"caucus/bench/goal"
 )
 
 // TestMany starts as many nodes as CAUCUS_MANY says at once on one machine, and asks each of them. Then 10 are
@@ -42,10 +44,11 @@ func TestMany(t *testing.T) {
 		}
 		return time.Since(start)
 	}
-	row := func(format string, of int, values ...any) {
-		fmt.Printf("%-58s "+format+"\n", append([]any{fmt.Sprintf("%d nodes on one machine: %s", of, values[0])}, values[1:]...)...)
+	size, wantSeconds := fmt.Sprint(many, " nodes: "), 10.0
+	if many > 60 {
+		wantSeconds = 30
 	}
-	row("%.0f s (want 10 s for 60, 30 s for 100)", many, "start until each lists all", run(0).Seconds())
+	goal.AtMost(size+"start until each lists all", run(0).Seconds(), "s", wantSeconds)
 	asked, all, slowest := time.Now(), 0, time.Duration(0)
 	for _, n := range nodes {
 		n.ready()
@@ -55,17 +58,18 @@ func TestMany(t *testing.T) {
 		}
 		slowest = max(slowest, time.Since(start))
 	}
-	row("%d in %.0f s, the slowest in %.1f s (want %d)", many, "/consensus counts all votes, when asked of each", all, time.Since(asked).Seconds(), slowest.Seconds(), many)
+	unit := fmt.Sprintf("nodes (in %.0f s, the slowest in %.1f s)", time.Since(asked).Seconds(), slowest.Seconds())
+	goal.AtLeast(size+"/consensus counts all votes", float64(all), unit, float64(many))
 
 	time.Sleep(15 * time.Second) // what they have just learnt still travels
 	before, start := m.sent(), time.Now()
 	time.Sleep(20 * time.Second)
-	row("%.0f (want 600)", many, "bytes/s that each sends at rest", float64(m.sent()-before)/time.Since(start).Seconds()/float64(many))
+	goal.AtMost(size+"each sends at rest", float64(m.sent()-before)/time.Since(start).Seconds()/float64(many), "bytes/s", 600)
 
 	for _, n := range nodes[many-10:] {
 		n.stop(syscall.SIGKILL)
 	}
-	row("%.0f s (want 15 s)", many, "10 are killed, start again, and are back", run(many-10).Seconds())
+	goal.AtMost(size+"10 are killed, start again, and are back", run(many-10).Seconds(), "s", 15)
 	nodes[many-1].ready()
 	answer(t, fmt.Sprintf("ok %d/%d", many, many), nodes[0], nodes[many-1])
 }

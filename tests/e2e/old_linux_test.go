@@ -3,10 +3,8 @@
 package e2e
 
 import (
-	"bytes"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,8 +16,8 @@ import (
 	testprogram "caucus/tests/program"
 )
 
-// releases have these commits. Their nodes must work in a team with new ones.
-var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b", "0.6.0": "09c9ffa", "0.7.0": "b250d98f", "0.8.0": "c566573b"}
+// releases are the versions whose nodes must work in a team with new ones.
+var releases = testprogram.Releases()
 
 // oldProgram is the path of a released program without its version. It is set inside the private network only.
 var oldProgram = os.Getenv("CAUCUS_E2E_OLD_PROGRAM")
@@ -27,14 +25,9 @@ var oldProgram = os.Getenv("CAUCUS_E2E_OLD_PROGRAM")
 // buildOld builds the releases from the history, outside the private network: they may need modules.
 func buildOld(dir string) (program string, err error) {
 	program = filepath.Join(dir, "caucus-")
-	const unpack = `mkdir "$1"; git -C ../.. archive "$2" | tar -x -C "$1"`
-	for version, commit := range releases {
-		source := filepath.Join(dir, version)
-		if out, err := exec.Command("sh", "-ec", unpack, "sh", source, commit).CombinedOutput(); err != nil {
-			return "", fmt.Errorf("%s: %w: %s", version, err, bytes.TrimSpace(out))
-		}
-		if err := testprogram.Build(source, program+version); err != nil {
-			return "", fmt.Errorf("%s: %w", version, err)
+	for _, version := range releases {
+		if err := testprogram.BuildRelease(version, program+version); err != nil {
+			return "", err
 		}
 	}
 	return program, nil
@@ -55,16 +48,10 @@ func (m *machine) serveOld(args ...string) *node {
 // A new node and one of each release vote together, whoever has the link.
 func TestOldNodes(t *testing.T) {
 	t.Parallel()
-	for _, versions := range [][]string{
-		{"new", "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"},
-		{"0.1.0", "new", "0.3.0", "0.6.0", "0.5.0", "0.4.0", "0.2.0", "0.7.0"},
-		{"0.2.0", "0.3.0", "new", "0.1.0", "0.6.0", "0.4.0", "0.5.0", "0.7.0"},
-		{"0.3.0", "new", "0.4.0", "0.5.0", "0.2.0", "0.6.0", "0.1.0", "0.7.0"},
-		{"0.4.0", "new", "0.5.0", "0.1.0", "0.2.0", "0.3.0", "0.6.0", "0.7.0"},
-		{"0.5.0", "new", "0.1.0", "0.6.0", "0.2.0", "0.3.0", "0.4.0", "0.7.0"},
-		{"0.6.0", "new", "0.2.0", "0.1.0", "0.3.0", "0.4.0", "0.5.0", "0.7.0"},
-		{"0.7.0", "new", "0.6.0", "0.1.0", "0.3.0", "0.4.0", "0.5.0", "0.2.0"},
-	} {
+	all := append([]string{"new"}, releases...)
+	allVote := fmt.Sprintf("ok %d/%[1]d", len(all))
+	for first := range all {
+		versions := slices.Concat(all[first:], all[:first]) // each version invites once, and restarts once
 		t.Run(versions[0]+" invites", func(t *testing.T) {
 			t.Parallel()
 			var nodes []*node
@@ -77,12 +64,12 @@ func TestOldNodes(t *testing.T) {
 				}
 				join = []string{"--join", nodes[0].invite}
 			}
-			answer(t, "ok 8/8", nodes...)
+			answer(t, allVote, nodes...)
 			nodes[2].restart()
-			answer(t, "ok 8/8", nodes...)
+			answer(t, allVote, nodes...)
 			current := nodes[slices.Index(versions, "new")]
 			shareARound(t, current, nodes...)
-			shareARound(t, nodes[len(nodes)-1], current)
+			shareARound(t, nodes[slices.Index(versions, releases[first%len(releases)])], current)
 		})
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/bench/goal"
 	"caucus/cluster/session"
 	"caucus/ml"
 	"caucus/node/api"
@@ -147,9 +148,14 @@ func (c *crowd) measureGossip() {
 		slowest99, slowest = max(slowest99, arrivals[len(arrivals)*99/100]), max(slowest, arrivals[len(arrivals)-1])
 	}
 	byTeam := (c.totalSent() - before) / rounds
-	fmt.Printf("%d simulated members, one request: the asker sends at most %d KB (want 300), the team %d KB (want 2,600); "+
-		"99%% have the round within %v (want 5s), all within %v (want 1m)\n", len(c.laptops), mostByAsker/1000, byTeam/1000, slowest99, slowest)
-	if mostByAsker > 300_000 || byTeam > 2_600_000 || slowest99 > 5*time.Second {
+	size := fmt.Sprint(len(c.laptops), " simulated members, one request: ")
+	met := []bool{
+		goal.AtMost(size+"the asker sends", float64(mostByAsker)/1000, "KB", 300),
+		goal.AtMost(size+"the team sends", float64(byTeam)/1000, "KB", 2600),
+		goal.AtMost(size+"99% have it after", slowest99.Seconds(), "s", 5),
+		goal.AtMost(size+"all have it after", slowest.Seconds(), "s", 60),
+	}
+	if slices.Contains(met, false) {
 		c.Error("gossip misses a target")
 	}
 	c.report(fmt.Sprint(rounds, " such requests"))

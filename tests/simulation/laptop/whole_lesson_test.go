@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/bench/goal"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
 )
@@ -26,8 +27,11 @@ func TestAWholeLesson(t *testing.T) {
 			}
 			time.Sleep(time.Until(end))
 		})
-		if used.requests > 2000 || used.kilobytes > 120_000 {
-			t.Error("want at most 2,000 requests and 120 MB")
+		if !goal.AtMost("a lesson through one tunnel", float64(used.requests), "requests", 2000) {
+			t.Error("too many requests")
+		}
+		if !goal.AtMost("its traffic", float64(used.kilobytes)/1000, "MB", 120) {
+			t.Error("too much traffic")
 		}
 		l.measure("extra: a student's scoreboard", func() { l.pages[1].read("GET /evaluate", "") })
 		l.measure("extra: her map", l.drawMap)
