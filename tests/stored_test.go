@@ -71,6 +71,10 @@ var releases = []release{
 		version: "0.7.0", models: 15, model: "queen-linear", settings: configs.Settings{"groups": "6", "drop": "keeper,frames"},
 		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
 	},
+	{
+		version: "0.8.0", models: 15, model: "queen-linear", settings: configs.Settings{"groups": "6", "drop": "keeper,frames"},
+		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
+	},
 }
 
 func (r release) path(file string) string { return "tests/testdata/" + r.version + "/" + file }

@@ -290,14 +290,16 @@ func resumeStoredTest(t *simulation.T, release string) (teacher *person, lines [
 	return teacher, lines, read("marks.csv")
 }
 
-func TestAContestOf070GoesOn(t *testing.T) {
-	simulation.Run(t, func(t *simulation.T) {
-		teacher, lines, scores := resumeStoredTest(t, "0.7.0")
-		teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")
-		slices.Reverse(lines[1:])
-		teacher.write("plants.csv", lines)
-		teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(scores))
-	})
+func TestAStoredContestGoesOn(t *testing.T) {
+	for _, release := range []string{"0.7.0", "0.8.0"} {
+		simulation.RunCase(t, release, func(t *simulation.T) {
+			teacher, lines, scores := resumeStoredTest(t, release)
+			teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")
+			slices.Reverse(lines[1:])
+			teacher.write("plants.csv", lines)
+			teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(scores))
+		})
+	}
 }
 
 func TestAContestOf060GoesOn(t *testing.T) { simulation.Run(t, testAContestOf060GoesOn) }
