@@ -34,6 +34,8 @@ type Dataset struct {
 	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
 	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
+	Persons []int32 // equal for the rows of one person; nil unless a column such as patient has correlated rows
+
 	Unused []UnusedColumn // the named columns that were left out without the user's asking
 
 	LegacyNames map[string]string // see the function LegacyNames

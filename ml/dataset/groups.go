@@ -31,7 +31,7 @@ var (
 func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey(c.Name)) }
 
 // groupRows groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
-// returns each row's group, or nil if all rows are independent.
+// returns each row's group, or nil if all rows are independent. It also sets t.Persons.
 func (f *file) groupRows(t *Dataset) []int32 {
 	answers := &table.Column{Numbers: t.Numbers}
 	for _, y := range t.Y {
@@ -41,7 +41,10 @@ func (f *file) groupRows(t *Dataset) []int32 {
 	if units != nil {
 		f.note("%d of %d rows are duplicates. Cross-validation keeps them in the same fold.", copies, t.Len())
 	}
-	persons := f.persons(t, answers, units != nil)
+	persons, isNamed := f.persons(t, answers, units != nil)
+	if isNamed {
+		t.Persons = persons
+	}
 	if units == nil {
 		return persons
 	}
@@ -55,8 +58,9 @@ func (f *file) groupRows(t *Dataset) []int32 {
 
 // persons finds groups as for GroupKFold: it looks for an id column, such as patient, where rows with the same id are
 // similar. It returns for each row the index of the first row with its id, or nil without such a column. The thresholds
-// detect 48 of 51 cases planted in real tables, with 1 false positive in 51 when the ids are random.
-func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int32 {
+// detect 48 of 51 cases planted in real tables, with 1 false positive in 51 when the ids are random. isNamed says
+// that the name of the column means a person.
+func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) (_ []int32, isNamed bool) {
 	notedLocation := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
 		isLocation := locationName.MatchString(ml.ColumnKey(c.Name))
@@ -89,10 +93,10 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 			if namesPerson && slices.Contains(t.cells, c) { // after --drop, the column still keeps a person in one fold
 				f.note("A model may memorise each %s, and then fail on new ones. %s", c.Name, f.leaveOut(c.Name))
 			}
-			return first
+			return first, namesPerson
 		}
 	}
-	return nil
+	return nil, false
 }
 
 func isWhole(c *table.Column) bool {

@@ -24,9 +24,9 @@ const (
 var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
 
 // Of clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
-// fitted on t. The result is meant to be sent with card.Redacted(minRows).
+// fitted on t. The result is meant to be sent with card.Redacted(minRows). The rows of one of t.Persons count once.
 func Of(t *dataset.Dataset, minRows int, card ml.Card) *Set {
-	s := OfRows(t.Columns, t.Len(), t.Row, minRows)
+	s := ofPersons(t.Columns, t.Len(), t.Row, minSize{max(minRows, MinRows), t.Persons})
 	if s == nil {
 		return nil
 	}
@@ -82,14 +82,37 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 // most common one. Otherwise a group with 97% "no", in a column whose only public category is "no", would reveal that
 // somebody in it has the rare value.
 func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
-	minRows = max(minRows, MinRows)
-	plain, visible := divide(columns, n, row, minRows), redacted(columns, minRows)
-	if plain == nil || !slices.ContainsFunc(visible, hidesCategories) {
+	return ofPersons(columns, n, row, minSize{count: max(minRows, MinRows)})
+}
+
+func ofPersons(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Set {
+	plain, visible := divide(columns, n, row, minSize{count: least.count}), redacted(columns, least.count)
+	isPlain := least.persons == nil && !slices.ContainsFunc(visible, hidesCategories)
+	if plain == nil || isPlain {
 		return plain
 	}
-	s := divide(columns, n, func(i int) ml.Row { return maskRareCategories(visible, row(i)) }, minRows)
-	s.unmasked = plain
+	s := divide(columns, n, func(i int) ml.Row { return maskRareCategories(visible, row(i)) }, least)
+	if s != nil {
+		s.unmasked = plain
+	}
 	return s
+}
+
+// A minSize is how many persons a group needs. The visits of one patient are alike, and would often form a group.
+type minSize struct {
+	count   int
+	persons []int32 // of each row; nil if each row is another person
+}
+
+func (m minSize) allows(group []point) bool {
+	if m.persons == nil {
+		return len(group) >= m.count
+	}
+	distinct := map[int32]bool{}
+	for _, p := range group {
+		distinct[m.persons[p.row]] = true
+	}
+	return len(distinct) >= m.count
 }
 
 func hidesCategories(c ml.Column) bool { return c.Hidden > 0 && len(c.Values) > 0 }
@@ -106,7 +129,8 @@ func maskRareCategories(columns []ml.Column, row ml.Row) ml.Row {
 }
 
 // divide clusters the rows without masking rare categories.
-func divide(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
+func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Set {
+	minRows := least.count
 	every := 1 + (n-1)/groupSample
 	if n < minRows {
 		return nil
@@ -121,7 +145,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set 
 	for i := 0; i < n; i += every {
 		rows = append(rows, point{i, s.features(columns, row(i))})
 	}
-	if len(rows) < minRows || len(s.features(visible, row(0))) == 0 {
+	if !least.allows(rows) || len(s.features(visible, row(0))) == 0 {
 		return nil
 	}
 	ranged := slices.Clone(columns)
@@ -129,7 +153,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set 
 		ranged[j].Filled = 0
 	}
 	ranged = redacted(ranged, minRows)
-	for _, group := range halve(rows, minRows, min(MaxGroups, maxMeans/len(rows[0].features))) {
+	for _, group := range halve(rows, least, min(MaxGroups, maxMeans/len(rows[0].features))) {
 		var cells []ml.Row
 		for _, p := range group {
 			s.groupOf[p.row], cells = len(s.Rows), append(cells, row(p.row))
@@ -232,8 +256,8 @@ func features(columns []ml.Column, row ml.Row) []float64 {
 }
 
 // halve divides rows into at most limit groups. It repeatedly takes the group with the largest sum of squared deviations, and
-// splits it at the median of the feature with the highest variance. No group gets fewer than minRows rows.
-func halve(rows []point, minRows, limit int) (groups [][]point) {
+// splits it at the median of the feature with the highest variance. No group gets smaller than least.
+func halve(rows []point, least minSize, limit int) (groups [][]point) {
 	type group struct {
 		rows          []point
 		widest        int
@@ -255,12 +279,16 @@ func halve(rows []point, minRows, limit int) (groups [][]point) {
 		slices.SortStableFunc(todo, func(a, b group) int { return cmp.Compare(a.spread, b.spread) })
 		g := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
-		if len(g.rows) < 2*minRows || g.width == 0 || len(todo)+len(groups)+1 >= limit {
+		if len(g.rows) < 2*least.count || g.width == 0 || len(todo)+len(groups)+1 >= limit {
 			groups = append(groups, g.rows)
 			continue
 		}
 		slices.SortStableFunc(g.rows, func(a, b point) int { return cmp.Compare(a.features[g.widest], b.features[g.widest]) })
 		half := len(g.rows) / 2
+		if !least.allows(g.rows[:half]) || !least.allows(g.rows[half:]) {
+			groups = append(groups, g.rows)
+			continue
+		}
 		todo = append(todo, measure(g.rows[:half]), measure(g.rows[half:]))
 	}
 	return groups

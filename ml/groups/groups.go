@@ -32,7 +32,7 @@ type Set struct {
 	exact   [][]float64 // for SameTable: Means as releases before 0.4.0 compute them, from unredacted columns
 	plain   [][]float64 // for SameTable: Means as release 0.4.0 computes them, even from very few values
 
-	unmasked *Set // for SameTable: the set as built before 0.6.0, with rare categories left in the rows; nil if none are rare
+	unmasked *Set // for SameTable: the set as built before 0.6.0, with rare categories and regardless of persons; or nil
 }
 
 // SameTable reports whether two sets summarise the same table. Releases before 0.6.0 compute the means differently. A set

@@ -200,3 +200,27 @@ func TestAHiddenWordCountsAsTheCommonestOne(t *testing.T) {
 }
 
 const toldBy050 = `{"rows":[30,30,30,30,30,30,30,30],"means":[[0.563,0.967],[0.814,1],[0.187,1],[0.688,1],[0.311,1],[0.062,1],[0.439,1],[0.938,1]]}`
+
+func TestTheVisitsOfOnePatientCountOnce(t *testing.T) {
+	csv := "patient,age,pulse,ill\n"
+	for i := range 400 {
+		patient := i / 10
+		csv += fmt.Sprintf("%d,%d,%.2f,%d\n", patient, 30+patient, float64(60+patient*7%40)+float64(i)/100, patient%2)
+	}
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Drop: []string{"patient"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	card := ml.Card{Columns: table.Columns}
+	s := groups.Of(table, 5, card)
+	patients := make([][]int, len(s.Rows))
+	for i := range table.Len() {
+		patients[s.Of(i)] = slices.Compact(append(patients[s.Of(i)], i/10))
+	}
+	if len(patients) < 4 || slices.ContainsFunc(patients, func(group []int) bool { return len(group) < 5 }) {
+		t.Errorf("the groups have the patients %v", patients)
+	}
+	if s := groups.Of(table, 41, card); s != nil {
+		t.Errorf("40 patients form groups of 41: %v", s.Rows)
+	}
+}
