@@ -1,9 +1,7 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -38,16 +36,14 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			if _, isOwn := checksums().Compare(save, inputs...); isOwn { // --with *.caucus includes the user's own export
 				out.Protected = nil
 			}
-			if err := out.Check(); errors.Is(err, fs.ErrExist) {
-				return fmt.Errorf("%w. If it is your own earlier export, delete it first", err)
-			} else if err != nil {
+			if err := (output.File{Path: save, Kind: output.Export}).Check(); err != nil { // fail before the training
 				return err
 			}
 			file, err := thisHost.Export(cmd.Context(), &s, cmd.Flags(), strings.TrimSuffix(filepath.Base(save), ".caucus"))
 			if err != nil {
 				return err
 			}
-			if err := out.SaveBytes(file); err != nil {
+			if err := saveExport(out, file); err != nil {
 				return err
 			}
 			checksums().Record(save, file, inputs...)

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -52,20 +52,9 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 
 func teammateFiles(node string, paths []string) (files []output.Protected) {
 	for _, path := range paths {
-		if !isExportOf(node, path) {
-			files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
-		}
+		files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
 	}
 	return files
-}
-
-// isExportOf reports whether both a file and the member in it are named after a node, whose --with *.caucus includes it.
-func isExportOf(node, path string) bool {
-	if filepath.Base(path) != node+".caucus" {
-		return false
-	}
-	mail, err := host.ReadMail(path)
-	return err == nil && len(mail.Members) == 1 && mail.Members[0].Name == node
 }
 
 func checksums() output.Checksums {
@@ -76,7 +65,7 @@ func checksums() output.Checksums {
 func saveScores(out output.File, scores []byte) error {
 	backup, err := out.SaveScores(scores, checksums())
 	if backup != "" {
-		say("Note: the earlier %s had other scores, and may have your edits. It is kept as %s.", out.Path, backup)
+		say("Note: the earlier %s may have your edits. It is kept as %s.", out.Path, backup)
 	}
 	return err
 }
@@ -103,22 +92,36 @@ func saveExportCommand() *cobra.Command {
 			}
 			path, inputs := args[0], args[1:]
 			out := outputFile(path, output.Export, inputs...)
-			isRefused := out.Check() != nil
-			if isRefused && hasSameOwner(path, exported) { // with_=glob("*.caucus") includes its own earlier output
-				out.Protected = nil
-			}
 			out.Kind.Perm = 0o666 // like any file of a notebook: teammates may read it in a shared folder
-			return refusalAsUsageError(out.SaveBytes(exported))
+			return refusalAsUsageError(saveExport(out, exported))
 		},
 	}
 }
 
-// hasSameOwner reports whether one node has signed both the file at path and exported.
-func hasSameOwner(path string, exported []byte) bool {
-	old, err := host.ReadMail(path)
-	if err != nil {
-		return false
+// saveExport saves an exported model. A node's --with *.caucus includes the user's own earlier export, so it may replace
+// such an input if that has the same owner. If only the member's name is the same, it keeps a copy.
+func saveExport(out output.File, exported []byte) error {
+	refusal := out.Check()
+	if refusal == nil {
+		return out.SaveBytes(exported)
 	}
-	parcel, err := lend.ReadFile(exported)
-	return err == nil && parcel.Owner() == old.Members[0].Owner()
+	out.Protected = nil
+	old, err := host.ReadMail(out.Path)
+	if err != nil || out.Check() != nil {
+		return refusal
+	}
+	switch parcel, err := lend.ReadFile(exported); {
+	case err != nil:
+		return err
+	case parcel.Owner() == old.Members[0].Owner():
+	case parcel.Name != old.Members[0].Name:
+		return refusal
+	default:
+		backup, err := out.KeepCopy()
+		if err != nil {
+			return fmt.Errorf("%s may be a teammate's, and no copy can be kept: %w", out.Path, err)
+		}
+		say("Note: your node uses %s (--with). In case the earlier one was a teammate's, it is kept as %s.", out.Path, backup)
+	}
+	return out.SaveBytes(exported)
 }

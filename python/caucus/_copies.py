@@ -108,6 +108,7 @@ def write_export(path: Path, content: bytes, inputs: list[str]) -> None:
     if done.returncode:
         error = FileExistsError if done.returncode == EXIT_REFUSED else OSError
         raise error(sentence(done.stderr.decode(errors="replace")))
+    print(done.stderr.decode(errors="replace"), end="")  # it may have kept a copy
 
 
 def save(node: Any, file: Any, is_unnamed: bool, not_lent: str, inputs: list[str]) -> None:

@@ -162,7 +162,7 @@ def test_scaled_rows_could_not_be_checked(share: Share, handed_out: pandas.DataF
         node.save("ana.caucus")
 
 
-def test_an_export_does_not_replace_a_file_that_a_notebook_uses(share: Share) -> None:
+def test_an_export_does_not_lose_a_file_that_a_notebook_uses(share: Share) -> None:
     table = patients()[["weight", "ill"]]
     table.to_csv("t.csv", index=False)
     export = [program(), "export", "t.csv", "--model=tree", "--save=bo.caucus"]
@@ -170,7 +170,11 @@ def test_an_export_does_not_replace_a_file_that_a_notebook_uses(share: Share) ->
     subprocess.run(export, check=True, capture_output=True, env=teammate)
     X = table[["weight"]]
     share(DecisionTreeClassifier(max_depth=2).fit(X, table.ill), X, table.ill, name="ana", with_="bo.caucus")
-    assert "is an input of your node ana" in subprocess.run(export, capture_output=True, text=True).stderr
+    before = pathlib.Path("bo.caucus").read_bytes()
+    refused = subprocess.run([*export, "--name=ana"], capture_output=True, text=True)
+    assert "is an input of your node ana" in refused.stderr
+    assert "kept as bo.caucus.old" in subprocess.run(export, capture_output=True, text=True, check=True).stderr
+    assert pathlib.Path("bo.caucus.old").read_bytes() == before
 
 
 def test_dropped_categories_do_not_leave_as_feature_names(share: Share) -> None:

@@ -102,6 +102,17 @@ func TestWhatIsNeverReplaced(t *testing.T) {
 	}
 }
 
+func TestACopyReplacesNoEarlierCopy(t *testing.T) {
+	out := output.File{Path: filepath.Join(t.TempDir(), "s.csv"), Kind: output.Scores}
+	for _, c := range []struct{ content, suffix string }{{"a", ".old"}, {"b", ".old2"}, {"a", ".old"}, {"c", ".old3"}} {
+		check(t, os.WriteFile(out.Path, []byte(c.content), 0o600))
+		if backup, err := out.KeepCopy(); err != nil || backup != out.Path+c.suffix {
+			t.Fatalf("%s is kept as %s, %v", c.content, backup, err)
+		}
+		wantContent(t, out.Path+c.suffix, c.content)
+	}
+}
+
 func TestAnEditedLeaderboardIsKept(t *testing.T) {
 	const saved = scores + "1,ana,tree,0.8,1,\n2,bo,knn,0.7,1,\n"
 	const later = scores + "1,bo,svm,0.9,2,\n2,ana,tree,0.8,1,\n3,cy,knn,0.6,1,\n"
@@ -130,11 +141,10 @@ func TestAnEditedLeaderboardIsKept(t *testing.T) {
 				_, err := out.SaveScores([]byte(saved), checksums)
 				check(t, err, os.WriteFile(out.Path, []byte(c.old), 0o600))
 				backup, err := out.SaveScores([]byte(c.next), checksums)
-				isRefused := c.isKept && checksums != ""
-				if errors.Is(err, fs.ErrExist) != isRefused || (backup != "") != (c.isKept && !isRefused) {
+				if err != nil || (backup != "") != c.isKept {
 					t.Errorf("with checksums in %q: %v, and the backup %q", checksums, err, backup)
 				}
-				wantContent(t, out.Path, map[bool]string{true: c.old, false: c.next}[isRefused])
+				wantContent(t, out.Path, c.next)
 				if backup != "" {
 					wantContent(t, backup, c.old)
 				}

@@ -9,8 +9,8 @@ import (
 	"strconv"
 )
 
-// SaveScores saves a leaderboard as CSV, unless the earlier one was edited since checksums recorded it. Without a
-// record, an edited score looks like an outdated one. Then the earlier file is copied to backup, which is otherwise "".
+// SaveScores saves a leaderboard as CSV. If the earlier one may have been edited, it is copied to backup, which is
+// otherwise "". Without a record in checksums, an edited score looks like an outdated one.
 func (f File) SaveScores(scores []byte, checksums Checksums) (backup string, err error) {
 	if err := f.Check(); err != nil {
 		return "", err
@@ -24,13 +24,8 @@ func (f File) SaveScores(scores []byte, checksums Checksums) (backup string, err
 	}
 	switch isRecorded, isUnchanged := checksums.Compare(f.Path); {
 	case len(old) == 0, isUnchanged, bytes.Equal(old, scores):
-	case isRecorded:
-		return "", refusal{f.Path, "not the leaderboard that Caucus saved, so replacing it could erase your edits"}
-	case !isSuperseded(old, scores):
-		backup = f.Path + ".old"
-		to := File{Path: backup, Kind: Predictions, Protected: f.Protected}
-		to.Kind.Perm = info.Mode().Perm()
-		if err := to.SaveBytes(old); err != nil {
+	case isRecorded, !isSuperseded(old, scores):
+		if backup, err = f.KeepCopy(); err != nil {
 			return "", fmt.Errorf("%s may have your edits, and no copy can be kept: %w", f.Path, err)
 		}
 	}
