@@ -24,10 +24,11 @@ import (
 
 // A poll is one row that "caucus aggregate" sends to several model servers.
 type poll struct {
-	options   upstream.Options
-	names     []string // of the values in row
-	row       ml.Row
-	isClassic bool // print class indexes, as the original script does
+	options      upstream.Options
+	names        []string // of the values in row
+	row          ml.Row
+	isTypedOrder bool // nothing but the command line gives the order of the features
+	isClassic    bool // print class indexes, as the original script does
 }
 
 // classicPoll returns the poll for four numbers. They are an Iris flower, unless the options say otherwise.
@@ -45,7 +46,7 @@ func classicPoll(o upstream.Options, row ml.Row) poll {
 
 // namedPoll returns the poll for NAME=VALUE pairs, which are the features unless the options have some.
 func namedPoll(o upstream.Options, settings configs.Model, pairs []string) (poll, error) {
-	p := poll{options: o}
+	p := poll{options: o, isTypedOrder: o.Columns == nil}
 	for _, pair := range pairs {
 		name, value, _ := strings.Cut(pair, "=")
 		_, isUnused := o.Table.FindUnused(name)
@@ -184,6 +185,10 @@ func (p poll) ask(ctx context.Context, url string) serverVote {
 	}
 	if v.err == nil {
 		v.warnings = server.Notes()
+	}
+	if v.err == nil && p.isTypedOrder && server.IsPositional() {
+		v.warnings = append(v.warnings, "it gets the values by position, as you typed them. "+
+			"Confirm or change that order with --feature-names")
 	}
 	if reads := server.Reads(); reads != "" {
 		v.reading = ", reading " + reads

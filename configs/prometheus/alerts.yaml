@@ -46,6 +46,15 @@ groups:
         annotations:
           summary: "The model of {{ $labels.member }} has failed to vote for {{ $labels.instance }}."
 
+      # An app that answers with an error status abstains, since it may have refused only that row.
+      - alert: CaucusMemberOnlyAbstains
+        expr: >-
+          increase(caucus_votes_total{outcome="abstain"}[10m]) >= 5
+          unless ignoring(outcome) increase(caucus_votes_total{outcome="ok"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} abstains on all requests of {{ $labels.instance }}. caucus doctor on its node says why."
+
       - alert: CaucusModelOverloaded
         expr: increase(caucus_model_shed_requests_total[10m]) > 0
         labels: {severity: warning}

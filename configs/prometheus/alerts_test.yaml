@@ -103,6 +103,23 @@ tests:
       - eval_time: 20m
         alertname: CaucusVoteErrors
 
+  - name: abstentions fire only without any vote
+    interval: 1m
+    input_series:
+      - series: 'caucus_votes_total{instance="ana", member="bo", outcome="ok"}'
+        values: 0+1x10 10x20
+      - series: 'caucus_votes_total{instance="ana", member="bo", outcome="abstain"}'
+        values: 0+1x30
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CaucusMemberOnlyAbstains
+      - eval_time: 25m
+        alertname: CaucusMemberOnlyAbstains
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: ana, member: bo, outcome: abstain}
+            exp_annotations:
+              summary: "bo abstains on all requests of ana. caucus doctor on its node says why."
+
   - name: the first refused request fires
     interval: 1m
     input_series:

@@ -130,6 +130,38 @@ func TestTheTargetsDecideIfAnAppReactsToBothForms(t *testing.T) {
 	}
 }
 
+func TestAnAppThatKnowsOtherCategoriesHasANote(t *testing.T) {
+	csv := "x,plan,target\n"
+	for i := range 90 {
+		csv += fmt.Sprintf("%d.5,%s,%d\n", i*7%31, []string{"Yearly", "Monthly"}[i%2], i%2)
+	}
+	for plan, wantsNote := range map[string]bool{"Monthly": false, "monthly": true} {
+		app := jsonApp(t, func(row map[string]any) int {
+			if _, isNumber := row["x"].(float64); !isNumber {
+				return -1
+			}
+			return oneIf(row["plan"] == plan)
+		})
+		if notes := mustOpen(t, app, optionsFor(t, csv)).Notes(); strings.Contains(fmt.Sprint(notes), "rows of every class") != wantsNote {
+			t.Errorf("an app that knows %s has the notes %q", plan, notes)
+		}
+	}
+}
+
+func TestAnAppMayNeverPredictARareClass(t *testing.T) {
+	csv := "x,target\n"
+	for i := range 300 {
+		csv += fmt.Sprintf("%d.5,%d\n", i*7%31, oneIf(i%10 == 0))
+	}
+	app := jsonApp(t, func(row map[string]any) int {
+		_, isNumber := row["x"].(float64)
+		return oneIf(isNumber) - 1
+	})
+	if notes := mustOpen(t, app, optionsFor(t, csv)).Notes(); notes != nil {
+		t.Errorf("the notes are %q", notes)
+	}
+}
+
 func TestAColumnThatTheTableLeavesOut(t *testing.T) {
 	csv := "x,region,name,target\n"
 	for i := range 90 {

@@ -30,6 +30,7 @@ type verification struct {
 	refusals    []error       // for the rows of verification that got one
 	latency     time.Duration // of the fastest request
 	ignoresRow  bool
+	isConstant  bool        // training rows of all classes got the same prediction
 	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""
 	order       verdict     // on the columns that are sent by position
 	betterOrder []ml.Column // for wrongOrder, if one was found
@@ -63,7 +64,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 		return
 	}
 	if is[*wire.Stated](f) { // its types and order are stated
-		f.classOrder = s.verifyClasses(ctx, f)
+		f.classOrder, f.isConstant = s.verifyClasses(ctx, f)
 		return
 	}
 	if f.latency >= slowRequest {
@@ -82,7 +83,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 		f.order, f.betterOrder = s.verifyOrder(ctx, f)
 	}
 	if !f.ignoresRow && f.order != wrongOrder {
-		f.classOrder = s.verifyClasses(ctx, f)
+		f.classOrder, f.isConstant = s.verifyClasses(ctx, f)
 	}
 }
 

@@ -19,32 +19,34 @@ const (
 
 // verifyClasses predicts some training rows. If another order of the classes makes half of them correct in addition, it returns
 // the classes in that order, and otherwise in the card's. It returns nil if it has too few rows to try.
-func (s *Server) verifyClasses(ctx context.Context, f *candidate) []string {
+// isConstant says that all rows got the same class and probabilities.
+func (s *Server) verifyClasses(ctx context.Context, f *candidate) (classes []string, isConstant bool) {
 	card := s.cardOf(f)
 	t := s.trainingTrial(card, classTrialRows)
 	if len(card.Labels) < 2 || len(card.Labels) > maxTrialClasses || len(t.rows) < classTrialRows {
-		return nil
+		return nil, false
 	}
 	var predicted, truth []int
-	correct := 0
+	correct, distinct := 0, map[string]bool{}
 	for i, row := range t.rows {
 		p, err := s.predictOne(ctx, f, row)
 		if err != nil || t.answers[i].Label < 0 {
 			continue
 		}
 		predicted, truth = append(predicted, p.Label), append(truth, t.answers[i].Label)
+		distinct[fmt.Sprint(p.Label, p.Probabilities)] = true
 		if p.Label == t.answers[i].Label {
 			correct++
 		}
 		if 2*correct > classTrialRows { // no order can gain enough
-			return card.Labels
+			return card.Labels, false
 		}
 	}
 	order, matched := sniff.MatchClasses(predicted, truth, len(card.Labels))
 	if 2*(matched-correct) < classTrialRows {
-		return card.Labels
+		return card.Labels, len(distinct) == 1 && len(predicted) == classTrialRows
 	}
-	return table.Pick(card.Labels, order)
+	return table.Pick(card.Labels, order), false
 }
 
 // ClassNote tells how the server's class indexes are read, if no training rows have checked that. Otherwise it returns "".

@@ -71,19 +71,19 @@ func TestVerification(t *testing.T) {
 		app                  http.HandlerFunc
 		query, want, warning string
 	}{
-		"by name":                    {waitApp("wait", soundModel), "", "leaves []", ""},
-		"by position":                {waitApp("feature1", soundModel), "", "leaves []", ""},
-		"always the majority":        {waitApp("wait", majority), "", "stays []", ""},
-		"one class at both extremes": {waitApp("wait", middle), "", "leaves []", ""},
-		"a decision threshold":       {waitApp("wait", scoredModel(90, false)), "", "stays [0.75 0.25]", ""},
-		"an example row in the URL":  {waitApp("wait", soundModel), "?items=1&wait=2&spend=3", "leaves []", ""},
-		"a value in the URL":         {waitApp("wait", soundModel), "?items=1", "leaves []", "the URL sets items"},
-		"other field names":          {waitApp("minutes", soundModel), "", "stays []", "ignore its input"},
-		"another column order":       {waitApp("feature0", soundModel), "", "stays []", `--feature-names "wait,items,spend"`},
-		"no order helps":             {waitApp("feature1", inverted), "", "stays []", "worse than a single feature"},
-		"reversed classes":           {waitApp("wait", inverted), "", "stays []", `--label-names "stays,leaves"`},
-		"another class order":        {waitApp("wait", scoredModel(50, true)), "", "leaves []", `--label-names "stays,leaves"`},
-		"and a threshold":            {waitApp("wait", scoredModel(20, true)), "", "leaves []", "--label-names"},
+		"by name":                         {waitApp("wait", soundModel), "", "leaves []", ""},
+		"by position":                     {waitApp("feature1", soundModel), "", "leaves []", ""},
+		"always one of two equal classes": {waitApp("wait", majority), "", "stays []", "rows of every class"},
+		"one class at both extremes":      {waitApp("wait", middle), "", "leaves []", ""},
+		"a decision threshold":            {waitApp("wait", scoredModel(90, false)), "", "stays [0.75 0.25]", ""},
+		"an example row in the URL":       {waitApp("wait", soundModel), "?items=1&wait=2&spend=3", "leaves []", ""},
+		"a value in the URL":              {waitApp("wait", soundModel), "?items=1", "leaves []", "the URL sets items"},
+		"other field names":               {waitApp("minutes", soundModel), "", "stays []", "ignore its input"},
+		"another column order":            {waitApp("feature0", soundModel), "", "stays []", `--feature-names "wait,items,spend"`},
+		"no order helps":                  {waitApp("feature1", inverted), "", "stays []", "worse than a single feature"},
+		"reversed classes":                {waitApp("wait", inverted), "", "stays []", `--label-names "stays,leaves"`},
+		"another class order":             {waitApp("wait", scoredModel(50, true)), "", "leaves []", `--label-names "stays,leaves"`},
+		"and a threshold":                 {waitApp("wait", scoredModel(20, true)), "", "leaves []", "--label-names"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := optionsFor(t, visits())

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/addon/upstream/sniff"
 	"caucus/node/addon/upstream/wire"
 	"caucus/node/api/shell"
 	"caucus/node/question"
@@ -52,6 +53,10 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 		notes = append(notes, "the server predicts your table far better with its classes in another order. "+
 			"If it returns class indexes, give their order with"+listFlag("label-names", f.classOrder))
 	}
+	if f.isConstant && !s.isImbalanced() && notes == nil {
+		notes = append(notes, "rows of every class in your table get the same prediction. "+
+			"Check that the server expects these names, categories and units")
+	}
 	return notes
 }
 
@@ -83,6 +88,11 @@ func (s *Server) statedWarnings(f *candidate) (notes []string) {
 		const text = "--reply-values gives no reply the class %s. " +
 			"If the app never predicts it, check the codes and units that it expects"
 		notes = append(notes, fmt.Sprintf(text, question.ListNames(unmapped)))
+	}
+	isAmbiguous := func(sample sniff.Sample) bool { return s.stated.reply.Prediction.HasOtherMatch(sample.Reply) }
+	if slices.ContainsFunc(f.samples(), isAmbiguous) {
+		notes = append(notes, "--reply matches different values in one reply, and the first counts. "+
+			"Add some of the text around the prediction")
 	}
 	if s.isConstantNumber(f) {
 		notes = append(notes, `every test row gets the same number. Check the field names and --reply with "caucus probe"`)

@@ -71,6 +71,11 @@ func (s Selector) first(d Document) any {
 	return unwrap(found[0])
 }
 
+// HasOtherMatch reports whether s is a regular expression that finds different values in a reply.
+func (s Selector) HasOtherMatch(r wire.Reply) bool {
+	return s.pattern != nil && len(slices.Compact(s.matches(Document{Reply: r}, 10))) > 1
+}
+
 // all returns everything that s selects, as one value. Several members of an object keep their names.
 func (s Selector) all(d Document) any {
 	const maxMatches = 10_000

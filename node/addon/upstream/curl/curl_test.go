@@ -41,6 +41,13 @@ var commands = map[string]struct{ command, request, header string }{
 	"a whole text":      {`curl -XPUT h -H Content-Type:text/plain -d {{x}}`, "PUT http://h a b", "Content-Type=text/plain"},
 }
 
+func TestAQuotedFormValueLosesItsEscapes(t *testing.T) {
+	c, err := parseOptions([]string{"h", "--form", `memo="a \"b\" \\ \n"`})
+	if err != nil || c.form[0].Value != `a "b" \ \n` {
+		t.Errorf("got %+v, %v", c, err)
+	}
+}
+
 func TestCommandsBecomeRequests(t *testing.T) {
 	for name, c := range commands {
 		t.Run(name, func(t *testing.T) {

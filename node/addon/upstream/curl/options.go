@@ -171,7 +171,7 @@ func (c *command) addFormField(pair string) error {
 		return errFile
 	}
 	if len(value) > 1 && strings.HasPrefix(value, `"`) && strings.HasSuffix(value, `"`) {
-		pair = name + "=" + value[1:len(value)-1]
+		pair = name + "=" + strings.NewReplacer(`\"`, `"`, `\\`, `\`).Replace(value[1:len(value)-1])
 	}
 	return c.addFormString(pair)
 }

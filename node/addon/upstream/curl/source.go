@@ -47,7 +47,7 @@ var startsWithCurl = regexp.MustCompile(`^(\s*#.*\n)*\s*curl(\.exe)?\s`).MatchSt
 func IsTemplate(text string) bool { return startsWithCurl(text) || placeholder.MatchString(text) }
 
 // IsSecretName reports whether a field with this name usually holds a credential.
-var IsSecretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^code$`).MatchString
+var IsSecretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|jwt|^(code|pass)$`).MatchString
 
 // Identity returns the URL that identifies the app behind a value of --upstream. It has no credentials.
 func Identity(source string) string {

@@ -64,7 +64,7 @@ func (d *detector) doubts(best *reading, rivals, all []*reading) Result {
 			"Confirm it with "+d.listFlags(best)+", or select another")
 	case isOutOfRange && len(d.Samples) > 2: // the first two rows are extremes
 		result.Warnings = append(result.Warnings, "every test prediction is outside the range of the table's target, "+
-			`as a logarithm or another unit would be. Check --reply with "caucus probe"`)
+			"as a logarithm or another unit would be. Check --reply, or give your table the server's unit")
 	}
 	return result
 }

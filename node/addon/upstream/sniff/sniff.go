@@ -110,7 +110,7 @@ func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 	case len(fields) > 0:
 		err = fmt.Errorf("%v. Select its prediction with %s", err, d.listFlags(fields...))
 	case len(named) > 0 && d.Card.Number == nil && d.Stated.Values == nil:
-		err = fmt.Errorf("%w. If that is a prediction, map it to a class with --reply-values", err)
+		err = fmt.Errorf("%w. If that is a prediction, map it to a class with --reply-values. For regression, add --as number", err)
 	}
 	return result, err
 }
