@@ -126,6 +126,11 @@ class Classifier(Team):
             raise ValueError("the team's task is regression: use caucus.Regressor")
         return values_of(classes, self.labels_ or list(node.labels.values()), node.labels)
 
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        if isinstance(labels := state.get("labels_"), dict):  # 0.1.0 pickled each class under its text
+            self.labels_ = sorted(labels.values())
+
     def __sklearn_tags__(self):  # for scikit-learn's tools from version 1.6 on
         from sklearn.utils import ClassifierTags
 

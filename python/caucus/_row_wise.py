@@ -1,5 +1,6 @@
 """Decides whether a model treats each row independently, so that its node may merge the requests of several clients."""
 
+import collections
 import math
 from typing import Any
 
@@ -29,6 +30,7 @@ def decide_row_wise(voter: Any, declared: bool | None) -> bool:
 def _find_dependence(voter: Any) -> str:
     """Describe how a row's vote depends on the other rows of its call, or return "" if none does."""
     places = list(range(0, len(voter.sample), 1 + len(voter.sample) // CHECKED_ROWS))
+    places = sorted({*places, *_with_rare_categories(voter.sample)})
     rows = [voter.sample[place] for place in places]
     # Filling in missing values from the other rows is the usual fault.
     rows += [[None if index == n % len(row) else x for index, x in enumerate(row)] for n, row in enumerate(rows)]
@@ -44,6 +46,15 @@ def _find_dependence(voter: Any) -> str:
     if wrong := _count_changes(voter.votes_on(features), alone, noise):
         return f"{wrong} of {len(places)} checked rows get another prediction when prepare has only them, not all of X"
     return ""
+
+
+def _with_rare_categories(rows: list[list[Any]]) -> list[int]:
+    """Return a row index for the rarest category of some columns. Encoding it anew in each call is a common fault."""
+    places = []
+    for column in zip(*rows):
+        if counts := collections.Counter(value for value in column if isinstance(value, str)):
+            places.append(column.index(counts.most_common()[-1][0]))
+    return places[:CHECKED_ROWS]
 
 
 def _count_changes(expected: list[Vote], actual: list[Vote], noise: float) -> int:

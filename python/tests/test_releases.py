@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import pickle
 import subprocess
 import sys
 from typing import Any
@@ -42,3 +43,13 @@ def test_packages_and_binaries_of_both_releases_agree(tmp_path: pathlib.Path) ->
         actual = answers(packages[package], binaries[binary], tmp_path / f"{package}-{binary}")
         for model in expected:
             assert actual[model] == expected[model], f"{model}: {package} package, {binary} binary"
+
+
+def test_a_classifier_pickled_by_the_first_release_keeps_its_class_types(share: Any) -> None:
+    rows, classes = [[i] for i in range(20)], [0] * 10 + [1] * 10
+    old = caucus.Classifier.__new__(caucus.Classifier)
+    node = share(lambda rows: [int(row[0] > 9) for row in rows], rows, classes)
+    vars(old).update(node=node, labels_={"1": 1, "0": 0})
+    team = pickle.loads(pickle.dumps(old))
+    assert list(team.predict(rows)) == classes
+    assert list(team.classes_) == [0, 1]

@@ -19,6 +19,7 @@ from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, StandardScaler
 from sklearn.svm import SVC
 from sklearn.tree import DecisionTreeClassifier
+from sklearn.tree import DecisionTreeRegressor
 
 import caucus
 from caucus._library import argmax_of, is_row_wise
@@ -119,6 +120,17 @@ def test_the_declaration_decides(model: Any, declared: bool | None, expected: bo
 def test_a_false_declaration_is_refused(model: Any, prepare: Any) -> None:
     with pytest.raises(ValueError, match=r"rowwise=True, but \d+ of \d+ checked rows"):
         caucus.share(model, X, y, prepare=prepare, rowwise=True)
+
+
+def test_a_false_declaration_shows_in_a_rare_category() -> None:
+    def prepare(rows: pd.DataFrame) -> pd.DataFrame:
+        return rows.assign(plan=rows.plan.astype("category").cat.codes)
+
+    rows = pd.DataFrame({"age": range(100), "plan": ["basic"] * 95 + ["gold"] * 5})
+    price = 10.0 + 90 * (rows.plan == "gold")
+    with pytest.raises(ValueError, match="rowwise=True, but"):
+        caucus.share(DecisionTreeRegressor().fit(prepare(rows).assign(age=0), price), rows, price,
+                     prepare=prepare, rowwise=True)
 
 
 def test_a_row_wise_prepare_gets_only_the_input_rows(share: Share) -> None:
