@@ -242,7 +242,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var last chan reply
-	chunks, done := newChunker(j.in, j.card), j.summary.resumed+j.summary.rows
+	chunks, done := newChunker(j.in, j.card, j.forms), j.summary.resumed+j.summary.rows
 	for {
 		text, rows, err := chunks.next()
 		if err != nil {

@@ -1,8 +1,10 @@
 package batch
 
 import (
+	"slices"
 	"strings"
 
+	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -29,15 +31,21 @@ type chunker struct {
 	aheadRows int
 }
 
-func newChunker(in *table.Reader, card api.Card) *chunker {
+func newChunker(in *table.Reader, card api.Card, forms []table.Form) *chunker {
 	c := &chunker{in: in, isImages: card.IsPictures(), rows: chunkRows}
 	switch {
+	case hasPercentages(card, forms): // their scale is chosen for each request, and the top of a sorted file misleads
 	case card.External && card.ID != "":
 		c.rows = restRows
 	case card.External:
 		c.rows = firstExternalRows
 	}
 	return c
+}
+
+func hasPercentages(card api.Card, forms []table.Form) bool {
+	return slices.ContainsFunc(forms, func(f table.Form) bool { return f.Percent }) ||
+		slices.ContainsFunc(card.Columns, func(c ml.Column) bool { return c.Form.Percent })
 }
 
 // next returns the next chunk as CSV with a header, and its row count, which is 0 at the end of the file.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -27,9 +28,15 @@ func TestAModelServerGetsSmallChunksFirst(t *testing.T) {
 	t.Run("but enough rows to check their ids", func(t *testing.T) {
 		checkChunks(t, api.Card{External: true, ID: "id"}, 3000, []int{500, 1000, 1500})
 	})
+	t.Run("but enough rows to choose the scale of percentages", func(t *testing.T) {
+		card, percent := api.Card{External: true}, table.Form{Percent: true}
+		checkChunks(t, card, 1000, []int{1000}, percent)
+		card.Columns = []ml.Column{{Form: percent}}
+		checkChunks(t, card, 1000, []int{1000})
+	})
 }
 
-func checkChunks(t *testing.T, card api.Card, total int, want []int) {
+func checkChunks(t *testing.T, card api.Card, total int, want []int, forms ...table.Form) {
 	t.Helper()
 	const header = "id,\"long\nname\"\n"
 	var lines, got strings.Builder
@@ -41,7 +48,7 @@ func checkChunks(t *testing.T, card api.Card, total int, want []int) {
 		t.Fatal(err)
 	}
 	var sizes []int
-	for chunks := newChunker(in, card); ; {
+	for chunks := newChunker(in, card, forms); ; {
 		text, rows, err := chunks.next()
 		if err != nil {
 			t.Fatal(err)
