@@ -100,6 +100,39 @@ func checkPackVotesAlike(t *simulation.T, n *running) {
 	}
 }
 
+func TestAPackKeepsWhatTheOwnerHasOverruled(t *testing.T) {
+	for name, overrule := range map[string]func(*node.Config){
+		"--trust":   func(c *node.Config) { c.Trust = []string{"di"} },
+		"--weights": func(c *node.Config) { c.Weights = api.FixedWeights{"di": 5} },
+	} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			ana := lending(t, clinic(t, "ana", 80))
+			overrule(&ana)
+			n := runAll(t, t.TempDir(), ana, lending(t, clinic(t, "bo", 80)), lending(t, clinic(t, "cy", 80)),
+				lending(t, swappedClinic(t, "di", 400)))[0]
+			settledWeights(t, n)
+			checkPackVotesAlike(t, n)
+		})
+	}
+}
+
+func TestAMemberStaysMutedWhileTheLabelledRowsAreOffline(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root, ana := t.TempDir(), clinic(t, "ana", 80)
+		ana.Groups = nil
+		ana.LabelsFrom = []string{"bo"}
+		nodes := runAll(t, root, ana, clinic(t, "bo", 80), noisyClinic(t, "cy", 1600))
+		teach(t, nodes[1], patients(80, 9, "0", "1"))
+		settledWeights(t, nodes[0])
+		nodes[1].Close()
+		nodes[0].Close()
+		w := settledWeights(t, run(t, root, ana, nodes[2]))
+		if cy := w.Members[len(w.Members)-1]; !cy.IsMuted {
+			t.Errorf("%+v", w)
+		}
+	})
+}
+
 func TestAMemberStaysMutedWhileAnHonestOneSleeps(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		nodes := runAll(t, t.TempDir(), clinic(t, "ana", 80), clinic(t, "bo", 80), noisyClinic(t, "cy", 1600))
@@ -186,6 +219,7 @@ func TestHonestCopiesMuteAFaultyMember(t *testing.T) {
 // changingApp is an external model for the patients, whose owner can break it while its node keeps running.
 type changingApp struct {
 	isBroken, isRandom atomic.Bool
+	isFailing          atomic.Bool
 	ignoresInput       bool
 	rows               atomic.Int64
 }
@@ -197,6 +231,9 @@ func (a *changingApp) Card() ml.Card {
 
 func (a *changingApp) Predict(_ context.Context, rows []ml.Row) (predictions []ml.Prediction, _ error) {
 	a.rows.Add(int64(len(rows)))
+	if a.isFailing.Load() {
+		return slices.Repeat([]ml.Prediction{{Abstain: "status 500"}}, len(rows)), nil
+	}
 	for _, row := range rows {
 		sugar, _ := row[1].Number()
 		ill := 1 / (1 + math.Exp(3*(6.5-sugar)))
@@ -229,6 +266,56 @@ func TestAnAppLosesAndRegainsItsWeightWithOneLabel(t *testing.T) {
 		repaired := settledWeights(t, ana).Members[2].Counts
 		if before < 0.2 || broken > 0.01 || repaired < 0.9*before {
 			t.Errorf("its weight was %v, then %v, and then %v", before, broken, repaired)
+		}
+	})
+}
+
+// classOnly is an app without probabilities.
+type classOnly struct{ ml.Model }
+
+func (m classOnly) Card() ml.Card {
+	card := m.Model.Card()
+	return ml.Card{Kind: "flask", Target: card.Target, Labels: card.Labels, Columns: card.Columns}
+}
+
+func (m classOnly) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	predictions, err := m.Model.Predict(ctx, rows)
+	for i := range predictions {
+		predictions[i].Probabilities = nil
+	}
+	return predictions, err
+}
+
+func TestAppsWithOneTableHaveEqualWeights(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		var apps []node.Config
+		for _, name := range []string{"ana", "bo", "cy"} {
+			c := noisyClinic(t, name, 400)
+			c.Model = classOnly{clinic(t, name, 80).Model}
+			apps = append(apps, c)
+		}
+		ana := runAll(t, t.TempDir(), apps...)[0]
+		settledWeights(t, ana)
+		if own := reply(t, ana, illPatient).Votes[0].Weight; math.Abs(own-1.0/3) > 0.05 {
+			t.Errorf("the queried app has the weight %v", own)
+		}
+		batch, err := clientOf(ana).Batch(t.Context(), []api.Features{{List: ml.Row{ml.Number(50), ml.Number(8)}}}, api.Options{})
+		if err != nil || !strings.Contains(fmt.Sprint(batch.Notes), "no vote has probabilities") {
+			t.Errorf("the notes are %q, %v", batch.Notes, err)
+		}
+	})
+}
+
+func TestAnAppsErrorsDoNotEraseItsScore(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, app := teamWithApp(t)
+		app.isBroken.Store(true)
+		teach(t, ana, patients(60, 9, "0", "1"))
+		before := settledWeights(t, ana).Members[2]
+		app.isFailing.Store(true)
+		teach(t, ana, patients(2, 10, "0", "1"))
+		if cy := settledWeights(t, ana).Members[2]; !cy.IsMuted || cy.Counted != before.Counted {
+			t.Errorf("it was %+v, and is %+v", before, cy)
 		}
 	})
 }

@@ -162,6 +162,9 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.countSentRows(c.Model)
 	n.public.cluster.Store(n.cluster)
 
+	if packed, ok := c.Model.(team.Packed); ok {
+		c.Model = packed.WithWeights(c.Weights)
+	}
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
 	n.team.SetTrusted(c.Trust)

@@ -98,8 +98,8 @@ func testFixedWeightsVoteAreShownAndPacked(t *simulation.T) {
 	if err != nil || readErr != nil {
 		t.Fatal(err, readErr)
 	}
+	row := api.Features{ByName: map[string]ml.Value{"area": ml.Number(60), "year": ml.Number(2000)}}
 	votes := func(n *running, weights api.FixedWeights) string {
-		row := api.Features{ByName: map[string]ml.Value{"area": ml.Number(60), "year": ml.Number(2000)}}
 		c, err := clientOf(n).Consensus(t.Context(), row, api.Options{Wait: "all", Weights: weights})
 		if err != nil {
 			t.Fatal(err)
@@ -116,6 +116,10 @@ func testFixedWeightsVoteAreShownAndPacked(t *simulation.T) {
 		if want := votes(ana, other); got != want || !strings.HasSuffix(got, " 0.25 0.25 0.5") {
 			t.Errorf("with other weights, the pack gives %s, and its team %s", got, want)
 		}
+	}
+	single, err := clientOf(reweighted).Predict(t.Context(), row)
+	if want := votes(ana, other); err != nil || !strings.HasPrefix(want, fmt.Sprint(*single.Prediction, " ")) {
+		t.Errorf("/predict of the pack gives %+v, %v, and its team %s", single, err, want)
 	}
 }
 

@@ -166,6 +166,36 @@ func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *simulation.T) {
 	saysWorth(t, run(t, root, ana), "On your own rows: MAE")
 }
 
+// unmeasured is a model whose error is unknown, as that of a server is.
+type unmeasured struct{ ml.Model }
+
+func (m unmeasured) Card() ml.Card {
+	card := m.Model.Card()
+	card.Kind = "flask"
+	card.Number = &ml.NumberCard{Min: card.Number.Min, Max: card.Number.Max}
+	return card
+}
+
+func TestABorrowedIntervalHasANoteUntilRowsAreLabelled(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := town(t, "ana", 1)
+		ana.Model = unmeasured{town(t, "ana", 2).Model}
+		n, builtIn := run(t, t.TempDir(), ana), run(t, t.TempDir(), town(t, "bo", 1))
+		hasNote := func(n *running) string {
+			return fmt.Sprint(strings.Contains(fmt.Sprint(reply(t, n, "area=80").Notes), "may be too narrow"))
+		}
+		eventually(t, "true", func() string { return hasNote(n) })
+		borrowed := reply(t, n, "area=80").Interval
+		if _, err := clientOf(n).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "false false", func() string { return hasNote(n) + " " + hasNote(builtIn) })
+		if own := reply(t, n, "area=80").Interval; own[1]-own[0] < 2*(borrowed[1]-borrowed[0]) {
+			t.Errorf("the model doubles every price, but its interval went only from %v to %v", borrowed, own)
+		}
+	})
+}
+
 // The errors of dear houses are larger, and so are their intervals.
 func TestTheIntervalGrowsWithThePrice(t *testing.T) {
 	simulation.Run(t, testTheIntervalGrowsWithThePrice)

@@ -100,7 +100,7 @@ func (r *Round) consensus() *api.Consensus {
 	}
 	c.Target, c.Close, c.SelfWeight, c.Votes = r.Self.Target, result.Close, roundToPercent(result.SelfWeight), r.votes(result)
 	c.Summary, c.Doubt = r.summary(c, result), r.doubt(0, result)
-	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.extrapolationNote(result), r.rareNote(c.Label))
+	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.extrapolationNote(result), r.rareNote(c.Label), r.intervalNote())
 	return c
 }
 
@@ -181,11 +181,17 @@ func sharesByLabel(labels []string, shares []float64, exact bool) map[string]flo
 
 func roundToPercent(x float64) float64 { return math.Round(x*100) / 100 }
 
+// batchNotes returns the warnings that hold for all rows of a batch or a file.
+func (r *Round) batchNotes() []string {
+	return slices.Concat(r.rareNote(""), r.unmeasuredNote(), r.intervalNote(), r.assumedProbabilityNote())
+}
+
 // Batch builds the reply to a request with many rows, with an ensemble prediction for each.
 func (r *Round) Batch() api.Batch {
 	b := api.Batch{
 		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
-		Invited: len(r.voters), Missing: r.offline(), Notes: slices.Concat(r.notes, r.abstentionNotes(), r.rareNote(""), r.unmeasuredNote()),
+		Invited: len(r.voters), Missing: r.offline(),
+		Notes: slices.Concat(r.notes, r.abstentionNotes(), r.batchNotes()),
 		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed), NotJoined: r.options.NotJoined, WeightsPending: r.options.WeightsPending,
 	}
 	unanimous, tallies := 0, r.countAll()

@@ -13,6 +13,7 @@ import (
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
+	"caucus/node/vote/weight"
 )
 
 // summary says in one sentence who voted for what, why the label won, and who is missing.
@@ -235,6 +236,28 @@ func (r *Round) selfWeightNotes() []string {
 		return []string{"this prediction has no self weight: the ensemble has not been evaluated on your rows yet"}
 	}
 	return nil
+}
+
+// intervalNote warns if the prediction intervals were not measured with this node's model.
+func (r *Round) intervalNote() []string {
+	if !r.OwnValidation.IsSpreadBorrowed || r.options.For == api.ForAnyone {
+		return nil
+	}
+	const text = "the prediction interval is that of a built-in model, and may be too narrow: " +
+		"label at least %d new rows to measure %s's own error"
+	return []string{fmt.Sprintf(text, weight.MinRows, r.Self.Name)}
+}
+
+// assumedProbabilityNote warns if no vote rests on a probability or a known accuracy: see vote.FromLabel.
+func (r *Round) assumedProbabilityNote() []string {
+	isMeasured := func(v voter) bool {
+		return slices.ContainsFunc(v.ballots, func(b vote.Ballot) bool { return b.Abstain == "" && (!b.LabelOnly || v.Accuracy > 0) })
+	}
+	if r.Counted() == 0 || r.options.Method == api.Majority || slices.ContainsFunc(r.voters, isMeasured) {
+		return nil
+	}
+	return []string{"no vote has probabilities, so the confidence assumes that each model is 80% accurate. " +
+		"If an app returns them, its node can read them (--reply-probabilities)"}
 }
 
 func predicts(n int, label string) string {

@@ -82,6 +82,8 @@ type View struct {
 type Packed interface {
 	ml.Model
 	View() *View
+	// WithWeights returns the ensemble with fixed weights. It is unchanged if they name anyone but its own members.
+	WithWeights(api.FixedWeights) Packed
 }
 
 // Build computes a view from the facts. It uses no network and no clock.

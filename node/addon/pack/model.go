@@ -18,6 +18,13 @@ type model struct{ view *team.View }
 
 func (m model) View() *team.View { return m.view }
 
+func (m model) WithWeights(w api.FixedWeights) team.Packed {
+	if m.view.CheckWeights(w) != nil {
+		return m
+	}
+	return model{m.view.WithWeights(w)}
+}
+
 // Card returns a card with the union of all members' labels and columns.
 func (m model) Card() ml.Card {
 	first := m.view.Self

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -79,6 +80,7 @@ func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 		ids[m.ID] = idOf(len(members))
 		card := m.Original()
 		card.RowIDs = nil // a pack has no table to match, and the sketch is private
+		card.Credit = withoutOverruledDoubts(card.Credit, v)
 		if m.Match == team.SameIDs {
 			card.Digest = v.Self.Digest
 		}
@@ -123,6 +125,18 @@ func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
 	var err error
 	out.File, err = f.encode()
 	return out, err
+}
+
+// withoutOverruledDoubts drops a member's reports that a trusted member has swapped classes. A pack has no --trust, so
+// it would act on them.
+func withoutOverruledDoubts(credit map[identity.ID]team.Credit, v *team.View) map[identity.ID]team.Credit {
+	credit = maps.Clone(credit)
+	for id, c := range credit {
+		if m := v.Member(id); m != nil && m.IsTrusted {
+			credit[id] = team.Credit{Right: c.Right}
+		}
+	}
+	return credit
 }
 
 // renumberTrust gives f.Trust the pack's own ids, and drops the members that have none.
@@ -198,7 +212,7 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy export.Policy) (c *
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
-	case m.Doubt.Swapped || m.Doubt.OtherCodes:
+	case !v.IsFixed() && (m.Doubt.Swapped || m.Doubt.OtherCodes):
 		return nil, errors.New("it " + m.Doubt.Text)
 	case m != v.Self && m.Profile != nil && m.MembersOnly:
 		return nil, errors.New("it is for members only, and anyone can query a pack")

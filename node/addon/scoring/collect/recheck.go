@@ -127,10 +127,10 @@ func isLookedUp(p ml.Prediction) bool { return p.HeldOut || p.Trained && p.Absta
 func differ(old, now ml.Prediction) bool {
 	const tolerance = 1e-3
 	switch {
-	case isLookedUp(now) || now.IsBusy:
+	case isLookedUp(now) || now.IsBusy || now.Abstain != "": // an app's error must not erase the evidence about it
 		return false
-	case old.Abstain != "" || now.Abstain != "":
-		return old.Abstain == "" || now.Abstain == ""
+	case old.Abstain != "":
+		return true
 	}
 	isSameNumber := math.Abs(old.Number-now.Number) <= tolerance*math.Abs(old.Number)
 	return !isSameNumber || old.Label != now.Label || !floats.EqualApprox(old.Probabilities, now.Probabilities, tolerance)

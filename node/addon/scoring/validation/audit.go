@@ -82,7 +82,7 @@ func (r *Result) mute(verdicts []audit.Verdict) (muted team.IDs) {
 	mayLackQuorum := r.Failed || slices.ContainsFunc(v.Away, isGone)
 	for j, m := range v.Voters {
 		verdict := verdicts[j]
-		isUntested := verdict.Rows == 0 && (r.Failed || !m.CanVote())
+		isUntested := verdict.Rows == 0 && (mayLackQuorum || !m.CanVote())
 		stands := v.Trust.Muted.Has(m.ID) && (isUntested || verdict.IsBeaten && mayLackQuorum)
 		if !m.IsTrusted && (stands || verdict.IsBeaten && verdict.HasQuorum) {
 			muted = append(muted, m.ID)

@@ -70,7 +70,8 @@ func (r *Result) measure() team.OwnValidation {
 	case r.Problem != nil:
 		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
 	case r.Table == nil: // this evaluation collected no votes on the training table
-		return r.keepLastResult(team.OwnValidation{Spread: v.OwnValidation.Spread})
+		last := v.OwnValidation
+		return r.keepLastResult(team.OwnValidation{Spread: last.Spread, IsSpreadBorrowed: last.IsSpreadBorrowed})
 	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
@@ -160,7 +161,9 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	if onMeans {
 		f.Power, own.FromGroupMeans = 0, apart
 	}
-	mayFavourSelf := apart && !v.IsFixed() && !isSilenced(r.Trust.Learnt(v.Self.ID))
+	// Without out-of-fold predictions, a built-in model stands in for this node's. That compares tables, and not models.
+	hasEvidence := otherTable || !r.hasStandIn()
+	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !isSilenced(r.Trust.Learnt(v.Self.ID))
 	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
 		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
 	}
@@ -175,9 +178,14 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	}
 	if v.Self.Number != nil && len(set) >= weight.MinRows && !r.standInFlatters(set) {
 		own.Spread = spread(set, personal)
+		hasTrainingRows := len(figures) > len(labelled)
+		own.IsSpreadBorrowed = r.hasStandIn() && v.Self.Number.Most == 0 && hasTrainingRows
 	}
 	return own
 }
+
+// hasStandIn reports whether this node's model can be neither cross-validated nor refitted on its table.
+func (r *Result) hasStandIn() bool { return !r.View.Self.HasFolds() && !r.View.Self.IsBuiltIn() }
 
 // fitSelfWeight returns the extra weight of this node's vote, and how it fades on rows unlike this node's. Regression needs
 // more caution than classification, because the error on a single row has no bound.
