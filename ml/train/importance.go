@@ -145,11 +145,11 @@ func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone flo
 	if len(r.sample.X) < minUnits || len(few) == len(r.columns) {
 		return 0, false
 	}
-	alone, lead := r.scoreWith(ctx, few)
+	alone, lead := r.scoreWith(ctx, few, leakageFrom)
 	if ok = alone >= leakageFrom && lead >= 0.8; !ok || len(few) == 1 {
 		return alone, ok
 	}
-	_, others := r.scoreWith(ctx, slices.DeleteFunc(slices.Clone(r.tried), func(j int) bool { return slices.Contains(few, j) }))
+	_, others := r.scoreWith(ctx, slices.DeleteFunc(slices.Clone(r.tried), func(j int) bool { return slices.Contains(few, j) }), 0)
 	if alone >= exactFrom && len(r.sample.X) >= 50 {
 		return alone, others < 0.8
 	}
@@ -157,8 +157,9 @@ func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone flo
 }
 
 // scoreWith cross-validates a linear model and a small forest on the given columns, and returns the better accuracy or R².
-// lead is the share of the constant baseline's error that this model avoids.
-func (r *permutationTest) scoreWith(ctx context.Context, columns []int) (score, lead float64) {
+// lead is the share of the constant baseline's error that this model avoids. A model drops out as soon as it cannot
+// reach the score least.
+func (r *permutationTest) scoreWith(ctx context.Context, columns []int, least float64) (score, lead float64) {
 	d, inputs := r.sample, r.inputs(columns...)
 	d.X, d.Categories, d.Words = make([][]float64, len(d.X)), table.Pick(d.Categories, inputs), nil
 	for i := range d.X {
@@ -169,7 +170,10 @@ func (r *permutationTest) scoreWith(ctx context.Context, columns []int) (score, 
 		errorsOf = squaredErrors
 	}
 	fixed := stat.Mean(errorsOf(slices.Repeat([][]float64{baseline(d)}, len(d.X)), d), nil)
-	lowest := fixed
+	lowest, maxErrors := fixed, (1-least)*float64(len(d.X))
+	if d.Numbers != nil {
+		maxErrors *= fixed
+	}
 	for kind, params := range map[string]map[string]float64{"linear": {"n_knots": 3}, "randforest": {"n_estimators": 15, "min_samples_leaf": 1}} {
 		fit := func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
 			return algorithms.Fit(ctx, kind, d, algorithms.Options{Params: params, NoClassWeights: true})
@@ -178,6 +182,10 @@ func (r *permutationTest) scoreWith(ctx context.Context, columns []int) (score, 
 		for _, fold := range folds {
 			if asked := only(d, fold); kind != "linear" || d.Labels <= manyLabels {
 				errors = append(errors, errorsOf(fitOrBaseline(ctx, without(d, fold), fit)(asked), asked)...)
+			}
+			if floats.Sum(errors) > maxErrors {
+				errors = nil
+				break
 			}
 		}
 		if errors != nil && ctx.Err() == nil {
