@@ -100,7 +100,8 @@ type file struct {
 	options  Options
 	id       *table.Column   // the column options.ID, which is never a feature; may be nil
 	unwanted []string        // the names of the columns of options.Drop
-	dropped  []*table.Column // dropped columns that identify persons; still used to keep a person's rows in one fold
+	first    *table.Column   // the file's first column, even if it is dropped
+	dropped  []*table.Column // dropped columns that may identify persons; still used to keep a person's rows in one fold
 }
 
 func (f *file) note(format string, a ...any) {
@@ -236,7 +237,11 @@ func (f *file) drop() error {
 			return err
 		}
 	}
-	isNeedless := func(c *table.Column) bool { return !unwanted[c] || !isPerson(c) }
+	f.first = f.Columns[0]
+	isNeedless := func(c *table.Column) bool {
+		mayBeID := isPerson(c) || IDName.MatchString(c.Name) || c == f.first
+		return !unwanted[c] || !mayBeID
+	}
 	f.dropped = slices.DeleteFunc(slices.Clone(f.Columns), isNeedless)
 	for _, c := range f.Columns {
 		if unwanted[c] {

@@ -67,7 +67,8 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) (_ []i
 		isName := isPerson(c) || isLocation || c.Texts != nil || IDName.MatchString(c.Name)
 		// A first column of integers may be a person id, whatever its name. Don't guess so if the table has duplicate rows:
 		// they make rows that share a value look alike, in any column.
-		if !isName && (c != f.Columns[0] || !isWhole(c) || hasCopies) {
+		isFirst := c == f.first || c == f.Columns[0]
+		if !isName && (!isFirst || !isWhole(c) || hasCopies) {
 			continue
 		}
 		first, distinct := rowmatch.FirstRows(namesIn(c))
@@ -92,6 +93,9 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) (_ []i
 				c.Name)
 			if namesPerson && slices.Contains(t.cells, c) { // after --drop, the column still keeps a person in one fold
 				f.note("A model may memorise each %s, and then fail on new ones. %s", c.Name, f.leaveOut(c.Name))
+			}
+			if !namesPerson {
+				f.note("A centroid may describe a single %s. If that is a person, rename the column to subject.", c.Name)
 			}
 			return first, namesPerson
 		}

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/ml"
 	"caucus/ml/dataset"
 )
@@ -26,7 +28,7 @@ var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|tic
 // Of clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
 // fitted on t. The result is meant to be sent with card.Redacted(minRows). The rows of one of t.Persons count once.
 func Of(t *dataset.Dataset, minRows int, card ml.Card) *Set {
-	s := ofPersons(t.Columns, t.Len(), t.Row, minSize{max(minRows, MinRows), t.Persons})
+	s := OfRows(t.Columns, t.Len(), t.Row, minRows, t.Persons)
 	if s == nil {
 		return nil
 	}
@@ -81,11 +83,10 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 // OfRows clusters n rows into groups of at least minRows. A category that is too rare to publish is counted as its column's
 // most common one. Otherwise a group with 97% "no", in a column whose only public category is "no", would reveal that
 // somebody in it has the rare value.
-func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
-	return ofPersons(columns, n, row, minSize{count: max(minRows, MinRows)})
-}
-
-func ofPersons(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Set {
+//
+// persons is nil, or is equal for the rows of one person, which then count once.
+func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, persons []int32) *Set {
+	least := minSize{count: max(minRows, MinRows), persons: persons}
 	plain, visible := divide(columns, n, row, minSize{count: least.count}), redacted(columns, least.count)
 	isPlain := least.persons == nil && !slices.ContainsFunc(visible, hidesCategories)
 	if plain == nil || isPlain {
@@ -135,7 +136,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 	if n < minRows {
 		return nil
 	}
-	s := &Set{minRows: minRows, groupOf: map[int]int{}}
+	s := &Set{ByPersons: least.persons != nil, minRows: minRows, groupOf: map[int]int{}}
 	visible := sharedColumns(columns, minRows)
 	if !slices.EqualFunc(visible, redacted(columns, minRows), isAlike) {
 		s.setColumns(visible)
@@ -162,7 +163,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 		s.exact = append(s.exact, exact[:len(exact)-2*len(s.Cycles)])
 		plain := s.means(ranged, cells)
 		s.plain = append(s.plain, plain[:len(plain)-2*len(s.Cycles)])
-		means := s.means(visible, blankSparseColumns(visible, cells, minRows))
+		means := s.means(visible, blankSparseColumns(visible, cells, group, least))
 		for k := range slices.Backward(s.Cycles) {
 			last := len(means) - 2
 			s.Cycles[k].Means, means = append(s.Cycles[k].Means, [2]float64(means[last:])), means[:last]
@@ -172,18 +173,19 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 	return s
 }
 
-// blankSparseColumns returns a copy of a group's rows in which numeric columns with fewer than minRows values are blanked.
-func blankSparseColumns(columns []ml.Column, rows []ml.Row, minRows int) []ml.Row {
+// blankSparseColumns returns a copy of a group's rows in which numeric columns with too few values are blanked.
+func blankSparseColumns(columns []ml.Column, rows []ml.Row, group []point, least minSize) []ml.Row {
 	kept := make([]ml.Row, len(rows))
 	for j := range columns {
-		filled := 0
-		for _, row := range rows {
+		var filled []point
+		for i, row := range rows {
 			if _, ok := columns[j].Read(row.At(j)); ok {
-				filled++
+				filled = append(filled, group[i])
 			}
 		}
+		isShared := columns[j].Text || least.allows(filled)
 		for i, row := range rows {
-			if columns[j].Text || filled >= minRows {
+			if isShared {
 				kept[i] = append(kept[i], row.At(j))
 			} else {
 				kept[i] = append(kept[i], ml.Value{})
@@ -259,18 +261,15 @@ func features(columns []ml.Column, row ml.Row) []float64 {
 // splits it at the median of the feature with the highest variance. No group gets smaller than least.
 func halve(rows []point, least minSize, limit int) (groups [][]point) {
 	type group struct {
-		rows          []point
-		widest        int
-		width, spread float64
+		rows      []point
+		variances []float64
+		spread    float64
 	}
 	measure := func(rows []point) group {
 		g := group{rows: rows}
-		_, variances := meanVariance(rows)
-		for j, v := range variances {
+		_, g.variances = meanVariance(rows)
+		for _, v := range g.variances {
 			g.spread += v * float64(len(rows))
-			if v > g.width {
-				g.widest, g.width = j, v
-			}
 		}
 		return g
 	}
@@ -279,19 +278,28 @@ func halve(rows []point, least minSize, limit int) (groups [][]point) {
 		slices.SortStableFunc(todo, func(a, b group) int { return cmp.Compare(a.spread, b.spread) })
 		g := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
-		if len(g.rows) < 2*least.count || g.width == 0 || len(todo)+len(groups)+1 >= limit {
+		if len(g.rows) < 2*least.count || len(todo)+len(groups)+1 >= limit || !sortForSplit(g.rows, g.variances, least) {
 			groups = append(groups, g.rows)
 			continue
 		}
-		slices.SortStableFunc(g.rows, func(a, b point) int { return cmp.Compare(a.features[g.widest], b.features[g.widest]) })
 		half := len(g.rows) / 2
-		if !least.allows(g.rows[:half]) || !least.allows(g.rows[half:]) {
-			groups = append(groups, g.rows)
-			continue
-		}
 		todo = append(todo, measure(g.rows[:half]), measure(g.rows[half:]))
 	}
 	return groups
+}
+
+// sortForSplit sorts rows by the feature with the highest variance that leaves enough persons in both halves, and
+// reports whether there is one. It overwrites variances.
+func sortForSplit(rows []point, variances []float64, least minSize) bool {
+	half := len(rows) / 2
+	for j := floats.MaxIdx(variances); variances[j] > 0; j = floats.MaxIdx(variances) {
+		slices.SortStableFunc(rows, func(a, b point) int { return cmp.Compare(a.features[j], b.features[j]) })
+		if least.allows(rows[:half]) && least.allows(rows[half:]) {
+			return true
+		}
+		variances[j] = 0
+	}
+	return false
 }
 
 // meanVariance returns the mean and the variance of each feature.

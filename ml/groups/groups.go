@@ -26,6 +26,8 @@ type Set struct {
 	Means   [][]float64 `json:"means"`             // feature means of each group, in column order
 	Cycles  []Cycle     `json:"cycles,omitempty"`
 
+	ByPersons bool `json:"by_persons,omitempty"` // each group has enough persons, and not only rows; since 0.9.0
+
 	// The fields below are set only on the node that owns the table.
 	minRows int
 	groupOf map[int]int // the group of each row

@@ -166,7 +166,7 @@ func TestAGroupTellsNoMeanOfAFewCells(t *testing.T) {
 func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
 	table := sparse(t)
 	card := ml.Card{Columns: table.Columns}
-	for _, s := range []*groups.Set{groups.Of(table, 50, card), groups.OfRows(table.Columns, table.Len(), table.Row, 50)} {
+	for _, s := range []*groups.Set{groups.Of(table, 50, card), groups.OfRows(table.Columns, table.Len(), table.Row, 50, nil)} {
 		row := s.MeanRow(s.ColumnsOf(card), 0)
 		if err := s.Check(card.Redacted(50)); err != nil || len(s.Means[0]) != 1 || row[0].IsUnknown() || !row[1].IsUnknown() {
 			t.Errorf("%v, %v: %v", s.Means, row, err)
@@ -202,10 +202,14 @@ func TestAHiddenWordCountsAsTheCommonestOne(t *testing.T) {
 const toldBy050 = `{"rows":[30,30,30,30,30,30,30,30],"means":[[0.563,0.967],[0.814,1],[0.187,1],[0.688,1],[0.311,1],[0.062,1],[0.439,1],[0.938,1]]}`
 
 func TestTheVisitsOfOnePatientCountOnce(t *testing.T) {
-	csv := "patient,age,pulse,ill\n"
+	csv := "patient,age,pulse,lab,ill\n"
 	for i := range 400 {
 		patient := i / 10
-		csv += fmt.Sprintf("%d,%d,%.2f,%d\n", patient, 30+patient, float64(60+patient*7%40)+float64(i)/100, patient%2)
+		lab := ""
+		if patient%10 == 0 {
+			lab = fmt.Sprint(100 + 20*patient)
+		}
+		csv += fmt.Sprintf("%d,%d,%.2f,%s,%d\n", patient, 30+patient, float64(60+patient*7%40)+float64(i)/100, lab, patient%2)
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Drop: []string{"patient"}})
 	if err != nil {
@@ -219,6 +223,9 @@ func TestTheVisitsOfOnePatientCountOnce(t *testing.T) {
 	}
 	if len(patients) < 4 || slices.ContainsFunc(patients, func(group []int) bool { return len(group) < 5 }) {
 		t.Errorf("the groups have the patients %v", patients)
+	}
+	if slices.ContainsFunc(s.Means, func(means []float64) bool { return means[2] != s.Means[0][2] }) {
+		t.Errorf("only four patients have a lab value, but the means differ in it: %v", s.Means)
 	}
 	if s := groups.Of(table, 41, card); s != nil {
 		t.Errorf("40 patients form groups of 41: %v", s.Rows)

@@ -183,3 +183,10 @@ def test_dropped_categories_do_not_leave_as_feature_names(share: Share) -> None:
         node = share(DecisionTreeClassifier(max_depth=2).fit(X, y), X, y, lend=X[:20], drop="hiv")
     with pytest.raises(RuntimeError, match="reveal categories"):
         node.save("ana.caucus")
+
+
+def test_a_centroid_counts_the_visits_of_a_patient_once(share: Share) -> None:
+    X = pandas.DataFrame([{"patient": p, "age": 30 + p * 7 % 16, "day": day} for p in range(16) for day in range(12)])
+    y = X.patient % 2
+    with pytest.warns(UserWarning, match="a centroid needs 20 persons, so your table has only 0"):
+        share(DecisionTreeClassifier().fit(X, y), X, y, groups=20)

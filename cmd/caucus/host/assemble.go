@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"caucus/cluster"
@@ -72,6 +73,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 		return d, err
 	}
 	d.HiddenTest.Takes, d.HiddenTest.Taken = taken.Takes, taken.Taken
+	h.note(&d, d.fewCentroidsNote(model.Groups)...)
 	h.showContest(d.HiddenTest, config.Here)
 	return d, nil
 }
@@ -106,6 +108,21 @@ func (d *draft) groups(minRows int) *groups.Set {
 	return nil
 }
 
+// fewCentroidsNote warns if a table of many rows has so few persons that its centroids say little about teammates.
+func (d *draft) fewCentroidsNote(minRows int) []string {
+	const enough = 10
+	if minRows <= 0 || d.Table == nil || d.Table.Persons == nil {
+		return nil
+	}
+	count := len(cmp.Or(d.groups(minRows), &groups.Set{}).Rows)
+	if count >= enough {
+		return nil
+	}
+	const text = "a centroid needs %d persons, so your table has only %d to test teammates on. " +
+		"A faulty one may go unnoticed, unless it lends its model or you label rows"
+	return []string{fmt.Sprintf(text, max(minRows, groups.MinRows), count)}
+}
+
 // groupsOfParent clusters a notebook's rows by the columns that are not dropped.
 func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
 	var kept []int
@@ -115,13 +132,19 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
 		}
 	}
 	columns := table.Pick(all, kept)
+	rows := d.parent.rows
+	var persons []int32
+	if d.Table != nil && d.Table.Persons != nil {
+		rows = table.Pick(rows, d.Table.InFile) // the table lacks the rows without a target
+		persons = d.Table.Persons
+	}
 	row := func(i int) (values ml.Row) {
 		for _, j := range kept {
-			values = append(values, d.parent.rows[i].At(j))
+			values = append(values, rows[i].At(j))
 		}
 		return values
 	}
-	set := groups.OfRows(columns, len(d.parent.rows), row, minRows)
+	set := groups.OfRows(columns, len(rows), row, minRows, persons)
 	if set != nil && len(kept) < len(all) {
 		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
 	}

@@ -126,7 +126,11 @@ func (m mailedCopy) hasTableOf(other *team.Card) bool {
 	if own.Rows != other.Rows || own.Target != other.Target || !slices.EqualFunc(own.Columns, other.Columns, sameRange) {
 		return false
 	}
-	return own.Groups == nil || other.Groups == nil || own.Least != other.Least || own.Groups.SameTable(other.Groups)
+	if own.Groups == nil || other.Groups == nil {
+		return true
+	}
+	areComparable := own.Least == other.Least && own.Groups.ByPersons == other.Groups.ByPersons
+	return !areComparable || own.Groups.SameTable(other.Groups)
 }
 
 func (m mailedCopy) hasModelOf(other *team.Card) bool {
