@@ -294,7 +294,8 @@ func TestAppsWithOneTableHaveEqualWeights(t *testing.T) {
 			c.Model = classOnly{clinic(t, name, 80).Model}
 			apps = append(apps, c)
 		}
-		ana := runAll(t, t.TempDir(), apps...)[0]
+		root := t.TempDir()
+		ana := runAll(t, root, apps...)[0]
 		settledWeights(t, ana)
 		if own := reply(t, ana, illPatient).Votes[0].Weight; math.Abs(own-1.0/3) > 0.05 {
 			t.Errorf("the queried app has the weight %v", own)
@@ -302,6 +303,13 @@ func TestAppsWithOneTableHaveEqualWeights(t *testing.T) {
 		batch, err := clientOf(ana).Batch(t.Context(), []api.Features{{List: ml.Row{ml.Number(50), ml.Number(8)}}}, api.Options{})
 		if err != nil || !strings.Contains(fmt.Sprint(batch.Notes), "no vote has probabilities") {
 			t.Errorf("the notes are %q, %v", batch.Notes, err)
+		}
+
+		run(t, root, clinic(t, "di", 80), ana)
+		shown := settledWeights(t, ana).Members
+		c := reply(t, ana, illPatient)
+		if c.SelfWeight < 0.3 || math.Abs(c.Votes[0].Weight-c.Votes[1].Weight) > 0.05 || math.Abs(shown[0].Counts-shown[1].Counts) > 0.05 {
+			t.Errorf("beside another table, they should share the self weight: %+v\n%+v", c, shown)
 		}
 	})
 }

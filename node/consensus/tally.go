@@ -124,7 +124,8 @@ func (r *Round) decided(row int) bool {
 		if v.outcome != "" && !v.skipped {
 			continue
 		}
-		if isOwnSide := i == 0 || v.PoolID != 0 && v.PoolID == r.Self.PoolID; isOwnSide && r.ownRowScore(row)*r.OwnValidation.SelfWeight > 0 {
+		mayShareSelfWeight := i == 0 || v.TableID != 0 && v.TableID == r.Self.TableID
+		if mayShareSelfWeight && r.ownRowScore(row)*r.OwnValidation.SelfWeight > 0 {
 			return false
 		}
 		pending += r.weighed(row, i, vote.Ballot{}).Weight

@@ -143,11 +143,16 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	}
 }
 
+// HasStandIn reports whether this node's model can be neither cross-validated nor refitted, so that a built-in model
+// takes its place in validation.
+func (v *View) HasStandIn() bool { return !v.Self.HasFolds() && !v.Self.IsBuiltIn() }
+
 // Formula returns the fitted parameters for combining this team's votes.
 func (v *View) Formula() weight.Formula {
 	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Margin: v.Trust.Margin}
 	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnValidation.SelfWeight, v.OwnValidation.Spread, v.OwnValidation.FromGroupMeans
 	f.Fading = v.OwnValidation.Fading
+	f.HasStandIn = v.HasStandIn()
 	f.IsFixed = v.IsFixed()
 	for _, m := range v.Voters {
 		if m.CanVote() && m.Number != nil {

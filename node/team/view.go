@@ -82,7 +82,7 @@ type View struct {
 type Packed interface {
 	ml.Model
 	View() *View
-	// WithWeights returns the ensemble with fixed weights. It is unchanged if they name anyone but its own members.
+	// WithWeights returns the ensemble with fixed weights. It is unchanged if they name none of its members.
 	WithWeights(api.FixedWeights) Packed
 }
 

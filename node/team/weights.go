@@ -101,6 +101,7 @@ func (v *View) sharesOfAnyRow() []float64 {
 			f.OwnRowScore = 1
 		}
 		if m.CanVote() && !m.IsDown() {
+			neutral.TableID = m.TableID
 			neutral.PoolID = m.PoolID
 			votes[j] = weight.Weigh(api.Auto, neutral, f)
 		}

@@ -19,7 +19,8 @@ type model struct{ view *team.View }
 func (m model) View() *team.View { return m.view }
 
 func (m model) WithWeights(w api.FixedWeights) team.Packed {
-	if m.view.CheckWeights(w) != nil {
+	isPacked := func(name string) bool { return m.view.CheckWeights(api.FixedWeights{name: 1}) == nil }
+	if !slices.ContainsFunc(w.Names(), isPacked) {
 		return m
 	}
 	return model{m.view.WithWeights(w)}

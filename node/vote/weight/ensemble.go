@@ -24,6 +24,7 @@ type Formula struct {
 	Spread         ml.Spread // margin of error on this node's rows
 	FromGroupMeans bool      // SelfWeight and Spread were fitted on cluster means of the training rows, not on real rows
 	ForMe          bool      // --for me: keep SelfWeight even on a foreign row, or if the team favours a label unknown here
+	HasStandIn     bool      // SelfWeight was earned by another model on this node's table, so all with that table share it
 	Fading
 }
 
@@ -60,7 +61,7 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 		ownRowScore *= seenLabelFactor(ballots[own], team)
 		f.SelfWeight *= 1 - f.ShiftShare*ballots[own].Foreignness
 	}
-	selfWeight, side := ownRowScore*f.SelfWeight, selfShares(ballots, own)
+	selfWeight, side := ownRowScore*f.SelfWeight, selfShares(ballots, own, f.HasStandIn)
 	var r vote.Result
 	if f.Labels == 0 {
 		if f.FromGroupMeans {
@@ -102,11 +103,13 @@ func muteOtherCodes(ballots []vote.Ballot) []vote.Ballot {
 
 // selfShares divides the self weight among this node and the teammates trained on the same table (equal PoolID), in
 // proportion to their weights. If this node kept it all, a high self weight fitted to outvote one poor teammate would also
-// silence the good ones.
-func selfShares(ballots []vote.Ballot, own int) []float64 {
+// silence the good ones. With byTable, an equal TableID is enough.
+func selfShares(ballots []vote.Ballot, own int, byTable bool) []float64 {
 	side := make([]float64, len(ballots))
 	for i, b := range ballots {
-		if i == own || b.PoolID != 0 && b.PoolID == ballots[own].PoolID {
+		isPooled := b.PoolID != 0 && b.PoolID == ballots[own].PoolID
+		sharesTable := byTable && b.TableID != 0 && b.TableID == ballots[own].TableID
+		if i == own || isPooled || sharesTable {
 			side[i] = max(b.Weight, tiny)
 		}
 	}

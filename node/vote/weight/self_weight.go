@@ -29,7 +29,7 @@ func (e ValidationSet) FitSelfWeight(team []vote.Result) float64 {
 	for k, row := range e {
 		residuals[k] = row.residuals(team[k].Shares, team[k].Number)
 		own, ballots := make([]float64, len(residuals[k])), row.Ballots()
-		for i, share := range selfShares(ballots, 0) {
+		for i, share := range selfShares(ballots, 0, false) {
 			if share > 0 {
 				floats.AddScaled(own, share, row.residuals(ballots[i].Probabilities, ballots[i].Number))
 			}

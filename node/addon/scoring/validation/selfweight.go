@@ -142,6 +142,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 		}
 	}
 	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew, IsFixed: v.IsFixed()}
+	f.HasStandIn = v.HasStandIn()
 	labelled := r.withStandIns(r.Labelled)
 	figures, onMeans := all, len(r.Means) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
 	if len(labelled) >= weight.MinRows {
@@ -162,7 +163,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 		f.Power, own.FromGroupMeans = 0, apart
 	}
 	// Without out-of-fold predictions, a built-in model stands in for this node's. That compares tables, and not models.
-	hasEvidence := otherTable || !r.hasStandIn()
+	hasEvidence := otherTable || !v.HasStandIn()
 	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !isSilenced(r.Trust.Learnt(v.Self.ID))
 	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
 		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
@@ -179,13 +180,10 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	if v.Self.Number != nil && len(set) >= weight.MinRows && !r.standInFlatters(set) {
 		own.Spread = spread(set, personal)
 		hasTrainingRows := len(figures) > len(labelled)
-		own.IsSpreadBorrowed = r.hasStandIn() && v.Self.Number.Most == 0 && hasTrainingRows
+		own.IsSpreadBorrowed = v.HasStandIn() && v.Self.Number.Most == 0 && hasTrainingRows
 	}
 	return own
 }
-
-// hasStandIn reports whether this node's model can be neither cross-validated nor refitted on its table.
-func (r *Result) hasStandIn() bool { return !r.View.Self.HasFolds() && !r.View.Self.IsBuiltIn() }
 
 // fitSelfWeight returns the extra weight of this node's vote, and how it fades on rows unlike this node's. Regression needs
 // more caution than classification, because the error on a single row has no bound.

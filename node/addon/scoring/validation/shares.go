@@ -72,6 +72,7 @@ func (r *Result) liveVotes(row Row, method string, factors []weight.Factors) []v
 		isUnasked := b.Abstain == NoVote.Abstain || b.Abstain != "" && b.Origin.IsLearnt()
 		if isUnasked && m.CanVote() && !m.IsDown() {
 			*b = vote.Ballot{Label: standIn.Label, Probabilities: standIn.Probabilities, Number: standIn.Number}
+			b.TableID = m.TableID
 			b.PoolID = m.PoolID
 		}
 	}
