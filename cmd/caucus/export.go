@@ -36,8 +36,8 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			if _, isOwn := checksums().Compare(save, inputs...); isOwn { // --with *.caucus includes the user's own export
 				out.Protected = nil
 			}
-			if err := (output.File{Path: save, Kind: output.Export}).Check(); err != nil { // fail before the training
-				return err
+			if unprotected := (output.File{Path: save, Kind: output.Export}); unprotected.Check() != nil {
+				return out.Check() // before the training. saveExport decides about an earlier export
 			}
 			file, err := thisHost.Export(cmd.Context(), &s, cmd.Flags(), strings.TrimSuffix(filepath.Base(save), ".caucus"))
 			if err != nil {

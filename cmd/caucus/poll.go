@@ -107,6 +107,8 @@ func (p poll) run(ctx context.Context, names, urls []string) error {
 	switch {
 	case counted == nil:
 		return errors.New("none of the servers gave an answer")
+	case slices.ContainsFunc(votes, func(v serverVote) bool { return errors.Is(v.err, errNoTask) }):
+		return errors.New("the task is unclear: the other replies may be numbers too, and not classes. " + nameTheTask)
 	case p.options.Number != nil:
 		printMedian(counted)
 	default:
@@ -146,6 +148,8 @@ func (p poll) printMajority(votes []serverVote) {
 		say("Note: each distinct reply counts as a class. %s", nameTheTask)
 	}
 }
+
+var errNoTask = errors.New("and no class")
 
 const nameTheTask = "Name the classes with --label-names or --data. For regression, add --as number"
 
@@ -233,7 +237,7 @@ func unnamedClass(ctx context.Context, server *upstream.Server, row ml.Row) (str
 	}
 	x, err := contract.Plain.Parse(a.Label)
 	if a.Label == "" || err == nil && x != math.Trunc(x) {
-		return "", fmt.Errorf("it returns %s, and no class. %s", cmp.Or(a.Label, "probabilities"), nameTheTask)
+		return "", fmt.Errorf("it returns %s, %w. %s", cmp.Or(a.Label, "probabilities"), errNoTask, nameTheTask)
 	}
 	return a.Label, nil
 }

@@ -46,6 +46,7 @@ func TestScripts(t *testing.T) {
 	const dead = "http://127.0.0.1:1" // a port that was just freed could go to another test
 	env := map[string]string{"DEAD": dead, "ZERO": flask(t, 0), "ONE": flask(t, 1), "QUIET": quietAddress(t)}
 	env["IRIS"], env["SWAPPED"] = irisApp(t, "feature2"), irisApp(t, "feature0")
+	env["FRACTION"] = flask(t, 27.5)
 	env["FORM"] = formApp(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata",
@@ -145,7 +146,7 @@ func formApp(t *testing.T) string {
 }
 
 // flask answers as the old apps do.
-func flask(t *testing.T, prediction int) string {
+func flask(t *testing.T, prediction float64) string {
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for i := range 4 {
 			if _, err := strconv.ParseFloat(r.FormValue(fmt.Sprintf("feature%d", i)), 64); err != nil || r.URL.Path != "/predict" {
@@ -153,7 +154,7 @@ func flask(t *testing.T, prediction int) string {
 				return
 			}
 		}
-		fmt.Fprintf(w, "{\n  \"prediction\": %d\n}\n", prediction)
+		fmt.Fprintf(w, "{\n  \"prediction\": %v\n}\n", prediction)
 	}))
 	t.Cleanup(srv.Close)
 	return srv.URL
