@@ -300,7 +300,7 @@ func TestAppsWithOneTableHaveEqualWeights(t *testing.T) {
 		if own := reply(t, ana, illPatient).Votes[0].Weight; math.Abs(own-1.0/3) > 0.05 {
 			t.Errorf("the queried app has the weight %v", own)
 		}
-		batch, err := clientOf(ana).Batch(t.Context(), []api.Features{{List: ml.Row{ml.Number(50), ml.Number(8)}}}, api.Options{})
+		batch, err := clientOf(ana).PredictTable(t.Context(), api.Table{CSV: "age,sugar\n50,8\n"})
 		if err != nil || !strings.Contains(fmt.Sprint(batch.Notes), "no vote has probabilities") {
 			t.Errorf("the notes are %q, %v", batch.Notes, err)
 		}

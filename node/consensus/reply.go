@@ -181,8 +181,9 @@ func sharesByLabel(labels []string, shares []float64, exact bool) map[string]flo
 
 func roundToPercent(x float64) float64 { return math.Round(x*100) / 100 }
 
-// batchNotes returns the warnings that hold for all rows of a batch or a file.
-func (r *Round) batchNotes() []string {
+// fileNotes returns the warnings that hold for all rows of a file. A Batch lacks those about confidence, since Python's
+// predict shows none, and raises each note as a warning.
+func (r *Round) fileNotes() []string {
 	return slices.Concat(r.rareNote(""), r.unmeasuredNote(), r.intervalNote(), r.assumedProbabilityNote())
 }
 
@@ -191,7 +192,7 @@ func (r *Round) Batch() api.Batch {
 	b := api.Batch{
 		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
 		Invited: len(r.voters), Missing: r.offline(),
-		Notes: slices.Concat(r.notes, r.abstentionNotes(), r.batchNotes()),
+		Notes: slices.Concat(r.notes, r.abstentionNotes(), r.rareNote(""), r.unmeasuredNote()),
 		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed), NotJoined: r.options.NotJoined, WeightsPending: r.options.WeightsPending,
 	}
 	unanimous, tallies := 0, r.countAll()

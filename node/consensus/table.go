@@ -52,7 +52,7 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 			}
 		}
 		out.Votes, out.Missing = r.batchVotes(out.Votes, tallies), r.offline()
-		for _, note := range slices.Concat(r.batchNotes(), r.notes) {
+		for _, note := range slices.Concat(r.fileNotes(), r.notes) {
 			if len(out.Notes) < maxNotes && !slices.Contains(out.Notes, note) {
 				out.Notes = append(out.Notes, note)
 			}

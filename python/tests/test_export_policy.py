@@ -187,6 +187,6 @@ def test_dropped_categories_do_not_leave_as_feature_names(share: Share) -> None:
 
 def test_a_centroid_counts_the_visits_of_a_patient_once(share: Share) -> None:
     X = pandas.DataFrame([{"patient": p, "age": 30 + p * 7 % 16, "day": day} for p in range(16) for day in range(12)])
-    y = X.patient % 2
+    y = (X.patient % 2).rename("ill")
     with pytest.warns(UserWarning, match="a centroid needs 20 persons, so your table has only 0"):
         share(DecisionTreeClassifier().fit(X, y), X, y, groups=20)

@@ -127,7 +127,7 @@ def test_a_false_declaration_shows_in_a_rare_category() -> None:
         return rows.assign(plan=rows.plan.astype("category").cat.codes)
 
     rows = pd.DataFrame({"age": range(100), "plan": ["basic"] * 95 + ["gold"] * 5})
-    price = 10.0 + 90 * (rows.plan == "gold")
+    price = 10.0 + 90 * (rows.plan == "gold").rename("price")
     with pytest.raises(ValueError, match="rowwise=True, but"):
         caucus.share(DecisionTreeRegressor().fit(prepare(rows).assign(age=0), price), rows, price,
                      prepare=prepare, rowwise=True)
