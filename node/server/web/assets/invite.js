@@ -26,6 +26,7 @@ async function showPhone(address) {
 byId("invite").onclick = () => {
   byId("invitation").showModal();
   byId("invite-line").querySelector("button")?.click();
+  call("/members").then(showInvitation, console.error); // a change of settings may just have renewed the link
 };
 
 byId("unlock").onclick = () => byId("login").showModal();
