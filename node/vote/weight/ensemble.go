@@ -68,7 +68,11 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 			selfWeight = max(selfWeight, ownRowScore*minSelfWeight(ballots[own], team))
 		}
 		weights, _ := vote.Weights(ballots)
-		r = f.number(ballots, blend(weights, side, selfWeight), blend(team.Weights, side, selfWeight), ownRowScore)
+		trimmed := side
+		if f.HasStandIn { // nobody has measured the models that share the self weight
+			trimmed = trimmedWeights(ballots, side)
+		}
+		r = f.number(ballots, blend(weights, side, selfWeight), blend(team.Weights, trimmed, selfWeight), ownRowScore)
 	} else {
 		shares := floats.ScaleTo(make([]float64, f.Labels), 1-selfWeight, team.Shares)
 		for i, b := range ballots {

@@ -203,3 +203,15 @@ func TestOnlyAMeasurementShowsThatTheMainColumnIsNotNeeded(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutlierGetsNoShareOfAnAppsSelfWeight(t *testing.T) {
+	all := ballots{
+		{Number: 70, Weight: 1, TableID: 1, OwnRowScore: 1},
+		{Number: 68, Weight: 1, TableID: 1},
+		{Number: 43_000, Weight: 1, TableID: 1},
+		{Number: 50, Weight: 1},
+	}
+	if got := answer(weight.Formula{SelfWeight: 1, HasStandIn: true}, all); got.Number != 70 {
+		t.Errorf("the prediction is %v, with the weights %v", got.Number, got.Weights)
+	}
+}
