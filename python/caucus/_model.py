@@ -87,6 +87,8 @@ class Model:
 
         target = None if one_hot else target_name(y)
         target = target if isinstance(target, str) and target not in ("target", "y") else ""  # these say nothing
+        if right and target in names and [row[names.index(target)] for row in rows] != right:
+            target = ""  # the name belongs to a feature, as after y = X["close"].shift(-1)
         columns = [column.card for column in self.columns]
         model = getattr(model, "best_estimator_", model)
         model = model.steps[-1][1] if hasattr(model, "steps") else model
