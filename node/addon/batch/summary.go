@@ -20,7 +20,7 @@ type summary struct {
 	notes   []string
 	number  bool // the team predicts a number
 
-	predicted   bool // at least one row has a prediction
+	empty       int // rows without a prediction
 	rows, clear int
 	resumed     int            // rows that an earlier run wrote to the submission file (--like); not counted in rows
 	guessed     int            // rows counted as certain only because the votes agree; their confidence is unknown
@@ -43,7 +43,9 @@ const maxDoubts = 100_000
 // uncertain.
 func (s *summary) add(cells []string, d *api.Doubt) {
 	s.rows++
-	s.predicted = s.predicted || cells[len(cells)-len(s.members)-2] != ""
+	if cells[len(cells)-len(s.members)-2] == "" {
+		s.empty++
+	}
 	for i, vote := range cells[len(cells)-len(s.members):] {
 		if vote == "" {
 			s.silent[s.members[i]]++
@@ -89,7 +91,7 @@ func (s *summary) leastCertain() []doubt {
 
 // checkPredicted returns ErrNoVotes if all rows are left without a prediction.
 func (s *summary) checkPredicted() error {
-	if s.predicted || s.resumed > 0 {
+	if s.empty < s.rows || s.resumed > 0 {
 		return nil
 	}
 	return fmt.Errorf("%w on any row of %s", ErrNoVotes, s.Data)
@@ -108,6 +110,9 @@ func (s *summary) show() {
 		}
 	}
 	s.Say("%s: %s confident, %s with low confidence.", ml.CountRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
+	if s.empty > 0 {
+		s.Say("The latter include %s without a prediction.", ml.CountRows(s.empty))
+	}
 	s.showSure()
 	if s.differ > 0 {
 		s.Say("These predictions are for rows like your own. Weighted for anyone, the ensemble differs on %s of %s (--for anyone).", thousands(s.differ), ml.CountRows(s.asked))
