@@ -41,6 +41,7 @@ type Data struct {
 	Ignore []string
 	Sheet  string
 	ID     string // the column by which rows are matched with teammates
+	Person string // the column that says whose row it is
 
 	InTeam     bool // InTeam, IsForeign and TeamLabels are passed on to dataset.Options
 	IsForeign  bool

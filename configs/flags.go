@@ -55,6 +55,7 @@ func table(m *Model, n *Node) []setting {
 		{"as", &m.As, inUp | definesModel | perTable, "`TASK` for a numeric target: number (regression) or labels (classification) (default: labels for up to 50 distinct integers)"},
 		{"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp, "Read the worksheet `NAME` of an .xlsx file (default: the first with a table)"},
 		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "Remove these comma-separated `COLUMNS` from your table and labelled rows, but not from the input rows that teammates predict"},
+		{"person", &m.Person, inUp | definesModel | backedUp, "Treat rows with equal values in `COLUMN` as one person, in cross-validation and centroids (default: inferred)"},
 		{"ignore", &m.Ignore, inTrain | inProbe | definesModel | perTable, "Exclude these `COLUMNS` from the model's features; unlike --drop, this leaves them in your table and labelled rows"},
 		{"params", &m.Params, inTrain | definesModel | perTable, "Hyperparameters as `KEY=VALUE` pairs, such as n_neighbors=7; see \"caucus train --help\""},
 

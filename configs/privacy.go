@@ -19,12 +19,15 @@ import (
 // strictest has the privacy flags with their most private values. A node falls back on them if its settings are lost.
 var strictest = Settings{"members-only": "true", "here": "true", "groups": "0"}
 
+// isPrivacy reports whether a setting limits what leaves a node.
+func isPrivacy(name string) bool { return strictest[name] != "" || name == "drop" || name == "person" }
+
 // OnlyPrivacy reports whether a command line only sets privacy flags or turns sharing off. Call it before Load.
 func OnlyPrivacy(fs *pflag.FlagSet) bool {
 	switches, others := 0, 0
 	fs.Visit(func(f *pflag.Flag) {
 		ends := slices.Contains(namesWith(sharing), f.Name) && f.Value.String() == f.DefValue
-		if strictest[f.Name] != "" || f.Name == "drop" || ends {
+		if isPrivacy(f.Name) || ends {
 			switches++
 		} else if f.Name != "name" && f.Name != "nearby" && !IsForOneStart(f.Name) {
 			others++
@@ -60,12 +63,12 @@ func (l *Last) restore(backup Settings, damaged, configLost bool) {
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(strictest)), func(name string) bool { return l.typed[name] != "" && !has(name) })
 	} else if l.typed["config"] == "" { // a vanished flag means damage, unless the user may have removed it from a --config file
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(backup)), func(name string) bool {
-			return (strictest[name] != "" || name == "drop" || name == "hand-out" || name == "answers") && !has(name)
+			return (isPrivacy(name) || name == "hand-out" || name == "answers") && !has(name)
 		})
 	}
 	restored := ""
 	for _, name := range slices.Sorted(maps.Keys(backup)) {
-		if !has(name) && (damaged || configLost && (strictest[name] != "" || name == "drop" || name == "answers")) {
+		if !has(name) && (damaged || configLost && (isPrivacy(name) || name == "answers")) {
 			l.typed[name] = backup[name]
 			restored += fmt.Sprintf(" --%s=%s", name, backup[name])
 		}
@@ -89,7 +92,7 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 			now["drop"] = dropMore(fs, now["drop"], more)
 			taken["drop"] = now["drop"]
 		}
-		for name := range strictest {
+		for _, name := range append(slices.Collect(maps.Keys(strictest)), "person") {
 			_, isGiven := given[name]
 			f, value := fs.Lookup(name), other.Effective[name]
 			isOff := now[name] == "" || now[name] == f.DefValue

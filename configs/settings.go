@@ -38,7 +38,7 @@ func (s Settings) over(earlier Settings) Settings {
 		if !s.agrees(earlier, source) {
 			end("params")
 			if source == "model-file" { // a trained model does not use the earlier table
-				end("data", "label", "as", "drop", "ignore", "sheet", "hand-out", "id")
+				end("data", "label", "as", "drop", "ignore", "sheet", "hand-out", "id", "person")
 			}
 		}
 		// A different model invalidates the settings for the old model's server. Keep them if no old model was saved: it

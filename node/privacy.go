@@ -36,6 +36,7 @@ func (c Config) card() team.Card {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
 	if t := c.Table; t != nil && t.Len() >= c.MinRows {
+		card.StatesPersons = t.StatesPersons
 		card.Skew = weight.Skew(t.Y, len(t.Labels))
 		if !card.IsPictures() {
 			card.Spare = heldout.Spare(c.Model, t)

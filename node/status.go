@@ -89,11 +89,14 @@ func (n *Node) invitation(members []api.Member) string {
 	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
 }
 
-// privacyFlags returns this node's privacy flags (--drop, --groups, --here) for the invitation, so that a teammate who pastes
+// privacyFlags returns this node's privacy flags for the invitation, so that a teammate who pastes
 // it gets the same protection.
 func (c Config) privacyFlags() (flags string) {
 	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
 		flags = " --drop " + shell.Quote("+"+shell.Columns(c.Drop))
+	}
+	if c.Table != nil && c.Table.PersonColumn != "" {
+		flags += shell.Flag("person", c.Table.PersonColumn)
 	}
 	if c.MinRows > groups.MinRows || c.MinRows == 0 {
 		flags += fmt.Sprint(" --groups ", c.MinRows)

@@ -34,7 +34,9 @@ type Dataset struct {
 	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
 	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
-	Persons []int32 // equal for the rows of one person; nil unless a column such as patient has correlated rows
+	Persons       []int32 // equal for the rows of one person; nil unless they are stated or guessed
+	StatesPersons bool    // Persons are no guess
+	PersonColumn  string  // the column of Options.Person
 
 	Unused []UnusedColumn // the named columns that were left out without the user's asking
 
@@ -102,6 +104,9 @@ type file struct {
 	unwanted []string        // the names of the columns of options.Drop
 	first    *table.Column   // the file's first column, even if it is dropped
 	dropped  []*table.Column // dropped columns that may identify persons; still used to keep a person's rows in one fold
+
+	person    *table.Column // the column options.Person, which is never a feature; may be nil
+	personIDs []string      // its cells
 }
 
 func (f *file) note(format string, a ...any) {
@@ -120,6 +125,9 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	f, all := &file{Table: rows, options: o}, slices.Clone(rows.Columns)
 	ignored, err := f.findIgnored()
 	if err != nil {
+		return nil, err
+	}
+	if err := f.findPersons(); err != nil {
 		return nil, err
 	}
 	if err := f.drop(); err != nil {
@@ -151,6 +159,9 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 		return nil, err
 	}
 	if err := f.checkIDs(t); err != nil {
+		return nil, err
+	}
+	if err := f.setStatedPersons(t, label); err != nil {
 		return nil, err
 	}
 	if f.selectFeatures(t); len(t.Columns) == 0 {

@@ -36,7 +36,7 @@ func (f *file) selectFeatures(t *Dataset) {
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
 		why, example := f.whyUseless(c, free)
-		if c == f.id {
+		if c == f.id || c == f.person {
 			why = "the id"
 		}
 		if examples[why] == "" {

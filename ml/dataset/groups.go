@@ -31,7 +31,7 @@ var (
 func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey(c.Name)) }
 
 // groupRows groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
-// returns each row's group, or nil if all rows are independent. It also sets t.Persons.
+// returns each row's group, or nil if all rows are independent. Unless t.Persons are stated, it guesses them.
 func (f *file) groupRows(t *Dataset) []int32 {
 	answers := &table.Column{Numbers: t.Numbers}
 	for _, y := range t.Y {
@@ -41,7 +41,10 @@ func (f *file) groupRows(t *Dataset) []int32 {
 	if units != nil {
 		f.note("%d of %d rows are duplicates. Cross-validation keeps them in the same fold.", copies, t.Len())
 	}
-	persons, isNamed := f.persons(t, answers, units != nil)
+	if t.StatesPersons {
+		return JoinPersons(t.Persons, units)
+	}
+	persons, isNamed := f.persons(t, answers, units)
 	if isNamed {
 		t.Persons = persons
 	}
@@ -59,8 +62,8 @@ func (f *file) groupRows(t *Dataset) []int32 {
 // persons finds groups as for GroupKFold: it looks for an id column, such as patient, where rows with the same id are
 // similar. It returns for each row the index of the first row with its id, or nil without such a column. The thresholds
 // detect 48 of 51 cases planted in real tables, with 1 false positive in 51 when the ids are random. isNamed says
-// that the name of the column means a person.
-func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) (_ []int32, isNamed bool) {
+// that the name of the column means a person. originals has the first copy of each row, or is nil without duplicates.
+func (f *file) persons(t *Dataset, answers *table.Column, originals []int32) (_ []int32, isNamed bool) {
 	notedLocation := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
 		isLocation := locationName.MatchString(ml.ColumnKey(c.Name))
@@ -68,11 +71,11 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) (_ []i
 		// A first column of integers may be a person id, whatever its name. Don't guess so if the table has duplicate rows:
 		// they make rows that share a value look alike, in any column.
 		isFirst := c == f.first || c == f.Columns[0]
-		if !isName && (!isFirst || !isWhole(c) || hasCopies) {
+		if !isName && (!isFirst || !isWhole(c) || originals != nil) {
 			continue
 		}
 		first, distinct := rowmatch.FirstRows(namesIn(c))
-		if distinct < max(5, 2*len(t.Labels)) || 10*distinct > 6*t.Len() {
+		if distinct < max(minPersons, 2*len(t.Labels)) || 10*distinct > 6*t.Len() {
 			continue
 		}
 		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // rows with close values are alike, so c is no id
@@ -95,10 +98,13 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) (_ []i
 				f.note("A model may memorise each %s, and then fail on new ones. %s", c.Name, f.leaveOut(c.Name))
 			}
 			if !namesPerson {
-				f.note("A centroid may describe a single %s. If that is a person, rename the column to subject.", c.Name)
+				f.note("A centroid may describe a single %s. If that is a person, state it (--person).", c.Name)
 			}
 			return first, namesPerson
 		}
+	}
+	if !notedLocation {
+		f.askAboutPersons(answers, originals)
 	}
 	return nil, false
 }

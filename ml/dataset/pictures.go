@@ -66,6 +66,9 @@ func mayListPictures(path string, info os.FileInfo) bool {
 
 // fromPictures builds a dataset with one row per readable image. The features are the image's embedding.
 func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
+	if o.Person != "" {
+		return nil, errors.New("images cannot be grouped by person (--person= clears the setting)")
+	}
 	files, unlabelled := picture.WithLabel(files)
 	notes = append(notes, unlabelled...)
 	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)

@@ -19,6 +19,7 @@ type Options struct {
 	Drop   []string     // columns to leave out
 	Ignore []string     // columns that the model does not use; unlike those in Drop, they still count for Dataset.Keys
 	ID     string       // the column that identifies rows; see Dataset.IDs
+	Person string       // the column that identifies persons, even if it is dropped; by default a guess
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
 

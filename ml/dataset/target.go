@@ -170,6 +170,7 @@ func (f *file) keepRows(t *Dataset, c *table.Column, keep []bool) {
 	}
 	t.hashes, t.InFile = table.Filter(t.hashes, keep), table.Filter(t.InFile, keep)
 	t.IDs = table.Filter(t.IDs, keep)
+	f.personIDs = table.Filter(f.personIDs, keep)
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
 	others := slices.Concat(f.Columns, f.dropped)
 	parallel.For(len(others), func(j int) {

@@ -114,11 +114,8 @@ func (r *Round) onlyByIDNote() []string {
 	return []string{note}
 }
 
-// isOnScoreboard reports whether the leaderboard's ensemble counts m's out-of-fold predictions.
-func isOnScoreboard(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
-
 func scoreboardCaveat(m *team.Member) string {
-	if isOnScoreboard(m) {
+	if m.HasOurFolds() {
 		return ", so these predictions lack votes that the leaderboard's ensemble has"
 	}
 	return ", so votes are missing there"
@@ -147,7 +144,7 @@ func (r *Round) lookupAdvice(v voter) string {
 func (r *Round) abstentionNotes() (notes []string) {
 	for _, v := range r.voters[1:] {
 		i := slices.IndexFunc(v.ballots, func(b vote.Ballot) bool { return b.Abstain != "" })
-		if i >= 0 && v.notLent == 0 && isOnScoreboard(v.Member) && len(notes) < maxNotes/2 {
+		if i >= 0 && v.notLent == 0 && v.HasOurFolds() && len(notes) < maxNotes/2 {
 			notes = append(notes, fmt.Sprintf("%s did not vote on every row%s: %.200s", v.Name, scoreboardCaveat(v.Member), v.ballots[i].Abstain))
 		}
 	}

@@ -26,6 +26,7 @@ type Member struct {
 	Doubt           compare.Doubt // set if its predictions seem to be coded unlike this node's, as with swapped labels
 	weight.Factors                // the factors of its weight that don't depend on the row
 	Match           Match         // how closely its training table matches this node's
+	SplitsPersons   bool          // it has this node's rows, but its folds ignore the persons that this node states
 	TableID, PoolID int           // equal for members trained on the same table: see vote.Ballot
 	IsTrusted       bool          // --trust names it: its out-of-fold predictions count at face value, and it is not audited
 
@@ -100,6 +101,8 @@ type Card struct {
 	Edition     Edition   `json:"edition,omitzero"`
 
 	RowIDs *RowIDs `json:"row_ids,omitempty"` // since format 8; nil without --id
+
+	StatesPersons bool `json:"states_persons,omitempty"` // --person groups its folds; since format 9
 
 	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
 	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.

@@ -122,12 +122,22 @@ func lacksCategory(c, other ml.Column) bool {
 	return missing > 0 && (c.Hidden == 0 || missing == len(other.CommonCategories()))
 }
 
+func (p *Profile) knowsPersons() bool {
+	return p.StatesPersons || p.Groups != nil && p.Groups.ByPersons
+}
+
+// HasOurFolds reports whether m has out-of-fold predictions for this node's rows. m may be this node.
+func (m *Member) HasOurFolds() bool { return m.Match >= SameOrder && m.HasFolds() && !m.SplitsPersons }
+
 // matchTables finds out which members were trained on the same table, and sets their Match, TableID and PoolID. team[0] is
 // this node.
 func matchTables(team []*Member, trust Trust) {
-	canPool := func(m *Member) bool { return m.HasFolds() && !slices.Contains(trust.Disbelieved, m.ID) }
+	canPool := func(m *Member) bool {
+		return m.HasFolds() && !m.SplitsPersons && !slices.Contains(trust.Disbelieved, m.ID)
+	}
 	for i, m := range team {
 		m.Match = team[0].Profile.MatchOf(m.Profile)
+		m.SplitsPersons = m.Match >= SameOrder && team[0].StatesPersons && !m.knowsPersons() && !m.IsTrusted
 		if m.Match == SameIDs {
 			m.tableDigest = team[0].Digest
 		}

@@ -9,7 +9,7 @@ from typing import Any
 PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
 PLAIN |= {"--live": "live=True", "--weights": "weights="}
-WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust"
+WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust|person"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@,-]*\w))?)(?![\w-])')
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
 SERVE_WITH = re.compile(r'caucus serve YOUR\.csv --with (".*")')

@@ -11,11 +11,12 @@ from ._copies import LentRows, await_copies, is_table, paths_of, tell_holders, w
 from ._drift import check_prepare
 from ._held_out import HeldOut
 from ._huggingface import PLACEHOLDER_TEXTS, Pipeline, TextPipeline, adapt
-from ._ids import training_ids, without_unused_id
+from ._ids import pick, training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._node import Node, shared
 from ._overrule import trust_flag, weights_flag
+from ._persons import person_codes
 from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed
 from ._secrets import Secret
@@ -26,7 +27,8 @@ from ._thread import copy_settings, doubt_in_thread
 def share(
     model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
     here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None,
-    id: str | None = None, rowwise: bool | None = None, weights: Any = None, trust: Any = None, **settings,
+    id: str | None = None, rowwise: bool | None = None, weights: Any = None, trust: Any = None, person: Any = None,
+    **settings,
 ):
     """Serve a fitted model as a member of a team, until the node is closed or Python exits.
 
@@ -81,6 +83,9 @@ def share(
     trust : list of str, optional
         Members whose out-of-fold predictions this node takes at face value, and whom it never mutes for disagreeing
         with the team. A name stays bound to the first node that has it.
+    person : str or array-like, optional
+        Whose row each is, like scikit-learn's `groups`: a column or index of `X`, or one id per row.
+        A person stays in one fold, and a centroid has several.
     **settings
         Other flags of `caucus serve`, such as `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
@@ -105,8 +110,12 @@ def share(
     if are_pictures(X) and is_table(lend):
         raise ValueError("predictions can be lent for the rows of a table, but not for images")
     ids = None if id is None else training_ids(X, y, id)
-    if id is not None and prepare is None:
-        X = without_unused_id(model, X, id)
+    if person is not None and are_pictures(X):
+        raise ValueError("images cannot be grouped by person: omit person")
+    persons = None if person is None else person_codes(X, person)
+    for column in id, person:
+        if isinstance(column, str) and prepare is None:
+            X = without_unused_id(model, X, column)
     if are_pictures(X):
         voter = PictureModel(model, X, labels, y=y, columns=columns, test=test, prepare=prepare, rowwise=rowwise)
         settings["data"] = X
@@ -133,6 +142,8 @@ def share(
     server = Server(voter, apply_settings)
     settings.update(upstream=server.url, join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "ids": ids and voter.sample_ids}
+    persons = persons and pick(persons, voter.indexes)
+    sent["persons"] = persons and pick(persons, voter.sample_indexes)
     sent["copy"] = base64.b64encode(copy).decode()
     settings.update(here=here, members_only=members_only, id=id)
     with_ = paths_of(with_)
@@ -154,7 +165,8 @@ def share(
     node.name, node._unnamed = started["name"], unnamed
     node._inputs = with_
     if folds:
-        folds.start(child.send, started.get("units"))
+        units = started.get("units", [])  # these lack rows if the node has only a sample
+        folds.start(child.send, units if len(units) == len(voter.right) else persons)
     _tell(node, voter, started, bool(lent_rows), not_lent)
     lends_answers = bool(lent_rows) and "in_copy" in started
     holders = await_copies(node, with_votes=lends_answers)

@@ -26,5 +26,6 @@ def share(
     rowwise: bool | None = None,
     weights: Mapping[str, float] | str | None = None,
     trust: Iterable[str] | str | None = None,
+    person: Any = None,
     **settings: object,
 ) -> Node: ...

@@ -130,7 +130,7 @@ func Model(c ml.Card) string {
 		text += ": " + OffBy(c.Number.Error)
 		// With so few test rows, the standard error of this figure is more than a third of the figure itself.
 		if c.Tested > 0 && c.Tested < 20 {
-			text += fmt.Sprintf(" (a rough estimate from %d rows)", c.Tested)
+			text += fmt.Sprintf(" (a rough estimate from %d independent rows)", c.Tested)
 		}
 	}
 	if c.Accuracy > 0 {

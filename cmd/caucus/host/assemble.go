@@ -133,7 +133,7 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
 	}
 	columns := table.Pick(all, kept)
 	rows := d.parent.rows
-	var persons []int32
+	persons := d.parent.persons
 	if d.Table != nil && d.Table.Persons != nil {
 		rows = table.Pick(rows, d.Table.InFile) // the table lacks the rows without a target
 		persons = d.Table.Persons

@@ -137,14 +137,14 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 	token, stranger := "/#join="+strings.Repeat("A", 43), newPerson(t, "pat").start()
 	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
 	for body, words := range map[string]string{
-		`{"label":"Nothing"}`:                                       `"error":"ship.csv: `,
-		`{"model":"magic"}`:                                         "unknown model type",
-		`{"params":{"max_depth":"deep"}}`:                           "must be a number",
-		`{"test":"other.csv"}`:                                      "the test set cannot be used",
-		`{"hand-out":true,"here":true}`:                             `"advice":[{"code":"hand_out_or_here"`,
-		`{"name":"../bo"}`:                                          "cannot be the name",
-		`{"join":" "}`:                                              "link is missing",
-		`{"join":"` + dead + `","name":"../x"}`:                     "cannot be the name",
+		`{"label":"Nothing"}`:                   `"error":"ship.csv: `,
+		`{"model":"magic"}`:                     "unknown model type",
+		`{"params":{"max_depth":"deep"}}`:       "must be a number",
+		`{"test":"other.csv"}`:                  "the test set cannot be used",
+		`{"hand-out":true,"here":true}`:         `"advice":[{"code":"hand_out_or_here"`,
+		`{"name":"../bo"}`:                      "cannot be the name",
+		`{"join":" "}`:                          "link is missing",
+		`{"join":"` + dead + `","name":"../x"}`: "cannot be the name",
 		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Is that node running?",
 		`{"join":"` + stranger.address() + token + `"}`:             "no longer valid",
 		`{"data":` + string(path) + `}`:                             "not a valid file name",
@@ -239,5 +239,31 @@ func TestACopiedFolderCannotJoinByThePage(t *testing.T) {
 		ana.serve("--join", bo.link().String())
 		twin.serve().want(400, "same key", "PATCH /settings", `{"join":"`+bo.link().String()+`"}`)
 		ana.want(200, "", "PATCH /settings", `{"join":"`+bo.link().String()+`"}`)
+	})
+}
+
+func TestThePageTakesThePersonColumnOfAnInvitation(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
+		ana.serve(ana.garden(1), "--model=tree", "--person=height")
+		bo.serve(bo.garden(2), "--model=tree")
+		bo.send("PATCH /settings", joining(ana, "bo"))
+		if line := bo.members().Invitation; !strings.Contains(line, `--person "height"`) {
+			t.Errorf("bo invites with %s", line)
+		}
+		bo.send("POST /leave", "{}")
+		bo.send("PUT /files/ship.csv", ship(60))
+		bo.send("PATCH /settings", `{"data":"ship.csv"}`)
+		if line := bo.members().Invitation; !strings.Contains(line, "Survived") || strings.Contains(line, "--person") {
+			t.Errorf("with a table that lacks the column, bo invites with %s", line)
+		}
+	})
+}
+
+func TestAnOrganiserReadsThatLaterPersonsMayBeSplit(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "ana")
+		ana.serve(ana.garden(1), "--model=tree", "--hand-out")
+		ana.serve("--person=water").shows("may split a person")
 	})
 }

@@ -20,6 +20,7 @@ import (
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/addon/export"
@@ -31,9 +32,9 @@ import (
 
 // parentSends says which lines of JSON the parent process (such as a notebook) writes to standard input, in this order.
 type parentSends struct {
-	rows, answers, ids, file bool
-	lentRows                 int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
-	heldOut                  bool // the out-of-fold predictions arrive later, while the node runs
+	rows, answers, ids, persons, file bool
+	lentRows                          int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
+	heldOut                           bool // the out-of-fold predictions arrive later, while the node runs
 }
 
 // fromParent is the data that the parent process sends on standard input.
@@ -41,6 +42,7 @@ type fromParent struct {
 	rows    []ml.Row   // the model's training rows
 	answers []ml.Value // the target of each row: a label from the card, or a number
 	ids     []string   // the id of each row; nil without --id
+	persons []int32    // the person of each row, counted from 1; nil unless the user has stated them
 	file    []byte     // an exported model file that predicts like the parent's model
 
 	lentRows int           // the number of rows whose predictions are lent
@@ -60,9 +62,12 @@ func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 		}
 		return json.Unmarshal(text, to)
 	}
-	err = cmp.Or(line(s.rows, &p.rows), line(s.answers, &p.answers), line(s.ids, &p.ids), line(s.file, &p.file))
+	err = cmp.Or(line(s.rows, &p.rows), line(s.answers, &p.answers), line(s.ids, &p.ids), line(s.persons, &p.persons), line(s.file, &p.file))
 	if err == nil && s.ids && len(p.ids) != len(p.rows) {
 		err = fmt.Errorf("there are %d rows, but %d ids", len(p.rows), len(p.ids))
+	}
+	if err == nil && s.persons && len(p.persons) != len(p.rows) {
+		err = fmt.Errorf("there are %d rows, but persons for %d", len(p.rows), len(p.persons))
 	}
 	return p, err
 }
@@ -101,6 +106,11 @@ func (h *Host) addParentTable(d *draft, drop []string) {
 	if d.Table, err = d.parent.table(d.Model.Card(), dropped); err != nil {
 		h.Terminal.Say("Note: the team cannot be evaluated on your rows: %v", err)
 		return
+	}
+	if d.parent.persons != nil {
+		d.Table.Persons, _ = rowmatch.FirstRows(table.Pick(d.parent.persons, d.Table.InFile))
+		d.Table.Units = dataset.JoinPersons(d.Table.Persons, d.Table.Units)
+		d.Table.StatesPersons = true
 	}
 	for _, name := range drop { // labelled rows can have columns that the model lacks
 		if ml.FindName(d.Table.Dropped, name) < 0 {

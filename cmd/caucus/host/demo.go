@@ -109,7 +109,7 @@ func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
 	if err != nil {
 		return nil, err
 	}
-	return dataset.Read(bytes.NewReader(text), dataset.Options{Label: data.Label, As: data.As, Drop: data.Drop})
+	return dataset.Read(bytes.NewReader(text), dataset.Options{Label: data.Label, As: data.As, Drop: data.Drop, Person: data.Person})
 }
 
 // Up runs the nodes of "caucus up" until ctx ends, or one of them is told to stop. Once all have joined, it calls ready

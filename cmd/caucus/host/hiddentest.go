@@ -128,10 +128,11 @@ func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err err
 // A history is what a node remembers of its last start, and of its competitions: the hidden tests that it has run, each with a
 // leaderboard.
 type history struct {
-	dir     string // the directory in which package hiddentest stores its files
-	state   hiddentest.State
-	dropped []string // the columns of --drop at the last start
-	lent    []string // the column names, if the last run lent a model trained on the whole table; else nil
+	dir      string // the directory in which package hiddentest stores its files
+	state    hiddentest.State
+	dropped  []string         // the columns of --drop at the last start
+	settings configs.Settings // those of the last start
+	lent     []string         // the column names, if the last run lent a model trained on the whole table; else nil
 }
 
 // readHistory reads the history from a state directory. A damaged competition file is an error only with --hand-out or --test.
@@ -145,6 +146,7 @@ func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past hist
 		return past, nil
 	}
 	last := configs.ReadLast(folder.Path(""))
+	past.settings = last.Effective
 	past.dropped = strings.Split(last.Effective["drop"], ",")
 	if last.Effective["lend"] == "true" && last.Effective["hand-out"] != "true" && len(last.Teammates) > 0 {
 		past.lent = last.Task.Columns
@@ -183,7 +185,11 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, settings); err != nil {
 			return d, err
 		}
-		model.Data = configs.Data{IsQuiet: true, Ignore: model.Ignore, ID: model.ID}
+		keepsSplit := past.settings["hand-out"] == "true" && model.Test == "" && !model.NewContest
+		if keepsSplit && whole.StatesPersons && model.Person != past.settings["person"] {
+			h.Terminal.Say("Note: an existing hidden test keeps its rows, so it may split a person. A new competition would not (--new-contest)")
+		}
+		model.Data = configs.Data{IsQuiet: true, Ignore: model.Ignore, ID: model.ID, Person: model.Person}
 		if err := learnFrom(d.HiddenTest.Offered, past.dir, &model); err != nil {
 			return d, err
 		}
@@ -196,7 +202,9 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 	}
 	if d.Table != nil {
 		d.Table.Dropped = append(d.Table.Dropped, dropped...)
-		if model.Drop = d.Table.Dropped; hasUnits && d.Table.Units == nil {
+		model.Drop = d.Table.Dropped
+		lostPersons := model.Person != "" && !d.Table.StatesPersons
+		if hasUnits && (d.Table.Units == nil || lostPersons) {
 			h.Terminal.Say("Note: without the dropped columns, cross-validation cannot keep related rows together, so its scores are too optimistic. Trust only the leaderboard")
 		}
 	}

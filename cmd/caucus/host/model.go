@@ -134,6 +134,7 @@ func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, e
 	defer h.lowerGCTarget()()
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
+	o.Person = d.Person
 	t, err := dataset.Open(d.File, o)
 	if err != nil && o.As != d.As { // the team's choice of classification or regression may not suit this target: retry without it
 		o.As = ""

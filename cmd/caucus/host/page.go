@@ -17,6 +17,7 @@ import (
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
+	"caucus/ml"
 	"caucus/node/api"
 )
 
@@ -87,13 +88,24 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 			return err
 		}
 	}
-	return checkJoin(to, *now.Name)
+	return cmp.Or(h.clearAbsentPerson(flags), checkJoin(to, *now.Name))
+}
+
+// clearAbsentPerson ends --person if a new table lacks that column, since the web UI has no control for it.
+func (h *runner) clearAbsentPerson(flags *pflag.FlagSet) error {
+	given, person := configs.Given(flags), h.plan.model.Person
+	if person == "" || given["data"] == "" || ml.FindName(resume.ColumnsOf(given["data"], given["sheet"]), person) >= 0 {
+		return nil
+	}
+	h.Terminal.Say("Note: the new table has no column %s, so its centroids may describe single persons", person)
+	return flags.Set("person", "")
 }
 
 // These patterns find flags in a pasted invitation. Chat programs may have changed its quotes.
 var (
 	pastedGroups = regexp.MustCompile(` --groups (\d+)`)
 	pastedDrop   = regexp.MustCompile(` --drop ["'“]?(\+.+?)["'”]? --`)
+	pastedPerson = regexp.MustCompile(` --person[ =]["'“]?(.+?)["'”]? --`)
 )
 
 // addInvitedPrivacy copies privacy flags from a pasted join command into the settings, if they make this node share less.
@@ -111,6 +123,9 @@ func (h *runner) addInvitedPrivacy(typed configs.Settings, line string) {
 	}
 	if found := pastedDrop.FindStringSubmatch(line); found != nil && h.plan.files()[0] != "" {
 		typed["drop"] = found[1]
+	}
+	if found := pastedPerson.FindStringSubmatch(line); found != nil && h.plan.model.Person == "" {
+		typed["person"] = found[1]
 	}
 }
 

@@ -97,7 +97,7 @@ func inspect(path, version string) (privacy.File, error) {
 // refuseSettings returns an error if a privacy flag such as --drop is set. The flag cannot change a file that is already
 // saved, and the user should not believe that it does.
 func refuseSettings(flags *pflag.FlagSet, file string) error {
-	for _, name := range []string{"drop", "groups", "members-only"} {
+	for _, name := range []string{"drop", "groups", "members-only", "person"} {
 		if flags.Changed(name) {
 			return terminal.UsageError(`--%s cannot change %s: pass it to "caucus export" in a terminal, and export the file again`, name, file)
 		}

@@ -46,11 +46,12 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 	flags.BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
 	flags.BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the target of each row")
 	flags.BoolVar(&s.sends.ids, "child-ids", false, "with --child-rows and --id: the next line has the id of each row; lent rows end with theirs")
+	flags.BoolVar(&s.sends.persons, "child-persons", false, "with --child-rows: the next line has a number for the person of each row")
 	flags.BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a model file that predicts like the model, to lend it")
 	flags.IntVar(&s.sends.lentRows, "child-lent-rows", 0, "with --child-rows: the next lines have this many rows, to lend their predictions; an empty list ends them")
 	flags.BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the model's out-of-fold predictions")
 	flags.BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
-	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-ids", "child-copy", "child-lent-rows", "child-held-out"} {
+	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-ids", "child-persons", "child-copy", "child-lent-rows", "child-held-out"} {
 		_ = flags.MarkHidden(flag) // cannot fail: the flag is declared above
 	}
 }

@@ -24,7 +24,7 @@ func (s *Selection) keepDropped(flags *pflag.FlagSet, typed, given configs.Setti
 	isFree := func(name string) bool {
 		return ml.ColumnKey(name) == ml.ColumnKey(given["label"]) || !s.Last.Drops(name)
 	}
-	kept := shell.Columns(slices.DeleteFunc(columnsOf(given["data"], given["sheet"]), isFree))
+	kept := shell.Columns(slices.DeleteFunc(ColumnsOf(given["data"], given["sheet"]), isFree))
 	if kept != "" {
 		typed["drop"] = "+" + strings.TrimSuffix(kept+","+more, ",")
 		s.terminal.Say("As with your last table:%s. To use all columns, add --drop=", AsTyped(configs.Settings{"drop": kept}))
@@ -38,7 +38,7 @@ func (s *Selection) warnOfUndropped(now *configs.Last, card ml.Card) {
 	if s.isNew && len(s.others) > 0 {
 		// Columns that the model does not use can leave too: in a handed-out table, or in labelled rows.
 		isNoNews := func(name string) bool { return name == card.Target || now.Drops(name) }
-		kept := slices.DeleteFunc(columnsOf(now.Effective["data"], now.Effective["sheet"]), isNoNews)
+		kept := slices.DeleteFunc(ColumnsOf(now.Effective["data"], now.Effective["sheet"]), isNoNews)
 		columns, what = configs.DroppedByAny(s.others, kept), "another node of yours drops %s. This one does not"
 	}
 	if len(columns) == 0 {
@@ -49,9 +49,9 @@ func (s *Selection) warnOfUndropped(now *configs.Last, card ml.Card) {
 	s.terminal.Say("Note: "+what+", so others can see data about it. To drop it, press Ctrl-C and run:\n  %s", names, again)
 }
 
-// columnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an
+// ColumnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an
 // unreadable file, which is reported when the node starts.
-func columnsOf(path, sheet string) []string {
+func ColumnsOf(path, sheet string) []string {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}

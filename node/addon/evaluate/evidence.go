@@ -134,7 +134,7 @@ func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, as
 		if !m.CanVote() {
 			continue
 		}
-		hasHeldOut := validation.CanAskByIndex(m) && m.Lacks(filled) == ""
+		hasHeldOut := m.HasOurFolds() && m.Lacks(filled) == ""
 		for k, row := range found {
 			b := &votes[k][j]
 			// m says only that it was trained on some of the rows. If it has this node's table, isOwnRow tells which ones, so

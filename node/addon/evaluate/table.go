@@ -41,9 +41,9 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 	}
 	q.Answerers = func(m *team.Member) []*team.Member {
 		switch {
-		case validation.CanAskByIndex(m) && m.Copy != nil && m.Copy.Table.HeldOut != nil:
+		case m.HasOurFolds() && m.Copy != nil && m.Copy.Table.HeldOut != nil:
 			return []*team.Member{m}
-		case validation.CanAskByIndex(m):
+		case m.HasOurFolds():
 			return []*team.Member{m.AnsweredBy(nil)}
 		case m.HasLentModel() && validation.OnTable(m) == vote.OtherRows:
 			return []*team.Member{m.AnsweredBy(m.Lent)}

@@ -15,7 +15,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
-	"caucus/node/addon/scoring/validation"
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -242,7 +241,7 @@ func quota(m *team.Member, missing, answered int) int {
 // row when its model server is down. So from such a node, a reply of only abstentions is a failure, unless hasAnswered says
 // that the node has voted before.
 func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) ([]ml.Prediction, bool) {
-	if q.HeldOut != nil && validation.CanAskByIndex(m) {
+	if q.HeldOut != nil && m.HasOurFolds() {
 		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()
 		all, err := q.HeldOut(ctx, m)

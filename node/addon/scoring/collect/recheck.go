@@ -12,7 +12,6 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/scoring/validation"
 	"caucus/node/team"
 )
 
@@ -66,7 +65,7 @@ func (c *Cache) Changed(v *team.View) (changed team.IDs) {
 func (c *Cache) hasChanged(
 	ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, cached map[uint64]ml.Prediction,
 ) bool {
-	isOutOfFold := q.HeldOut != nil && validation.CanAskByIndex(m) // such votes are computed only once
+	isOutOfFold := q.HeldOut != nil && m.HasOurFolds() // such votes are computed only once
 	if !c.due[m.ID] || !CanChange(m) || m.Copy != nil || isOutOfFold || m.IsDown() {
 		return false
 	}

@@ -70,6 +70,7 @@ var (
 	FewInCommon   = Kind{"few_in_common", "no rank: the held-out rows of this large table hardly overlap with yours. " + newRows}
 	Reported      = Kind{"reported", "out-of-fold predictions as reported by its owner. Until new rows confirm them, they earn no more weight than the model auto would"}
 	KnowsPart     = Kind{"knows_part", "was trained on some of these rows, with other columns or rounding. " + newRows}
+	SplitsPersons = Kind{"splits_persons", "not evaluated: its folds may split a person. Its owner must state the persons too (--person)"}
 	LacksColumn   = Kind{"lacks_column", `not evaluated: may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
 	OtherValues   = Kind{"other_values", `not evaluated: has your rows, with other values in {{printf "%.40s" .column}}. ` + newRows}
 	SuspectedLeak = Kind{"too_good", "suspected leakage: it may have seen the targets of these rows. " + newRows}

@@ -9,7 +9,7 @@ import (
 // or never seen them. It judges only by the two model cards.
 func OnTable(m *team.Member) vote.Origin {
 	switch {
-	case CanAskByIndex(m):
+	case m.HasOurFolds():
 		return heldOutBy(m)
 	case m.Match >= team.SameOrder && m.IsFitting():
 		return vote.StandIn
@@ -23,10 +23,6 @@ func OnTable(m *team.Member) vote.Origin {
 	return vote.OtherRows
 }
 
-// CanAskByIndex reports whether m's out-of-fold predictions can be requested by row number: m has some, and the rows of its
-// training table can be paired with this node's. m may be this node.
-func CanAskByIndex(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
-
 func heldOutBy(m *team.Member) vote.Origin {
 	if m.Folds == team.FoldsReported {
 		return vote.Reported
@@ -38,7 +34,9 @@ func heldOutBy(m *team.Member) vote.Origin {
 // tables match. isOwnRow says that the row is in this node's table.
 func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	switch {
-	case claimed == vote.HeldOut && (!isOwnRow || CanAskByIndex(m)):
+	case isOwnRow && m.SplitsPersons:
+		return vote.Learnt
+	case claimed == vote.HeldOut && (!isOwnRow || m.HasOurFolds()):
 		return heldOutBy(m)
 	case claimed == vote.HeldOut:
 		return vote.SharedRow

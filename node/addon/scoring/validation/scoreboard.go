@@ -282,6 +282,8 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case compare.IsInverted(s.AUCRange) && !origin.IsLearnt():
 		return finding.Swapped, nil
+	case m.SplitsPersons && onTable && s.Rank == 0:
+		return finding.SplitsPersons, nil
 	case origin == vote.OtherColumns:
 		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
 		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
@@ -289,7 +291,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.ByCopy, []any{"answers", m.Lent.IsAnswers()}
 	case counts[vote.Reported] > 0 && s.Rank > 0:
 		return finding.Reported, nil
-	case origin == vote.Learnt && s.Counted > 0 && CanAskByIndex(m):
+	case origin == vote.Learnt && s.Counted > 0 && m.HasOurFolds():
 		return finding.FewInCommon, nil
 	case len(counts) > 0:
 		return notesOn[origin], nil

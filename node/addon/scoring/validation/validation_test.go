@@ -111,7 +111,7 @@ func (c *class) rows(n int, inTable bool) (rows []validation.Row) {
 			if inTable {
 				row.TableRow, b = k, c.vote(label, cmp.Or(c.members[j].onTable, c.members[j].onNew), luck)
 			}
-			if inTable && validation.CanAskByIndex(m) {
+			if inTable && m.HasOurFolds() {
 				b.Origin = vote.HeldOut
 			}
 			b.Origin = validation.OriginOf(m, b.Origin, inTable)

@@ -1,0 +1,32 @@
+"""Finds the person of each row, for caucus.share(person=...). See ml/dataset/persons.go."""
+
+from typing import Any
+
+from ._answers import as_list
+from ._cells import plain, word
+from ._frames import library_of
+from ._ids import find_ids
+from ._table import count_of
+
+MIN_PERSONS = 5
+
+
+def person_codes(X: Any, person: Any) -> list[int]:
+    """Return the person of each row of X, counted from 1."""
+    ids = find_ids(X, person) if isinstance(person, str) else _in_order_of(X, person)
+    if ids is None:
+        raise ValueError(f'X has no column or index "{person}". Pass its values instead: person=table["{person}"]')
+    if len(ids) != count_of(X):
+        raise ValueError(f"X has {count_of(X)} rows, but person has {len(ids)}. Pass one id for each row of X")
+    if "" in ids:
+        raise ValueError(f"person is missing in {ids.count('')} of the rows. Fill it in")
+    codes = {text: code for code, text in enumerate(dict.fromkeys(ids), 1)}
+    if len(codes) < MIN_PERSONS:
+        raise ValueError(f"cross-validation needs {MIN_PERSONS} persons, but person has {len(codes)}")
+    return [codes[text] for text in ids]
+
+
+def _in_order_of(X: Any, person: Any) -> list[str]:
+    if library_of(X) == library_of(person) == "pandas" and not person.index.equals(X.index):
+        raise ValueError("person has another index than X. Align them, as in person.loc[X.index], or pass an array")
+    return ["" if cell is None else word(cell).strip() for cell in map(plain, as_list(person))]

@@ -1,0 +1,66 @@
+"""The node reads the training rows as the user means them: whose they are, and which column is the target."""
+
+from collections.abc import Callable
+from typing import Any
+
+import numpy
+import pandas
+import pytest
+from sklearn.linear_model import LinearRegression
+from sklearn.neighbors import KNeighborsRegressor
+
+import caucus
+
+Share = Callable[..., caucus.Node]
+
+
+def visits() -> tuple[Any, Any, Any]:
+    """Return X, y and the ids of 100 persons with 6 visits each. The target is a person's own random number."""
+    random = numpy.random.default_rng(0)
+    values = random.normal(size=(100, 4)).repeat(6, axis=0) + random.normal(0, 0.01, (600, 4))
+    table = pandas.DataFrame(values, columns=["a", "b", "c", "dose"])
+    return table[["a", "b", "c"]], table.dose, pandas.Series(numpy.arange(100).repeat(6))
+
+
+def own_error(node: caucus.Node) -> float:
+    return float(node.evaluate().to_frame()["mae"][node.name])
+
+
+@pytest.mark.parametrize("by_name", [False, True])
+def test_a_stated_person_stays_in_one_fold(share: Share, by_name: bool) -> None:
+    X, y, ids = visits()
+    model = KNeighborsRegressor(1).fit(X, y)
+    node = share(model, X.assign(case=ids) if by_name else X, y, person="case" if by_name else ids, held_out=None)
+    assert own_error(node) > 0.8  # 0.01 if the folds split a person
+
+
+def test_a_stated_person_counts_once_in_a_centroid(share: Share) -> None:
+    X, y, ids = visits()
+    with pytest.warns(UserWarning, match="a centroid needs 60 persons, so your table has only 1"):
+        share(LinearRegression().fit(X, y), X, y, person=ids, groups=60)
+
+
+def test_unusable_persons_are_refused(share: Share) -> None:
+    X, y, ids = visits()
+    model = LinearRegression().fit(X, y)
+    errors = {"no column": "case", "has 3": [1, 2, 3], "index": ids[::-1], "in 6": ids.where(ids > 0), "has 2": ids % 2}
+    for message, person in errors.items():
+        with pytest.raises(ValueError, match=message):
+            share(model, X, y, person=person)
+
+
+def test_a_target_may_have_the_name_of_a_feature(share: Share) -> None:
+    X, noise, _ = visits()
+    y = (50 + 9 * X.b + noise).rename("a")
+    assert own_error(share(LinearRegression().fit(X, y), X, y, held_out=None)) < 1
+
+
+def test_a_teammate_whose_folds_split_persons_is_not_ranked(share: Share) -> None:
+    X, y, ids = visits()
+    ana = share(LinearRegression().fit(X, y), X, y, name="ana", person=ids, held_out=None)
+    for name, person in ("bo", None), ("cy", ids):
+        share(KNeighborsRegressor(1).fit(X, y), X, y, name=name, join=ana.join_link, person=person, held_out=None)
+    board = ana.evaluate()
+    assert {member["name"] for member in board["members"] if member.get("rank")} == {"ana", "cy"}
+    assert "may split a person" in str(board)
+    assert board.to_frame().weight["bo"] < 0.5
