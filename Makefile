@@ -119,7 +119,7 @@ speed: ## the part of make bench that needs no root: throughput, training and ba
 	$(call measure,bench,$(or $(ONLY),.*))
 
 bench: speed many ## print each figure beside its goal; fails on a regression against the previous release
-	$(call measure,tests/simulation/laptop,TestAWholeLesson)
+	$(call measure,tests/simulation/laptop,TestAWholeLesson) -v
 	$(call measure,tests/e2e,TestLent)
 
 test-compose: ## run docker-compose.yml as a user would (needs Docker with Compose v2)
