@@ -115,7 +115,7 @@ func serveTeam(t *testing.T, program string, flags func(member int) []string) (f
 // serve starts a node and returns its URL.
 func serve(t *testing.T, program string, args []string) (string, *exec.Cmd) {
 	cmd := exec.Command(program, args...)
-	cmd.Stderr = os.Stderr
+	cmd.Stderr = t.Output() // shown only after a failure, or with -v
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
