@@ -198,7 +198,8 @@ func (c *Cluster) applyRemovals(theirs teamList) {
 			proven = append(proven, c.storedRemovalOf(s, author, signed))
 		}
 	}
-	connected := c.sessions.Peers()
+	isBack := func(id identity.ID) bool { return c.sessions.Program(id) != "" } // Peers may still list a dropped session
+	removed := slices.DeleteFunc(slices.Clone(theirs.Removed), isBack)
 	c.mu.Lock()
 	defer c.unlockAndSave()
 	admin := cmp.Or(c.adminID(), c.formerAdmin())
@@ -208,10 +209,9 @@ func (c *Cluster) applyRemovals(theirs teamList) {
 		r.IsHistory = k == nil || k.lastSeen.IsZero() || !slices.Contains(theirs.Removed, r.ID)
 		c.addRemoval(r)
 	}
-	for _, id := range theirs.Removed {
-		_, isBack := connected[id]
+	for _, id := range removed {
 		isProven := slices.ContainsFunc(proven, func(r storedRemoval) bool { return r.ID == id })
-		if !isBack && (isProven || admin == "") {
+		if isProven || admin == "" {
 			c.remove(id)
 		}
 	}
