@@ -18,7 +18,7 @@ import (
 	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node/addon/lend"
-	"caucus/node/addon/upstream/curl"
+	"caucus/node/model/upstream/curl"
 )
 
 // Example names the built-in folder of three example tables, as in "caucus up --data flowers".

@@ -19,8 +19,8 @@ import (
 	"caucus/cluster/machine"
 	"caucus/cluster/tunnel"
 	"caucus/node"
-	"caucus/node/addon/upstream/contract"
 	"caucus/node/api"
+	"caucus/node/model/upstream/contract"
 )
 
 // Flowers is the value of --data that selects the built-in Iris data set.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"caucus/ml/train"
-	"caucus/node/addon/upstream/curl"
+	"caucus/node/model/upstream/curl"
 
 	"github.com/spf13/pflag"
 )

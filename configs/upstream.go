@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"caucus/cluster/state"
-	"caucus/node/addon/upstream/contract"
-	"caucus/node/addon/upstream/curl"
 	"caucus/node/api/shell"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/curl"
 )
 
 // requestFile returns the path in --upstream @FILE.

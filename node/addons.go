@@ -17,9 +17,9 @@ import (
 	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/student"
 	"caucus/node/addon/uploads"
-	"caucus/node/addon/upstream"
-	"caucus/node/addon/upstream/names"
 	"caucus/node/api"
+	"caucus/node/model/upstream"
+	"caucus/node/names"
 	"caucus/node/server"
 	"caucus/node/team"
 )

@@ -10,8 +10,8 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/picture"
-	"caucus/node/addon/upstream/llm"
 	"caucus/node/api"
+	"caucus/node/model/llm"
 )
 
 // The questions that doctor answers.

@@ -14,8 +14,8 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/node/addon/batch"
-	"caucus/node/addon/upstream"
 	"caucus/node/api"
+	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
 )
 

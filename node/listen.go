@@ -14,7 +14,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/node/addon/upstream"
+	"caucus/node/model/upstream"
 )
 
 // listen opens the node's TCP port. If --listen names none, it tries the last run's port, so that teammates and tunnels

@@ -3,7 +3,7 @@ package node_test
 import (
 	"testing"
 
-	"caucus/node/addon/upstream"
+	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"caucus/node/addon/upstream"
+	"caucus/node/model/upstream"
 	"caucus/node/team"
 )
 

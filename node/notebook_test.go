@@ -13,8 +13,8 @@ import (
 	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/addon/scoring/heldout"
-	"caucus/node/addon/upstream"
 	"caucus/node/api"
+	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
 )
 

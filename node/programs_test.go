@@ -8,8 +8,8 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
-	"caucus/node/addon/upstream"
-	"caucus/node/addon/upstream/llm"
+	"caucus/node/model/llm"
+	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
 )
 

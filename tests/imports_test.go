@@ -17,10 +17,12 @@ var layers = [][]string{
 	{"node/team"},
 	{"node/consensus", "node/privacy"},
 	{"node/server"}, // the core ends here
-	{"node/addon/upstream/curl"},
-	{"node/addon/upstream/wire"},
-	{"node/addon/upstream/contract"}, // the executor knows nothing of detection
-	{"node/addon/scoring", "node/addon/upstream/sniff"},
+	{"node/model/upstream/curl"},
+	{"node/model/upstream/wire"},
+	{"node/model/upstream/contract"}, // the executor knows nothing of detection
+	{"node/addon/scoring", "node/model/upstream/sniff"},
+	{"node/model"},
+	{"node/names"},
 	{"node/addon"},
 	{"node/addon/evaluate"},
 	{"node"},

@@ -10,7 +10,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/node"
 	"caucus/node/addon/lend"
-	"caucus/node/addon/lend/answers"
+	"caucus/node/model/answers"
 	"caucus/node/question"
 )
 

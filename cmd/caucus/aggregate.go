@@ -15,7 +15,7 @@ import (
 
 	"caucus/configs"
 	"caucus/ml"
-	"caucus/node/addon/upstream/curl"
+	"caucus/node/model/upstream/curl"
 )
 
 const irisFeatures = 4

@@ -16,8 +16,8 @@ import (
 	"caucus/cmd/caucus/host"
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
-	"caucus/node/addon/upstream"
 	"caucus/node/api/shell"
+	"caucus/node/model/upstream"
 )
 
 func probeCommand() *cobra.Command {

@@ -11,8 +11,8 @@ import (
 
 	"caucus/configs"
 	"caucus/ml"
-	"caucus/node/addon/upstream"
-	"caucus/node/addon/upstream/sniff"
+	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/sniff"
 )
 
 // probeError adds the likely cause to the reason why an app does not vote.

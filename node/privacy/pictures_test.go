@@ -23,8 +23,8 @@ import (
 	"caucus/ml/picture"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/upstream"
 	"caucus/node/api"
+	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
 )
 

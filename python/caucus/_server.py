@@ -1,4 +1,4 @@
-"""Answers the node's requests to a shared model. The protocol is drawn in node/addon/bridge/bridge.go.
+"""Answers the node's requests to a shared model. The protocol is drawn in node/model/bridge/bridge.go.
 
 One thread reads all connections and calls the model. So calls never overlap, and a thread-local setting lasts.
 """

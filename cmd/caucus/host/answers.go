@@ -16,7 +16,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/lend/answers"
+	"caucus/node/model/answers"
 	"caucus/node/question"
 )
 

@@ -22,11 +22,11 @@ import (
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/uploads"
-	"caucus/node/addon/upstream"
-	"caucus/node/addon/upstream/curl"
 	"caucus/node/api"
 	"caucus/node/api/plain"
 	"caucus/node/event"
+	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/curl"
 	"caucus/node/server"
 )
 

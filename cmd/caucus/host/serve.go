@@ -18,8 +18,8 @@ import (
 	"caucus/internal/advice"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/lend/answers"
 	"caucus/node/addon/uploads"
+	"caucus/node/model/answers"
 	"caucus/node/privacy"
 	"caucus/node/question"
 )

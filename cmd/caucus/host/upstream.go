@@ -12,9 +12,9 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/picture"
-	"caucus/node/addon/bridge"
-	"caucus/node/addon/upstream"
-	"caucus/node/addon/upstream/llm"
+	"caucus/node/model/bridge"
+	"caucus/node/model/llm"
+	"caucus/node/model/upstream"
 )
 
 // namesOfServer returns a model server's columns and labels. Names from flags override names from t, which may be nil.

@@ -14,8 +14,8 @@ import (
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node"
-	"caucus/node/addon/upstream"
 	"caucus/node/api"
+	"caucus/node/model/upstream"
 )
 
 // TaskReader returns a function that finds the target and feature columns that a node's settings lead to. It reads each

@@ -15,7 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
-	"caucus/node/addon/lend/answers"
+	"caucus/node/model/answers"
 	"caucus/node/team"
 )
 

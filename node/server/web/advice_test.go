@@ -31,9 +31,9 @@ var (
 	terminalOnly = regexp.MustCompile(strings.Join([]string{
 		`^cmd/caucus/(\w+\.go|resume/|terminal/|host/(screen|upstream|demo|export)\w*\.go)`,
 		`^configs/(args|configs|flags|service|token)\.go`,
-		`^node/(addon/(batch|pack|upstream)/|config\.go|listen\.go|seeds\.go)`,
+		`^node/(addon/(batch|pack)/|model/(upstream|llm)/|names/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,
-		`^node/addon/lend/answers/`,
+		`^node/model/answers/`,
 		`description:"|--child|--node starts|a notebook cannot|add --drop %q|add --lend=false|--groups 5 --here=false|caucus serve --join`,
 		`--label-names|caucus export|as a file for --with|start with --tunnel [a-z]`,
 	}, "|"))

@@ -12,8 +12,8 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/node"
-	"caucus/node/addon/upstream"
 	"caucus/node/api"
+	"caucus/node/model/upstream"
 )
 
 func TestAMapOverATeammatesAppIsDrawnOnlyOnRequest(t *testing.T) {

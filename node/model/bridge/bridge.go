@@ -1,0 +1,146 @@
+// Package bridge lets a model that Python's caucus.share serves vote as an ml.Model. Both ends are ours, so nothing is
+// detected. The protocol is HTTP/1.1 on loopback, over a connection that stays open:
+//
+//	node                                  python/caucus/_server.py
+//	GET /card                        ──>
+//	                                 <──  the model card as JSON, with "bridge": 1, "row_wise" and "markers"
+//	POST /columns                    ──>
+//	  one column for each feature
+//	                                 <──  columns: error, trained, prediction, then a probability for each class
+//
+// Tables are in the format of package columnar. A prediction is a class index or a number. A row on which the model has
+// raised an exception has the text of that as its error. The probabilities are missing if the model gives none.
+//
+// The node cancels a call by closing its connection. Python runs one call at a time, and skips those that are
+// cancelled.
+//
+// A card without "bridge": 1 is that of a package before 0.9.0, or of an image model, whose class order the node has to
+// find by trial. Package upstream serves those through POST /predict, as binaries before 0.9.0 do for all.
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"caucus/cluster/machine"
+	"caucus/ml"
+	"caucus/node/api/columnar"
+	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/wire"
+)
+
+const (
+	version  = 1
+	maxRows  = 1000      // in one call, which cannot be interrupted
+	maxReply = 256 << 20 // bytes; enough for maxRows rows with 30,000 classes
+)
+
+// Model is a model in a Python process.
+type Model struct {
+	server  wire.Endpoint
+	card    card
+	problem *atomic.Value // string: the error of the last call, or ""; shared with the copies that Named returns
+}
+
+type card struct {
+	ml.Card
+	Bridge  int      `json:"bridge"`
+	RowWise bool     `json:"row_wise"`
+	Markers []string `json:"markers"` // see upstream.RestoreMarkers
+}
+
+// Open reads the card of the model at address. It returns nil unless that is on loopback, and speaks this protocol. If
+// m is nil, it uses this computer's network.
+func Open(ctx context.Context, m *machine.Machine, address string) *Model {
+	base, err := wire.ParseURL(address)
+	if err != nil || base.String() != "http://127.0.0.1:"+base.Port() {
+		return nil
+	}
+	model := &Model{server: wire.Endpoint{URL: base, Client: wire.NewClient(m, base)}, problem: &atomic.Value{}}
+	err = model.server.Call(ctx, base.JoinPath("card").String(), "", nil, &model.card)
+	if err != nil || model.card.Bridge != version {
+		return nil
+	}
+	return model
+}
+
+// Card implements ml.Model.
+func (m *Model) Card() ml.Card { return m.card.Card }
+
+// Predict implements ml.Model. The model's exceptions are abstentions, and an error means that Python has not replied.
+func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	limited, stop := m.server.WhileResponsive(ctx)
+	defer stop()
+	predictions := make([]ml.Prediction, 0, len(rows))
+	for part := range slices.Chunk(rows, maxRows) {
+		got, err := m.call(limited, part)
+		if err != nil {
+			if !errors.Is(ctx.Err(), context.Canceled) { // a cancelled request is no fault of the model
+				m.problem.Store(err.Error())
+			}
+			return nil, err
+		}
+		predictions = append(predictions, got...)
+	}
+	m.problem.Store("")
+	return predictions, nil
+}
+
+func (m *Model) call(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	request, err := encodeRows(m.card.Columns, rows)
+	if err != nil {
+		return nil, err
+	}
+	reply, err := m.server.Post(ctx, m.server.JoinPath("columns").String(), columnar.ContentType, request, maxReply)
+	if err != nil {
+		return nil, err
+	}
+	predictions, err := decodeVotes(m.card.Card, reply, len(rows))
+	if err != nil {
+		return nil, fmt.Errorf("the reply of %s is invalid: %w", m.server.Host, err)
+	}
+	return predictions, nil
+}
+
+// IsRowWise reports whether the model treats each row independently, so that requests may be merged.
+func (m *Model) IsRowWise() bool { return m.card.RowWise }
+
+// Concurrency returns how many calls Python runs at once. Not every model is thread-safe.
+func (m *Model) Concurrency() int { return 1 }
+
+// Named implements upstream.Nameless.
+func (m *Model) Named(team ml.Card) ml.Model {
+	named := *m
+	if upstream.CanTakeNames(m.card.Card, team) {
+		named.card.Card = upstream.WithNames(m.card.Card, team)
+	}
+	return &named
+}
+
+// RestoreMarkers changes rows from a node before 0.8.0; see upstream.RestoreMarkers.
+func (m *Model) RestoreMarkers(rows []ml.Row) { upstream.RestoreMarkers(m.card.Markers, rows) }
+
+// Notes returns the error of the last call, if it has failed.
+func (m *Model) Notes() []string {
+	if problem, _ := m.problem.Load().(string); problem != "" {
+		return []string{problem}
+	}
+	return nil
+}
+
+// IsDown reports whether Python was unreachable at the last call.
+func (m *Model) IsDown() bool { return m.server.IsDown() }
+
+// Monitor implements upstream.Monitored.
+func (m *Model) Monitor(ctx context.Context, onChange func(isDown bool)) {
+	m.server.Monitor(ctx, onChange)
+}
+
+// ForgetOutage implements upstream.Monitored.
+func (m *Model) ForgetOutage() { m.problem.Store("") }
+
+// Origin implements upstream.Monitored.
+func (m *Model) Origin() string { return m.server.Scheme + "://" + m.server.Host }

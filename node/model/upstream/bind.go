@@ -1,0 +1,167 @@
+package upstream
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/model/upstream/curl"
+	"caucus/node/question"
+)
+
+// A binding is a stated request, with the column that fills each placeholder.
+type binding struct {
+	template *curl.Template
+	columns  []ml.Column // one for each of the template's features
+	examples []ml.Column // like columns, with the pasted values, which stay out of the card; nil if there is a table
+	unsent   []string    // the user's other columns
+	fixed    []string    // the constant fields that the owner may not expect
+	warnings []string
+}
+
+const placeholderAdvice = "Write a placeholder as the value of every field that a column fills, as in age={{Age}}"
+
+// bind finds the columns for a template. If that has no placeholders, its fields are paired with them by name.
+func bind(t *curl.Template, o Options) (*binding, error) {
+	b := &binding{template: t}
+	isPasted := len(t.Features()) == 0
+	if isPasted {
+		b.bindFields(o)
+	}
+	for _, name := range b.template.Features() {
+		column, ok := o.column(name)
+		if !ok {
+			const text = "the placeholder {{%s}} is not a feature. The features are %.500s"
+			return nil, fmt.Errorf(text, name, strings.Join(ml.Names(o.Columns), ", "))
+		}
+		if slices.Contains(ml.Names(b.columns), column.Name) {
+			const text = "the feature %s has two placeholders that are spelt differently. Use one spelling"
+			return nil, fmt.Errorf(text, column.Name)
+		}
+		b.columns = append(b.columns, column)
+	}
+	sent := ml.Names(b.columns)
+	b.unsent = slices.DeleteFunc(ml.Names(o.Columns), func(name string) bool { return slices.Contains(sent, name) })
+	constants := slices.DeleteFunc(b.constants(), isTokenName)
+	switch {
+	case isPasted && len(constants) > 0 && len(b.unsent) > 0:
+		const text = "the curl command's fields %.500s match no column, and the columns %.500s match no field. " +
+			"%s. That includes the fields that do match"
+		return nil, fmt.Errorf(text, strings.Join(constants, ", "), strings.Join(b.unsent, ", "), placeholderAdvice)
+	case b.columns == nil:
+		return nil, errors.New("the curl command sends no features. " + placeholderAdvice)
+	}
+	if isPasted && len(o.Columns) == 0 { // a field such as "key" was only guessed to be a token
+		constants = b.constants()
+	}
+	var forgotten []string
+	for _, name := range constants {
+		if j := ml.FindName(b.unsent, name); j >= 0 {
+			forgotten = append(forgotten, name)
+			b.unsent = slices.Delete(b.unsent, j, j+1)
+		} else {
+			b.fixed = append(b.fixed, name)
+		}
+	}
+	if forgotten != nil {
+		const text = "the request has the same %s for every row, since names are matched only in a command without placeholders. %s"
+		b.warnings = append(b.warnings, fmt.Sprintf(text, question.WithAnd(forgotten), placeholderAdvice))
+	}
+	return b, nil
+}
+
+// isTokenName matches the names of fields with credentials. Unlike curl.IsSecretName, it must not match a feature such
+// as "author" or "signal", whose pasted value would then be sent for every row.
+var isTokenName = regexp.MustCompile(`(?i)(token|secret|password|(^|api|[^a-z])key)$|csrf`).MatchString
+
+// secrets returns the values to hide in replies. A constant that is a plain word, as in submit=Predict, is none.
+func (b *binding) secrets() []string {
+	isWord := func(value string) bool {
+		return slices.ContainsFunc(b.template.Constants(), func(f curl.Field) bool {
+			return f.Value == value && !curl.IsSecretName(f.Name) && isPlainWords(value)
+		})
+	}
+	return slices.DeleteFunc(b.template.Secrets(), isWord)
+}
+
+var isPlainWords = regexp.MustCompile(`^\pL{1,15}( \pL{1,15})*$`).MatchString
+
+// constants returns the names of the fields that no column fills.
+func (b *binding) constants() (names []string) {
+	for _, f := range b.template.Constants() {
+		if !slices.Contains(names, f.Name) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+// bindFields turns the fields of a pasted command into placeholders. Without known columns, all but tokens are features.
+func (b *binding) bindFields(o Options) {
+	counts := map[string]int{}
+	for _, f := range b.template.Constants() {
+		counts[f.Name]++
+	}
+	features := map[string]string{}
+	var misfits []string
+	for _, f := range b.template.Constants() {
+		column, ok := o.column(f.Name)
+		isToken := len(o.Columns) == 0 && isTokenName(f.Name)
+		if !ok || isToken || counts[f.Name] > 1 {
+			continue
+		}
+		features[f.Name] = f.Name
+		if o.Table == nil {
+			b.examples = append(b.examples, ExampleColumn(column.Name, f.Value))
+		} else if !mayHave(column, f.Value) {
+			misfits = append(misfits, column.Name)
+		}
+	}
+	b.template = b.template.Bind(features)
+	if misfits != nil {
+		const text = "the pasted values of %s are unlike those in your table, so the app may misread yours. " +
+			"Encode the table as the app expects, or confirm it with placeholders"
+		b.warnings = append(b.warnings, fmt.Sprintf(text, question.WithAnd(misfits)))
+	}
+}
+
+// column returns the column with a name, in any spelling. If no columns are known, every name is one.
+func (o Options) column(name string) (ml.Column, bool) {
+	if j := ml.FindName(ml.Names(o.Columns), name); j >= 0 {
+		return o.Columns[j], true
+	}
+	if unused, ok := o.Table.FindUnused(name); ok {
+		return ml.Column{Name: unused.Name, Text: unused.Text}, true
+	}
+	return ml.Column{Name: name}, len(o.Columns) == 0
+}
+
+// mayHave reports whether a pasted value is written like the cells of a column.
+func mayHave(c ml.Column, value string) bool {
+	_, isText := ml.Parse(value).Text()
+	switch {
+	case value == "" || c.Date != "":
+		return true
+	case !c.Text:
+		return !isText
+	case table.AreBools(c.Values):
+		return table.IsBool(value)
+	}
+	return c.Values == nil || c.Hidden > 0 || c.IsFreeText() || slices.Contains(c.Values, value)
+}
+
+// note tells the owner which columns are not sent, and which fields are constant, or is "".
+func (b *binding) note() string {
+	var notes []string
+	if len(b.unsent) > 0 {
+		notes = append(notes, "columns that the request does not send: "+question.ListNames(b.unsent))
+	}
+	if b.fixed != nil {
+		notes = append(notes, "fields that are sent as pasted, for every row: "+question.ListNames(b.fixed))
+	}
+	return strings.Join(notes, "; ")
+}

@@ -1,0 +1,305 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"caucus/ml"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/sniff"
+	"caucus/node/model/upstream/wire"
+)
+
+// A failure records a format detection in which the server was reachable, but refused every format.
+type failure struct {
+	err       error
+	since, at time.Time   // times of the first and the latest failed detection
+	retryable []candidate // formats that may have failed only because of the synthetic values
+	realRows  int         // number of real rows sent so far to detect the format
+	outages   int64       // health.outages after the latest detection
+	isFinal   bool        // only a restart of the server or the node can help
+}
+
+// maxRealRows limits the real rows used for format detection. One is too few: it may be unusual or have missing values.
+const maxRealRows = 3
+
+// inBackoff reports whether it is too early to repeat the detection, which takes over 40 requests. The delay is the time from
+// the first failure to the latest, so it doubles with each attempt. It is at least 5 s and at most a minute.
+func (f *failure) inBackoff() bool {
+	return f.isFinal || time.Since(f.at) < min(max(f.at.Sub(f.since), 5*time.Second), time.Minute)
+}
+
+// detectFormat returns the server's cached request format. It searches for it if there is none, or the server may have changed.
+func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate, error) {
+	if f := s.currentFormat(); f != nil {
+		return f, nil
+	}
+	// The search continues if the caller cancels, so that the next request can use its result.
+	found := s.search.DoChan("", func() (any, error) {
+		if f := s.currentFormat(); f != nil { // another search has just ended
+			return f, nil
+		}
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Minute)
+		defer cancel()
+		f, err := s.findFormat(ctx, question)
+		if err == nil {
+			s.format.Store(f)
+			s.failed.Store(nil)
+			s.refused.Store(nil)
+			s.outages.Store(s.base.Outages())
+		}
+		if err == nil || s.format.Load() != nil {
+			s.recordError(ctx, err) // the caller may have given up
+		}
+		return f, err
+	})
+	select {
+	case r := <-found:
+		return r.Val.(*candidate), r.Err
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%s is slow: its request format is still being detected", s.base.Host)
+	}
+}
+
+// findFormat detects and verifies the request format.
+func (s *Server) findFormat(ctx context.Context, question ml.Row) (*candidate, error) {
+	if s.stated.request != nil {
+		return s.findStated(ctx, question)
+	}
+	if old := s.format.Load(); old != nil {
+		return s.findFormatAgain(ctx, old, question)
+	}
+	f, err := s.searchFormat(ctx, question)
+	if err == nil {
+		s.verify(ctx, f)
+	}
+	return f, err
+}
+
+// lastFailure returns the latest failed detection, or nil if there is none, or the server has restarted since.
+func (s *Server) lastFailure() *failure {
+	last := s.failed.Load()
+	if last != nil && last.outages != s.base.Outages() && !s.IsDown() {
+		return nil
+	}
+	return last
+}
+
+// searchFormat finds a request format that the server accepts. It tries synthetic rows first, then the user's row, if any.
+func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate, error) {
+	columns := s.Card().Columns
+	last := *cmp.Or(s.lastFailure(), &failure{since: time.Now()})
+	if !last.inBackoff() {
+		f, retryable, err := s.tryFormats(ctx, samples(columns))
+		if no := wire.AsRefusal(err); no == nil || no.Busy || ctx.Err() != nil {
+			s.failed.Store(nil)
+			return f, err
+		}
+		last.err, last.at, last.retryable = err, time.Now(), retryable
+		last.outages = s.base.Outages()
+	}
+	defer s.failed.Store(&last)
+	if len(question) != len(columns) || last.retryable == nil || last.realRows == maxRealRows {
+		return nil, last.err
+	}
+	f, _, no := s.choose(ctx, last.retryable, []ml.Row{question}) // retry with the real row: a synthetic value may have had the wrong type
+	if f != nil {
+		return f, nil
+	}
+	if wire.AsRefusal(last.err).Kind != wire.NeedsCodes { // an earlier "encode categories as numbers" error is more helpful, so keep it
+		last.err = s.notUnderstood(ctx, no)
+	}
+	last.retryable = nil
+	last.realRows++
+	return nil, last.err
+}
+
+// tryFormats sends rows in each format that the server describes, then in the common ones, and returns one that works. On
+// failure, retryable lists the formats that may still work with other values.
+func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, retryable []candidate, _ error) {
+	switch c, err := findCard(ctx, s.base); {
+	case err == nil:
+		if !c.Card.Predicts() { // a notebook's picture model may lack labels; use those from Options
+			c.Card.Labels = s.given.Labels
+		}
+		f := &candidate{Format: c, columns: c.Card.Columns, width: len(c.Card.Columns)}
+		f.setSamples(nil)
+		return f, nil, nil
+	case wire.AsRefusal(err) == nil || wire.AsRefusal(err).Busy:
+		return nil, nil, err // the server is unreachable or busy
+	}
+	columns := s.Card().Columns
+	if s.Card().TakesFile() {
+		return s.tryUploads(ctx, nil)
+	}
+	spellings := s.spellings()
+	all := slices.Concat(
+		findGradio(ctx, s.base),
+		findOpenAPI(ctx, s.base, columns),
+		findOpenInference(ctx, s.base, spellings),
+		commonFormats(spellings, findServing(ctx, s.base)),
+	)
+	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, all), rows)
+	if best == nil && !reason.Busy && !s.isSentAsParsed(rows[0]) {
+		best, _, _ = s.choose(ctx, withForm(contract.AsParsed, retryable), rows)
+	}
+	if best == nil && !reason.Busy && slices.ContainsFunc(columns, s.mayBeText) {
+		best, _, _ = s.choose(ctx, withForm(contract.AsText, retryable), rows)
+	}
+	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
+	if isNumbered(columns) && (wantsPicture || best == nil && !reason.Busy) { // no column names, so it may take pictures
+		forPictures, _, _ := s.tryUploads(ctx, nil)
+		best = cmp.Or(forPictures, best)
+	}
+	if best != nil {
+		return best, nil, nil
+	}
+	if reason.Status == 0 && reason.Kind == wire.NoRoute && s.IsDown() {
+		return nil, nil, errors.New(reason.Reason)
+	}
+	if !reason.Busy {
+		reason = cmp.Or(s.wantsCodes(ctx, retryable, rows), reason)
+	}
+	return nil, retryable, s.notUnderstood(ctx, reason)
+}
+
+// choose tries the request formats and returns one that works. It prefers one that gets different answers for different
+// rows, because a server may ignore unknown fields and predict from its defaults. If none works, it returns the formats
+// whose URL exists but rejected the request, and the most informative error.
+func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ *candidate, refused []candidate, reason *wire.Refusal) {
+	var same []*candidate
+	var retryable *candidate
+	attempts := attemptLog{reasons: map[string]bool{}}
+	ignoreFieldErrors := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
+	for i := 0; i < len(all); i++ {
+		g := all[i]
+		differ, err := s.test(ctx, &g, rows)
+		if err == nil && (differ || len(rows) == 1 || g.fields != nil) {
+			return &g, nil, nil
+		}
+		if err == nil {
+			same = append(same, &g)
+			continue
+		}
+		// Treat a network error as a refusal: some servers drop the connection on an unexpected request, but keep running.
+		no := cmp.Or(wire.AsRefusal(err), &wire.Refusal{Reason: err.Error()})
+		if no.Busy || ctx.Err() != nil {
+			return nil, nil, no
+		}
+		if no.Kind != wire.NoRoute || no.Status == 0 {
+			refused = append(refused, all[i])
+		}
+		if isWrongContentType(no) {
+			no.Kind = wire.StatusOnly
+		}
+		if g.wantsRealRows(no) {
+			retryable = cmp.Or(retryable, &g)
+		}
+		if g.fields != nil && no.Kind > wire.NoRoute {
+			no.Kind = max(no.Kind, wire.Explained) // rank this error higher: the request followed the server's own schema
+		}
+		if reason == nil || s.tellsMore(&g, no, &attempts, reason) {
+			reason = no
+			attempts.refused = &g
+		}
+		attempts.addAnswered(&g)
+		if sameOrder(g.columns, s.Card().Columns) {
+			attempts.reasons[no.Reason] = true
+		}
+		if next := g.describedBy(no, s.Card().Columns); next != nil && !ignoreFieldErrors {
+			ignoreFieldErrors = true
+			all = slices.Insert(all, i+1, withFixedFields(s.base.URL, next)...)
+		}
+	}
+	if reason != nil {
+		s.attempts.CompareAndSwap(nil, &attempts)
+	}
+	if retryable != nil {
+		return retryable, refused, reason
+	}
+	best := s.chooseAmongConstant(ctx, same)
+	hasInvalidRows := slices.ContainsFunc(s.Card().Columns, func(c ml.Column) bool { return !c.IsFreeText() })
+	if best != nil && reason != nil && reason.Kind >= wire.WrongLabel && hasInvalidRows {
+		if ignores, _ := s.ignoresInvalidRow(ctx, best); ignores { // the server reads only the format that got an unknown class
+			return nil, refused, reason
+		}
+	}
+	return best, refused, reason
+}
+
+// describedBy returns the format to try next if the refusal of f lists the fields, as those of FastAPI and MLflow do.
+func (f candidate) describedBy(no *wire.Refusal, own []ml.Column) []candidate {
+	m, isMLflow := f.Format.(wire.MLflow)
+	signature := signatureIn(no.Body)
+	missing := missingFields(no)
+	switch {
+	case isMLflow && signature != nil:
+		return []candidate{withSignature(m, signature, own)}
+	case len(missing) < 2:
+		return nil
+	case missing[len(missing)-1].In == "query":
+		return []candidate{byName(wire.Query{Post: is[wire.JSONBody](&f)}, missing, own)}
+	}
+	return []candidate{byName(wire.JSONBody{}, missing, own)}
+}
+
+// chooseAmongConstant returns the most plausible of the formats that got one answer for all rows, or nil if there are none.
+// It prefers one whose values the server reads, and then one with the user's column names.
+func (s *Server) chooseAmongConstant(ctx context.Context, all []*candidate) *candidate {
+	hasProblem := func(f *candidate) bool { return s.detected(f).Reply.Problem != "" }
+	if voting := slices.DeleteFunc(slices.Clone(all), hasProblem); len(voting) > 0 {
+		all = voting
+	}
+	if len(all) < 2 {
+		return cmp.Or(all...)
+	}
+	i := slices.IndexFunc(all, func(f *candidate) bool {
+		ignores, _ := s.ignoresInvalidRow(ctx, f) // an error shows that it reads the row
+		return !ignores
+	})
+	if i < 0 {
+		i = slices.IndexFunc(all, func(f *candidate) bool { return sameOrder(f.columns, s.Card().Columns) })
+	}
+	return all[max(i, 0)]
+}
+
+// wantsRealRows reports whether the format is probably right although the server refused it: the request followed the
+// server's own schema, so the server may have rejected only the synthetic values.
+func (f candidate) wantsRealRows(no *wire.Refusal) bool {
+	if f.fields == nil || missingFields(no) != nil {
+		return false
+	}
+	guessed := slices.ContainsFunc(f.fields, func(in field) bool { return in.Required && in.Schema.Type == "string" && in.Schema.Enum == nil })
+	return no.Status == http.StatusUnprocessableEntity || no.Status == http.StatusBadRequest ||
+		guessed && (no.Status == http.StatusInternalServerError || no.Status == 0 && no.Kind == wire.Explained)
+}
+
+// test sends each row in format g and reports whether the answers differ. It fails if any row gets no usable answer.
+func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ bool, err error) {
+	rows = s.testRows(g, rows)
+	g.width = len(rows[0])
+	g.setSamples(nil)
+	for i, row := range rows {
+		start := time.Now()
+		reply, err := s.askOne(ctx, g, row)
+		if took := time.Since(start); i == 0 || took < g.latency {
+			g.latency = took
+		}
+		if err != nil {
+			return false, err
+		}
+		g.addSample(sniff.Sample{Row: row, Reply: reply})
+		if problem := wire.ErrorIn(reply.Value); problem != nil {
+			if _, err := s.answer(g, reply); err != nil {
+				g.setSamples(nil)
+				return false, problem
+			}
+		}
+	}
+	return s.checkSamples(g)
+}

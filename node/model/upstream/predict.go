@@ -1,0 +1,65 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+
+	"caucus/ml"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/wire"
+)
+
+// Predict asks the server about each row.
+func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.Prediction, err error) {
+	defer func() {
+		err = s.redactError(err)
+		s.recordError(ctx, err)
+	}()
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	f, err := s.detectFormat(ctx, rows[0])
+	if err != nil {
+		return nil, err
+	}
+	if len(rows[0]) != f.width {
+		return nil, wire.Refuse("%s takes %d features, not %d", s.base.Host, f.width, len(rows[0]))
+	}
+	executor := contract.Executor{
+		Contract:  s.contract(f),
+		Server:    s.base,
+		OnSend:    s.Add,
+		OnNoRoute: func() { s.refused.Store(f) },
+		OnNoVote:  func(reply wire.Reply) contract.Reply { return s.detected(f, reply).Reply },
+	}
+	predictions, err = executor.Predict(ctx, rows)
+	problem := s.detected(f).Reply.Problem // one of these replies may have disproved the contract
+	for i, p := range predictions {
+		if reason := cmp.Or(problem, p.Abstain); reason != "" {
+			predictions[i] = ml.Prediction{Abstain: s.redact(reason), IsBusy: p.IsBusy}
+		}
+	}
+	return predictions, err
+}
+
+// contract returns all that has been stated or detected about the format f.
+func (s *Server) contract(f *candidate) contract.Contract {
+	c := s.request(f)
+	c.Reply = s.detected(f).Reply
+	return c
+}
+
+// Answer returns the server's prediction for a row as the server wrote it. Unlike Predict, it needs no classes.
+func (s *Server) Answer(ctx context.Context, row ml.Row) (contract.Answer, error) {
+	f, err := s.detectFormat(ctx, row)
+	if err != nil {
+		return contract.Answer{}, s.redactError(err)
+	}
+	reply, err := s.askOne(ctx, f, row)
+	if err != nil {
+		return contract.Answer{}, s.redactError(err)
+	}
+	a, err := s.answer(f, reply)
+	a.Label = s.redact(a.Label)
+	return a, s.redactError(err)
+}

@@ -1,0 +1,222 @@
+package upstream
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/sniff"
+	"caucus/node/model/upstream/wire"
+)
+
+// A Report shows an app's owner one request, its reply, and how that is read. It has no credentials.
+type Report struct {
+	Request  curl.Request // empty if nothing was sent
+	Status   int
+	Redirect string
+	IsPage   bool
+	Reply    []string // its lines; of a page, the visible texts that differ between rows, if any do
+
+	Warnings []string // about the request
+
+	Answer contract.Answer
+	Vote   ml.Prediction
+	Err    error // why the app does not vote
+
+	Suggestions []sniff.Suggestion // if it does not
+	Tried       int                // test rows that got a reply
+	Refused     []string           // the error for each of the others
+	Unread      []string           // why some replies are no votes
+	Losses      []float64          // for each vote on a training row: its absolute error, or 1 for a wrong class
+	IsConstant  bool               // they all got the same answer
+}
+
+// Inspect sends more test rows than a starting node does, and reports on them.
+func (s *Server) Inspect(ctx context.Context) Report {
+	found, err := s.format.Load(), error(nil)
+	if last := s.lastFailure(); found == nil && last != nil {
+		err = last.err
+	} else if found == nil {
+		found, err = s.detectFormat(ctx, nil) // wait for a slow server
+	}
+	report := Report{Err: err}
+	for i, f := range s.inspected(found, err) {
+		next := s.inspect(ctx, f, err)
+		if i == 0 || next.Suggestions != nil {
+			report = next
+		}
+		if report.Suggestions != nil {
+			break
+		}
+	}
+	return report
+}
+
+// inspected returns the format that was found, or else the ones that came closest.
+func (s *Server) inspected(found *candidate, err error) []*candidate {
+	attempts := s.attempts.Load()
+	switch {
+	case found != nil:
+		return []*candidate{found}
+	case wire.AsRefusal(err) == nil:
+		return nil
+	case s.stated.request != nil:
+		return []*candidate{s.statedCandidate()}
+	case attempts == nil:
+		return nil
+	}
+	others := slices.DeleteFunc(slices.Clone(attempts.answered), func(f *candidate) bool { return f == attempts.refused })
+	return slices.Insert(others, 0, attempts.refused)
+}
+
+// inspect reports on one format. failure is the error of detection, or nil if f was found.
+func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Report {
+	card := s.cardOf(f)
+	t := s.tableTrial(card)
+	if t.rows == nil {
+		t.rows = append(s.testRows(f, samples(s.withExamples(card.Columns))), s.probeRows(card)...)
+	}
+	more := *f
+	more.setSamples(nil)
+	more.refusals = nil
+	if failure == nil || f.samples() != nil || is[*wire.Stated](f) {
+		limited, cancel := context.WithTimeout(ctx, 2*verifyTimeout)
+		defer cancel()
+		s.collect(limited, &more, t)
+	}
+	report := Report{Tried: len(more.samples())}
+	for _, err := range more.refusals {
+		report.Refused = append(report.Refused, s.explain(err))
+	}
+	if s.stated.request != nil {
+		report.Warnings = s.stated.request.warnings
+	} else if note := s.Lacking(); note != "" {
+		report.Warnings = []string{note}
+	}
+	row := t.rows[0]
+	if failure != nil && !is[*wire.Stated](f) {
+		row = s.testRows(f, samples(card.Columns))[0] // the error is about this one
+	}
+	if failure != nil {
+		f = &more
+	}
+	var answers []contract.Answer
+	for _, sample := range slices.Backward(more.samples()) {
+		a, vote, err := s.interpret(f, sample.Reply)
+		if err == nil && sample.Target != nil {
+			report.Losses = append(report.Losses, sniff.Loss(vote, sample.Target))
+		}
+		if err == nil {
+			row = sample.Row
+			answers = append(answers, a)
+		} else {
+			report.Unread = append(report.Unread, s.redact(err.Error()))
+		}
+	}
+	report.IsConstant = len(answers) > 1 && allEqual(answers) || report.Tried > 1 && !more.repliesDiffer()
+	s.exchange(ctx, f, row, more.samples(), &report)
+	if failure != nil && (report.Err == nil || !is[*wire.Stated](f)) {
+		report.Err = s.redactError(failure)
+	}
+	if report.Err != nil || report.Unread != nil {
+		report.Suggestions = s.suggestions(&more, report.Err == nil)
+	}
+	return report
+}
+
+// tableTrial returns training rows as a node would get them: a feature that the table lacks is missing.
+func (s *Server) tableTrial(card ml.Card) trial {
+	lacking := s.lackingColumns(card)
+	isLacking := func(c ml.Column) bool { return slices.Contains(lacking, c.Name) }
+	known := card
+	known.Columns = slices.DeleteFunc(slices.Clone(card.Columns), isLacking)
+	t := s.trainingTrial(known, classTrialRows)
+	for i := range t.rows {
+		for j, c := range card.Columns {
+			if isLacking(c) {
+				t.rows[i] = slices.Insert(t.rows[i], j, ml.Value{})
+			}
+		}
+	}
+	return t
+}
+
+// explain returns the text of an error. For a stated request it adds the app's own words, which only the owner may see.
+func (s *Server) explain(err error) string {
+	no := wire.AsRefusal(err)
+	if no == nil || len(no.Body) == 0 || s.stated.request == nil {
+		return s.redact(err.Error())
+	}
+	words := strings.Fields(s.redact(content(wire.NewReply(no.Body))))
+	return fmt.Sprintf("%s (%.200s)", s.redact(no.Reason), strings.Join(words, " "))
+}
+
+// suggestions returns other ways to read the samples. If some are votes already, only a map of values can do better.
+func (s *Server) suggestions(f *candidate, hasVotes bool) []sniff.Suggestion {
+	return slices.DeleteFunc(sniff.Suggest(s.evidence(f), s.stated.settings), func(x sniff.Suggestion) bool {
+		text := x.Settings.Flags() + strings.Join(x.Examples, " ")
+		hasSecret := s.redact(text) != text
+		isNoBetter := hasVotes && x.Settings.Values == ""
+		return x.Settings == s.stated.settings || isNoBetter || hasSecret
+	})
+}
+
+// interpret returns what a reply says, and the vote if the task is known.
+func (s *Server) interpret(f *candidate, reply wire.Reply) (contract.Answer, ml.Prediction, error) {
+	a, err := s.answer(f, reply)
+	if detectErr := s.detected(f).err; detectErr != nil || err == nil && !s.cardOf(f).Predicts() {
+		return a, ml.Prediction{}, detectErr
+	}
+	p, err := s.read(f, reply)
+	return a, p, err
+}
+
+// exchange sends one row, and records the request, the reply and the vote in r.
+func (s *Server) exchange(ctx context.Context, f *candidate, row ml.Row, others []sniff.Sample, r *Report) {
+	var trace wire.Trace
+	reply, err := s.askOne(wire.WithTrace(ctx, &trace), f, row)
+	if err == nil {
+		r.Answer, r.Vote, err = s.interpret(f, reply)
+	}
+	r.Answer.Label = s.redact(r.Answer.Label)
+	r.Err = s.redactError(err)
+	r.Request = trace.Request
+	if s.stated.request == nil {
+		r.Request.URL = s.redact(strings.Replace(r.Request.URL, s.base.RawQuery, maskQuery(s.base.RawQuery), 1))
+		r.Request.Body = s.redact(r.Request.Body)
+	}
+	r.Status = trace.Status
+	r.Redirect = s.redact(reply.Redirect)
+	r.IsPage = trace.Reply.IsPage()
+	r.Reply = strings.Split(s.redact(content(trace.Reply)), "\n")
+	if !r.IsPage || r.Status != http.StatusOK {
+		return
+	}
+	common := slices.Clone(r.Reply)
+	for _, other := range others {
+		lines := map[string]bool{}
+		for line := range strings.SplitSeq(s.redact(content(other.Reply)), "\n") {
+			lines[line] = true
+		}
+		common = slices.DeleteFunc(common, func(line string) bool { return !lines[line] })
+	}
+	if len(common) < len(r.Reply) {
+		r.Reply = slices.DeleteFunc(r.Reply, func(line string) bool { return slices.Contains(common, line) })
+	}
+}
+
+// maskQuery hides the values of the keys and passwords in a query, however short they are.
+func maskQuery(query string) string {
+	pairs := strings.Split(query, "&")
+	for i, pair := range pairs {
+		if name, _, _ := strings.Cut(pair, "="); curl.IsSecretName(name) {
+			pairs[i] = name + "=" + curl.Mask
+		}
+	}
+	return strings.Join(pairs, "&")
+}

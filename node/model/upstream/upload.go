@@ -1,0 +1,46 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"regexp"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+	"caucus/node/model/upstream/wire"
+)
+
+// uploadFields lists common names of the request field that holds the picture.
+var uploadFields = []string{"file", "image", "img", "picture", "photo", "upload", "imagefile", "image_file", "files", "data", "my_image", "image_base64"}
+
+var isPictureField = regexp.MustCompile(`(?i)image|img|picture|photo|file|64`).MatchString
+
+// tryUploads finds out by trial how an app wants pictures sent. wanted lists any fields that FastAPI reported as missing.
+func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, retryable []candidate, _ error) {
+	columns, names := []ml.Column{ml.PictureColumn()}, uploadFields
+	for _, g := range findOpenAPI(ctx, s.base, columns) {
+		names = append(g.fields.names(), names...)
+	}
+	if len(wanted) == 1 {
+		names = []string{wanted[0].Name}
+	}
+	var all []candidate
+	for _, name := range names {
+		all = append(all, candidate{Format: wire.Upload{Field: name}, columns: columns})
+		if s.Card().TakesFile() || isPictureField(name) { // base64 only if it seems to want pictures: a text model accepts it too
+			all = append(all, candidate{Format: wire.Upload{Field: name, InJSON: base64.StdEncoding.EncodeToString}, columns: columns})
+			all = append(all, candidate{Format: wire.Upload{Field: name, InJSON: picture.Inline}, columns: columns})
+		}
+	}
+	best, retryable, no := s.choose(ctx, all, samples(columns)[:1])
+	switch {
+	case best != nil:
+		return best, nil, nil
+	case wanted == nil && len(missingFields(no)) == 1:
+		return s.tryUploads(ctx, missingFields(no))
+	}
+	return nil, retryable, fmt.Errorf("%s accepts no image at %s: %w. Add your app's route to the URL, and name the field file or image",
+		s.base.Host, cmp.Or(s.base.Path, "/predict"), no)
+}

@@ -1,0 +1,76 @@
+package upstream
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/sniff"
+)
+
+const (
+	classTrialRows  = 40
+	maxTrialClasses = 10 // with more, each has too few rows
+)
+
+// verifyClasses predicts some training rows. If another order of the classes makes half of them correct in addition, it returns
+// the classes in that order, and otherwise in the card's. It returns nil if it has too few rows to try.
+// isConstant says that all rows got the same class and probabilities.
+func (s *Server) verifyClasses(ctx context.Context, f *candidate) (classes []string, isConstant bool) {
+	card := s.cardOf(f)
+	t := s.trainingTrial(card, classTrialRows)
+	if len(card.Labels) < 2 || len(card.Labels) > maxTrialClasses || len(t.rows) < classTrialRows {
+		return nil, false
+	}
+	var predicted, truth []int
+	correct, distinct := 0, map[string]bool{}
+	for i, row := range t.rows {
+		p, err := s.predictOne(ctx, f, row)
+		if err != nil || t.answers[i].Label < 0 {
+			continue
+		}
+		predicted, truth = append(predicted, p.Label), append(truth, t.answers[i].Label)
+		distinct[fmt.Sprint(p.Label, p.Probabilities)] = true
+		if p.Label == t.answers[i].Label {
+			correct++
+		}
+		if 2*correct > classTrialRows { // no order can gain enough
+			return card.Labels, false
+		}
+	}
+	order, matched := sniff.MatchClasses(predicted, truth, len(card.Labels))
+	if 2*(matched-correct) < classTrialRows {
+		return card.Labels, len(distinct) == 1 && len(predicted) == classTrialRows
+	}
+	return table.Pick(card.Labels, order), false
+}
+
+// ClassNote tells how the server's class indexes are read, if no training rows have checked that. Otherwise it returns "".
+func (s *Server) ClassNote() string {
+	f := s.format.Load()
+	card := s.cardOf(f)
+	if f == nil || f.classOrder != nil || card.IsIris() || card.TakesFile() {
+		return ""
+	}
+	reply := s.detected(f).Reply
+	if reply.Problem != "" || len(reply.Shapes) == 0 || reply.Shapes[0].Values != nil || reply.Shapes[0].Positive != "" {
+		return ""
+	}
+	isUnnamed := func(a contract.Answer) bool {
+		isIndex := contract.IsNumber(a.Label) || a.Label == "True" || a.Label == "False" || a.Label == "" && a.Scores != nil
+		return isIndex && !slices.Contains(card.Labels, a.Label)
+	}
+	if len(card.Labels) < 2 || ml.AreNumbers(card.Labels) || !slices.ContainsFunc(s.answers(f), isUnnamed) {
+		return ""
+	}
+	var pairs []string
+	for i, label := range card.Labels[:min(len(card.Labels), 8)] {
+		pairs = append(pairs, fmt.Sprintf("%d as %.40s", i, label))
+	}
+	return fmt.Sprintf("the node reads the server's predictions as class indexes: %s. If that is wrong, give their order with --label-names",
+		strings.Join(pairs, ", "))
+}

@@ -1,0 +1,45 @@
+package wire
+
+import (
+	"context"
+	"io"
+	"net/http"
+
+	"caucus/node/model/upstream/curl"
+)
+
+// A Trace records the first request and the last response for one row. Only the app's owner may see it.
+type Trace struct {
+	Request  curl.Request // without the secrets of a Stated request
+	Status   int
+	Reply    Reply
+	Requests int // with redirects and retries
+}
+
+type traceKey struct{}
+
+// WithTrace returns a context whose requests are recorded in t. They must not be concurrent.
+func WithTrace(ctx context.Context, t *Trace) context.Context {
+	return context.WithValue(ctx, traceKey{}, t)
+}
+
+func traceOf(ctx context.Context) *Trace {
+	t, _ := ctx.Value(traceKey{}).(*Trace)
+	return t
+}
+
+func (t *Trace) record(req *http.Request, status int, reply []byte) {
+	t.Requests++
+	t.Status = status
+	t.Reply = NewReply(reply)
+	if t.Request.URL != "" {
+		return
+	}
+	address := *req.URL
+	address.User = nil
+	t.Request = curl.Request{Method: req.Method, URL: address.String()}
+	if body, err := req.GetBody(); err == nil {
+		text, _ := io.ReadAll(body) // it is in memory
+		t.Request.Body = string(text)
+	}
+}
