@@ -14,12 +14,12 @@ import (
 	"caucus/node/addon/labels"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
-	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/student"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
 	"caucus/node/names"
+	"caucus/node/scoring/heldout"
 	"caucus/node/server"
 	"caucus/node/team"
 )

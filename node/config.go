@@ -19,11 +19,11 @@ import (
 	"caucus/node/addon/export"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/lend"
-	"caucus/node/addon/scoring/heldout"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/event"
 	"caucus/node/privacy"
+	"caucus/node/scoring/heldout"
 	"caucus/node/server"
 	"caucus/node/team"
 )

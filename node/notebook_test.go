@@ -12,9 +12,9 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node"
-	"caucus/node/addon/scoring/heldout"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
+	"caucus/node/scoring/heldout"
 	"caucus/tests/simulation"
 )
 

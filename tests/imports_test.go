@@ -20,7 +20,7 @@ var layers = [][]string{
 	{"node/model/upstream/curl"},
 	{"node/model/upstream/wire"},
 	{"node/model/upstream/contract"}, // the executor knows nothing of detection
-	{"node/addon/scoring", "node/model/upstream/sniff"},
+	{"node/scoring", "node/model/upstream/sniff"},
 	{"node/model"},
 	{"node/names"},
 	{"node/addon"},

@@ -16,8 +16,8 @@ import (
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/node/addon/output"
-	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
+	"caucus/node/scoring/report"
 )
 
 // evaluateOptions has the settings of "caucus evaluate".

@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
+	"caucus/node/scoring/report"
 )
 
 func marksCommand(a *asker) *cobra.Command {

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cmd/caucus/describe"
-	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
+	"caucus/node/scoring/report"
 )
 
 func weightsCommand(a *asker) *cobra.Command {

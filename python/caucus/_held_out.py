@@ -1,4 +1,4 @@
-"""Gets the votes that a model gives for its own rows while they are held out (see node/addon/scoring/heldout)."""
+"""Gets the votes that a model gives for its own rows while they are held out (see node/scoring/heldout)."""
 
 import contextlib
 import importlib

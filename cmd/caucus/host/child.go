@@ -24,10 +24,10 @@ import (
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/addon/export"
-	"caucus/node/addon/scoring/heldout"
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/question"
+	"caucus/node/scoring/heldout"
 )
 
 // parentSends says which lines of JSON the parent process (such as a notebook) writes to standard input, in this order.

@@ -12,8 +12,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/addon/labels"
-	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
+	"caucus/node/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 )

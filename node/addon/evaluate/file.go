@@ -9,12 +9,12 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/scoring/finding"
-	"caucus/node/addon/scoring/heldout"
-	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
+	"caucus/node/scoring/finding"
+	"caucus/node/scoring/heldout"
+	"caucus/node/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 )

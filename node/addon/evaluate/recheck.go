@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"caucus/node/addon/scoring/collect"
+	"caucus/node/scoring/collect"
 	"caucus/node/team"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"caucus/node/addon/batch"
 	"caucus/node/addon/hiddentest"
-	"caucus/node/addon/scoring/report"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/scoring/report"
 	"caucus/node/server"
 	"caucus/node/team"
 )

@@ -8,10 +8,10 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/train"
-	"caucus/node/addon/scoring/collect"
-	"caucus/node/addon/scoring/validation"
 	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/scoring/collect"
+	"caucus/node/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 )

@@ -9,8 +9,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/scoring/collect"
-	"caucus/node/addon/scoring/validation"
+	"caucus/node/scoring/collect"
+	"caucus/node/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 )

@@ -17,10 +17,10 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/scoring/collect"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/queue"
+	"caucus/node/scoring/collect"
 	"caucus/node/team"
 	"caucus/node/vote"
 )

@@ -7,8 +7,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/node/addon/scoring/heldout"
 	"caucus/node/question"
+	"caucus/node/scoring/heldout"
 )
 
 // inTest reports for each row of the training table whether it is also in the test file, and so would leak a label. If

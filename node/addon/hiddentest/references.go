@@ -14,8 +14,8 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/scoring/collect"
 	"caucus/node/api"
+	"caucus/node/scoring/collect"
 	"caucus/node/team"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/node/addon/scoring/collect"
+	"caucus/node/scoring/collect"
 	"caucus/node/team"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"caucus/node/addon/scoring/report"
 	"caucus/node/api"
+	"caucus/node/scoring/report"
 	"caucus/node/server"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/scoring/collect"
+	"caucus/node/scoring/collect"
 	"caucus/node/team"
 	"caucus/node/vote"
 )

@@ -13,7 +13,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/node/addon/scoring/heldout"
+	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 )
 

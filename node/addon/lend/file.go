@@ -16,7 +16,7 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/train"
-	"caucus/node/addon/scoring/heldout"
+	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 )
 

@@ -22,7 +22,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/node/addon/export"
-	"caucus/node/addon/scoring/heldout"
+	"caucus/node/scoring/heldout"
 	"caucus/node/server"
 	"caucus/node/team"
 )

@@ -13,8 +13,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/ml"
-	"caucus/node/addon/scoring/heldout"
 	"caucus/node/model/answers"
+	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 )
 

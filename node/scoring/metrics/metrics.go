@@ -1,0 +1,272 @@
+// Package metrics scores votes against true targets, for each member and for the ensemble, and tests which differences are
+// significant. It stores running sums, not votes.
+package metrics
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/scoring/finding"
+	"caucus/node/vote"
+)
+
+// MeanName is the api.Score.Name of the unweighted mean of the votes. Scripts rely on it.
+const MeanName = "plain mean"
+
+// A CombineFunc combines the votes of all members, including abstentions, into one prediction.
+type CombineFunc func(votes []vote.Ballot) vote.Result
+
+// Ensembles are three ways to combine votes: as the user requested (Joint), with no extra weight for this node's own vote
+// (Anyone), and with its full extra weight (Personal). The last two are nil if that vote has no extra weight.
+type Ensembles struct{ Joint, Anyone, Personal CombineFunc }
+
+// A Board accumulates scores row by row.
+type Board struct {
+	classes   []string // empty for regression
+	ensembles Ensembles
+
+	members                       []*scorer
+	joint, anyone, personal, mean *scorer
+
+	rows, nobody int // number of rows, and of rows that no member got right
+	cases        int // number of independent samples: duplicates, or one person's rows, count as one; see caseSums
+	confusion    [][]int
+	forAnyone    [][]int      // confusion matrix of Ensembles.Anyone
+	calibration  [10]api.Sure // sums for the calibration curve, binned by the ensemble prediction's confidence
+	numbers      []float64    // the true values, for regression
+	unknown      int          // number of rows whose true target no model can give
+	example      string       // one true target that no model can give, for messages
+}
+
+// New returns an empty Board for the named members. Pass no classes for regression.
+func New(members, classes []string, ensembles Ensembles) *Board {
+	b := &Board{classes: classes, ensembles: ensembles}
+	for _, name := range members {
+		b.members = append(b.members, newScorer(name, len(classes), allBins/len(members)))
+	}
+	b.joint, b.mean = newScorer("together", len(classes), allBins), newScorer(MeanName, len(classes), allBins)
+	b.anyone, b.personal = newScorer("together", len(classes), allBins), newScorer("together", 0, 0)
+	for range classes {
+		b.confusion = append(b.confusion, make([]int, len(classes)))
+		b.forAnyone = append(b.forAnyone, make([]int, len(classes)))
+	}
+	return b
+}
+
+// A truth is the true target of a row.
+type truth struct {
+	label  int // index in classes; len(classes) for an unknown label; -1 for regression
+	number float64
+	caseID int
+}
+
+// loss returns the absolute error of a number, or the 0/1 loss of a label.
+func (t truth) loss(label int, number float64) float64 {
+	if t.label < 0 {
+		return math.Abs(number - t.number)
+	}
+	return float64(indicator(label != t.label))
+}
+
+func indicator(yes bool) int {
+	if yes {
+		return 1
+	}
+	return 0
+}
+
+// Add counts one row, given its true target and each member's vote. Pass an abstention for a vote that must not be scored.
+func (b *Board) Add(answer string, votes []vote.Ballot) {
+	b.cases++
+	b.AddToCase(answer, votes)
+}
+
+// AddToCase is like Add for a row that is not independent of the previous one: a duplicate, or a row of the same person.
+func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
+	actual, known := b.read(answer)
+	actual.caseID = b.cases
+	if !known {
+		b.unknown, b.example = b.unknown+1, answer
+		if len(b.classes) == 0 {
+			return
+		}
+	}
+	b.rows++
+	votes = slices.Clone(votes)
+	var voters []*scorer
+	for j, v := range votes {
+		if v.Abstain == "" {
+			m := b.members[j]
+			m.add(actual, v.Label, v.Predicted(), probabilities(v))
+			voters = append(voters, m)
+		}
+	}
+	if voters == nil {
+		return
+	}
+	b.addEnsembles(actual, votes)
+	b.addWithout(actual, votes, len(voters))
+	for _, m := range voters {
+		m.compareLast(b.joint)
+		for _, other := range voters {
+			m.compareLast(other)
+		}
+	}
+	b.nobody += indicator(actual.label >= 0 && !slices.ContainsFunc(voters, func(m *scorer) bool { return m.last == 0 }))
+}
+
+func probabilities(v vote.Ballot) []float64 {
+	if v.LabelOnly {
+		return nil
+	}
+	return v.Probabilities
+}
+
+func (b *Board) read(answer string) (_ truth, known bool) {
+	if len(b.classes) == 0 {
+		x, ok := ml.ReadNumber(answer)
+		return truth{label: -1, number: x}, ok
+	}
+	if l := slices.Index(b.classes, answer); l >= 0 {
+		return truth{label: l}, true
+	}
+	return truth{label: len(b.classes)}, false
+}
+
+// addEnsembles scores each ensemble's prediction for one row.
+func (b *Board) addEnsembles(actual truth, votes []vote.Ballot) {
+	add := func(p *scorer, r vote.Result) { p.add(actual, r.Label, r.Number, r.Shares) }
+	joint := b.ensembles.Joint(votes)
+	add(b.joint, joint)
+	add(b.mean, plainMean(votes, len(b.classes)))
+	if b.ensembles.Anyone != nil {
+		anyone := b.ensembles.Anyone(votes)
+		add(b.anyone, anyone)
+		if actual.label >= 0 && actual.label < len(b.classes) {
+			b.forAnyone[actual.label][anyone.Label]++
+		}
+		add(b.personal, b.ensembles.Personal(votes))
+		b.anyone.compareLast(b.joint)
+		b.personal.compareLast(b.joint)
+	}
+	if actual.label < 0 {
+		b.numbers = append(b.numbers, actual.number)
+		return
+	}
+	if actual.label < len(b.classes) {
+		b.confusion[actual.label][joint.Label]++
+	}
+	share := joint.Shares[joint.Label]
+	bucket := &b.calibration[min(int(share*float64(len(b.calibration))), len(b.calibration)-1)]
+	bucket.Rows++
+	bucket.Share += share
+	bucket.Accuracy += 1 - b.joint.last
+}
+
+// addWithout scores, for each member, the ensemble prediction with that member left out.
+func (b *Board) addWithout(actual truth, votes []vote.Ballot, voters int) {
+	for j, m := range b.members {
+		loss, own := b.joint.last, votes[j]
+		switch {
+		case own.Abstain != "":
+		case voters > 1:
+			votes[j].Abstain = "it is left out"
+			others := b.ensembles.Joint(votes)
+			votes[j], loss = own, actual.loss(others.Label, others.Number)
+		case actual.label < 0:
+			continue
+		default:
+			loss = 1 // without the only voter there is no prediction, which counts as wrong
+		}
+		m.withoutRows++
+		m.withoutLoss += loss
+	}
+}
+
+func plainMean(votes []vote.Ballot, labels int) vote.Result {
+	ballots, sum := vote.WithoutAbstentions(votes), 0.0
+	for i := range ballots {
+		ballots[i].Weight = 1
+		sum += ballots[i].Number
+	}
+	if labels == 0 {
+		return vote.Result{Number: sum / float64(len(ballots))}
+	}
+	return vote.Soft(ballots, labels)
+}
+
+// Evaluation returns the scores on all rows so far, with the members in the order passed to New. It has no notes on rare
+// labels: those need each member's weight (Score.Counts), so the caller sets the weights and then calls Rare.
+func (b *Board) Evaluation() api.Evaluation {
+	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.constantBaseline(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
+	ranked, voters := b.ranked(), 0
+	for _, m := range b.members {
+		voters += indicator(m.rows > 0)
+	}
+	for _, m := range b.members {
+		s := b.score(m)
+		s.Rank = 1 + slices.Index(ranked, m)
+		if without := m.withoutLoss / m.withoutRows; voters > 1 && s.Number != nil && m.withoutRows > 0 {
+			s.Number.Without = &without
+		} else if voters > 1 && len(b.classes) > 0 {
+			s.Without = new(1 - without)
+		}
+		e.Members = append(e.Members, s)
+	}
+	if voters > 1 {
+		e.Mean = new(b.score(b.mean))
+	}
+	if b.anyone.rows > 0 && b.matters(b.anyone.mean()-b.joint.mean()) {
+		e.Anyone = new(b.score(b.anyone))
+	}
+	if b.anyone.rows > 0 && !slices.EqualFunc(b.forAnyone, b.confusion, slices.Equal) {
+		e.ConfusionAnyone = b.forAnyone
+	}
+	for _, s := range b.calibration {
+		if n := float64(s.Rows); n > 0 {
+			e.Sure = append(e.Sure, api.Sure{Share: s.Share / n, Accuracy: s.Accuracy / n, Rows: s.Rows})
+		}
+	}
+	verdict := slices.Concat(b.baselineVerdict(e), b.verdict(ranked))
+	notes := b.notes()
+	e.Verdict, e.Notes, e.Findings = finding.Join(verdict...), finding.Texts(notes), append(verdict, notes...)
+	return e
+}
+
+// constantBaseline scores the best constant prediction: the most common label, or the median.
+func (b *Board) constantBaseline() api.Score {
+	if b.numbers != nil {
+		median := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
+		p := newScorer("always "+ml.Thousands(ml.Round(median, cmp.Or(b.joint.mean(), median)/10)), 0, 0)
+		for i, x := range b.numbers {
+			p.add(truth{-1, x, i}, 0, median, nil)
+		}
+		return b.score(p)
+	}
+	s := api.Score{Counted: int(b.joint.rows)}
+	for l, label := range b.classes {
+		n := 0
+		for _, rows := range b.confusion[l] {
+			n += rows
+		}
+		if n > s.Correct {
+			s.Name, s.Correct = "always "+label, n
+		}
+	}
+	return withAccuracy(s, 1)
+}
+
+func (b *Board) notes() []api.EvaluationFinding {
+	switch {
+	case b.unknown == 0:
+		return nil
+	case len(b.classes) == 0:
+		return []api.EvaluationFinding{finding.NoNumber.With("rows", b.unknown)}
+	}
+	return []api.EvaluationFinding{finding.UnknownAnswer.With("rows", b.unknown, "example", b.example)}
+}

@@ -1,0 +1,165 @@
+package metrics
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/scoring/finding"
+)
+
+const (
+	minDifference = 0.02 // a difference in fewer than 2 of 100 rows matters to nobody
+	zSignificant  = 2    // standard errors for a significant difference
+
+	// Calling the best member better than the ensemble takes more standard errors, since the best of several is often just
+	// lucky. In a simulation with 3 equal members, the false positive rate was 6 % at z = 2, and 1.4 % at z = 2.5.
+	zBestAlone = 2.5
+
+	// A member is ranked only if it answered this share of the rows. Otherwise it may have skipped the hard ones.
+	minAnswered = 0.9
+
+	// With fewer rows, even a perfect model may fail to beat the baseline clearly.
+	minBaselineRows = 20
+)
+
+// ranked returns the members that can be compared, the best first.
+func (b *Board) ranked() []*scorer {
+	ranked := slices.DeleteFunc(slices.Clone(b.members), func(m *scorer) bool { return m.rows == 0 || m.rows < minAnswered*b.joint.rows })
+	slices.SortStableFunc(ranked, func(x, y *scorer) int { return cmp.Compare(y.gain(b.joint), x.gain(b.joint)) })
+	return ranked
+}
+
+// matters reports whether a difference from the ensemble prediction's mean loss is large enough to show.
+func (b *Board) matters(difference float64) bool {
+	if len(b.classes) == 0 {
+		return math.Abs(difference) > minDifference*b.joint.mean()
+	}
+	return math.Abs(difference) > minDifference
+}
+
+// verdict says which member is best, and whether the ensemble is significantly better or worse. A lone member gets none.
+func (b *Board) verdict(ranked []*scorer) []api.EvaluationFinding {
+	switch {
+	case 2*b.unknown > b.rows:
+		return []api.EvaluationFinding{finding.WrongColumn.With()}
+	case b.joint.rows == 0:
+		return []api.EvaluationFinding{finding.Nothing.With()}
+	case len(b.classes) > 0 && b.constantBaseline().Accuracy == 1 && len(ranked) < 2:
+		return []api.EvaluationFinding{finding.OneAnswer.With()}
+	case len(ranked) < 2:
+		return b.adviseChoice()
+	}
+	best := ranked[0]
+	found := []api.EvaluationFinding{finding.Best.With("member", best.name)}
+	if slices.ContainsFunc(ranked[1:], func(m *scorer) bool { return best.lead(m) <= zSignificant }) {
+		found[0] = finding.NoBest.With()
+	}
+	if !slices.ContainsFunc(ranked, func(m *scorer) bool { return m.lead(b.joint) >= -zSignificant }) {
+		found = append(found, finding.TeamIsBest.With())
+	} else if best.lead(b.joint) > zBestAlone {
+		found = append(found, finding.AloneIsBest.With("member", best.name))
+	}
+	return append(found, b.adviseChoice()...)
+}
+
+// baselineVerdict says if no member or ensemble is clearly better than the baseline. The AUC and R² count too, since a
+// rare class or a weak signal hardly shows in the accuracy or the MAE. It uses only figures that the leaderboard shows:
+// a paired test could reveal a small count of the confusion matrix.
+func (b *Board) baselineVerdict(e api.Evaluation) []api.EvaluationFinding {
+	isNumber := e.Always.Number != nil
+	isConstant := e.Always.Accuracy == 1 || isNumber && e.Always.Number.Error == 0
+	if e.Joint.Counted < minBaselineRows || isConstant || 2*b.unknown > b.rows {
+		return nil
+	}
+	if e.Joint.AUCRange != nil && e.Joint.AUCRange[0] > 0.5 {
+		return nil
+	}
+	scores := append(slices.Clone(e.Members), e.Joint)
+	for _, optional := range []*api.Score{e.Anyone, e.Mean} {
+		if optional != nil {
+			scores = append(scores, *optional)
+		}
+	}
+	beatsBaseline := func(s api.Score) bool {
+		if s.Number == nil || !isNumber {
+			return s.Low > e.Always.Accuracy
+		}
+		// Rows × R² is at most the squared z-score of the correlation between predictions and targets.
+		isCorrelated := float64(s.Counted)*s.Number.R2 > zSignificant*zSignificant
+		return isCorrelated || s.Number.High < e.Always.Number.Error
+	}
+	if slices.ContainsFunc(scores, beatsBaseline) {
+		return nil
+	}
+	return []api.EvaluationFinding{finding.NoBetter.With()}
+}
+
+// adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
+func (b *Board) adviseChoice() []api.EvaluationFinding {
+	audience, ensemble := api.ForMe, b.personal
+	if b.anyone.loss < b.personal.loss {
+		audience, ensemble = api.ForAnyone, b.anyone
+	}
+	if ensemble.lead(b.joint) <= zSignificant || ensemble.gain(b.joint) <= minDifference*ensemble.mean() {
+		return nil
+	}
+	score := ensemble.mean()
+	if len(b.classes) > 0 {
+		score = 1 - score
+	}
+	return []api.EvaluationFinding{finding.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score)}
+}
+
+// Rare reports the ensemble prediction's true and false positives for rare labels, which accuracy hides. For privacy, the
+// sentences give no row count below minRows.
+func Rare(e api.Evaluation, minRows int) (found []api.EvaluationFinding) {
+	for l, label := range e.Classes {
+		rows, right, falseAlarms := countsOf(e.Confusion, l)
+		switch {
+		case rows == 0 || 2*rows*len(e.Classes) >= e.Joint.Counted || len(found) == ml.MaxNamedColumns:
+		case rows < minRows:
+			found = append(found, finding.TooRare.With("label", label, "least", minRows))
+		default:
+			values := []any{"label", label, "rows", rows, "found", right, "false_alarms", falseAlarms, "least", minRows}
+			if known, anyone, alarms := countsOf(e.ConfusionAnyone, l); known > 0 && anyone != right {
+				values = append(values, "anyone", true, "found_anyone", anyone, "false_alarms_anyone", alarms)
+			}
+			if names := unmeasuredVoters(e); names != nil {
+				values = append(values, "without", question.WithAnd(names))
+			}
+			found = append(found, finding.RareLabel.With(values...))
+		}
+	}
+	return found
+}
+
+// countsOf returns a label's number of rows, true positives and false positives.
+func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
+	for right, counts := range confusion {
+		for predicted, n := range counts {
+			if right == label {
+				rows += n
+			}
+			if predicted == label && right == label {
+				found += n
+			} else if predicted == label {
+				falseAlarms += n
+			}
+		}
+	}
+	return rows, found, falseAlarms
+}
+
+// unmeasuredVoters names the members that influence the ensemble's predictions in normal use, but had no vote scored in e.
+func unmeasuredVoters(e api.Evaluation) (names []string) {
+	for _, s := range e.Members {
+		if s.Counted == 0 && (s.Counts >= minDifference || s.CountsAnyone != nil && *s.CountsAnyone >= minDifference) {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}

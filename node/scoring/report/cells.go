@@ -1,0 +1,211 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/scoring/metrics"
+)
+
+// Column titles. They are identifiers: the web UI and the Python package choose columns by title, so titles must not change.
+const (
+	accuracy           = "right"
+	accuracyDecimal    = "right, with decimal"
+	mae                = "usually off by"
+	confidenceInterval = "likely"
+	auc                = "AUC"
+	logLoss            = "log loss"
+	rmse               = "RMSE"
+	r2                 = "R²"
+	rowCount           = "rows"
+	weight             = "weight"
+	weightAnyone       = "for anyone"
+)
+
+// columnLabels has the heading of each column whose title is not shown as it is.
+var columnLabels = map[string]string{
+	accuracy: "accuracy", accuracyDecimal: "accuracy", mae: "MAE", confidenceInterval: "95% CI", weightAnyone: "weight (for anyone)",
+}
+
+// AddCells builds the leaderboard's table from the figures in e, and stores it in e.Cells.
+// The evaluation may come from an earlier release and lack some figures.
+func AddCells(e *api.Evaluation) { addCells(e, 0) }
+
+// addCells is AddCells, but withholds the accuracy of each line that has fewer than minErrors wrong predictions.
+func addCells(e *api.Evaluation, minErrors int) {
+	cells := &api.Cells{Remarks: remarks(*e)}
+	var scores []api.Score // the score behind each line
+	add := func(kind, name string, s api.Score, optional bool) {
+		text := formatScore(s, e.Joint)
+		if s.Counted > 0 && s.Counted-s.Correct < minErrors {
+			text[accuracy], text[accuracyDecimal], text[confidenceInterval] = "withheld", "withheld", ""
+			s.Accuracy, s.Low, s.High = 0, 0, 0 // no bar
+		}
+		if s.AtMost != nil {
+			addBound(text, *s.AtMost, e.Joint, minErrors)
+		}
+		if kind == api.LineMember {
+			text[weight] = fmt.Sprintf("%.0f%%", 100*s.Counts)
+		}
+		if s.CountsAnyone != nil {
+			text[weightAnyone] = fmt.Sprintf("%.0f%%", 100**s.CountsAnyone)
+		}
+		cells.Lines = append(cells.Lines, api.CellLine{Kind: kind, Name: name, Model: s.Model, Text: text, Optional: optional})
+		scores = append(scores, s)
+	}
+	if e.HasTeam() {
+		add(api.LineJoint, e.Joint.Name, e.Joint, false)
+		if e.Anyone != nil {
+			add(api.LineAnyone, "together, for anyone", *e.Anyone, false)
+		}
+	}
+	for _, member := range e.Ranking() {
+		add(api.LineMember, member.Name, member, false)
+	}
+	if e.Mean != nil {
+		mean, joint := formatScore(*e.Mean, e.Joint), formatScore(e.Joint, e.Joint)
+		looksEqual := mean[accuracy] == joint[accuracy] && mean[mae] == joint[mae]
+		if !looksEqual || mean[accuracyDecimal] != joint[accuracyDecimal] {
+			add(api.LineBaseline, e.Mean.Name, *e.Mean, looksEqual)
+		}
+	}
+	if e.Always.Name != "" {
+		add(api.LineBaseline, e.Always.Name, e.Always, false)
+	}
+	for i, s := range scores {
+		cells.Lines[i].Bar = bar(s, scores)
+	}
+	cells.Columns = columns(*e, scores)
+	e.Cells = withLabels(cells)
+}
+
+// withLabels returns a copy of cells in which every column and line has a label. Nodes before 0.8.0 send none.
+func withLabels(cells *api.Cells) *api.Cells {
+	labelled := &api.Cells{Columns: slices.Clone(cells.Columns), Lines: slices.Clone(cells.Lines), Remarks: cells.Remarks}
+	for i, c := range labelled.Columns {
+		labelled.Columns[i].Label = cmp.Or(c.Label, columnLabels[c.Title], c.Title)
+	}
+	for i, line := range labelled.Lines {
+		labelled.Lines[i].Label = cmp.Or(line.Label, lineLabel(line.Kind, line.Name))
+	}
+	return labelled
+}
+
+// lineLabel returns the name to display for a line of the given kind, such as api.LineJoint.
+func lineLabel(kind, name string) string {
+	switch {
+	case kind == api.LineJoint:
+		return "ensemble"
+	case kind == api.LineAnyone:
+		return "ensemble (for anyone)"
+	case kind == api.LineBaseline && name == metrics.MeanName:
+		return "unweighted mean"
+	case kind == api.LineBaseline:
+		return "baseline (" + name + ")"
+	}
+	return name
+}
+
+// columns returns the columns for a table that shows the given scores.
+func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
+	all := []api.CellColumn{
+		{Title: accuracy},
+		{Title: accuracyDecimal, Optional: true},
+		{Title: confidenceInterval},
+		{Title: auc, Optional: e.Joint.AUCRange == nil},
+		{Title: logLoss, Optional: true},
+	}
+	if e.Joint.Number != nil {
+		all = []api.CellColumn{{Title: mae}, {Title: confidenceInterval}, {Title: rmse}, {Title: r2}}
+	}
+	rowsDiffer := slices.ContainsFunc(scores, func(s api.Score) bool { return s.Counted > 0 && s.Counted != e.Joint.Counted })
+	all = append(all, api.CellColumn{Title: rowCount, Optional: !rowsDiffer})
+	if members := e.Ranking(); len(members) > 1 {
+		hasWeights := slices.ContainsFunc(members, func(s api.Score) bool { return s.Counts > 0 })
+		all = append(all, api.CellColumn{Title: weight, Optional: !hasWeights})
+		if members[0].CountsAnyone != nil {
+			all = append(all, api.CellColumn{Title: weightAnyone, Optional: !hasWeights})
+		}
+	}
+	return all
+}
+
+// formatScore returns the figures of s as text, by column title. The whole team's score, joint, sets how they are rounded.
+func formatScore(s, joint api.Score) map[string]string {
+	if s.Counted == 0 && joint.Number != nil {
+		return map[string]string{mae: "-"}
+	} else if s.Counted == 0 {
+		return map[string]string{accuracy: "-", accuracyDecimal: "-"}
+	}
+	text := map[string]string{rowCount: fmt.Sprint(s.Counted)}
+	if n := s.Number; n != nil && joint.Number != nil {
+		round := func(x float64) string { return ml.Thousands(ml.Round(x, joint.Number.Error/10)) }
+		text[mae], text[rmse], text[r2] = round(n.Error), round(n.RMSE), strings.Replace(fmt.Sprintf("%.2f", n.R2), "-0.00", "0.00", 1)
+		if n.High != 0 {
+			text[confidenceInterval] = round(n.Low) + " to " + round(n.High)
+		}
+		return text
+	}
+	text[accuracy] = fmt.Sprintf("%.0f%%", 100*s.Accuracy)
+	text[accuracyDecimal] = fmt.Sprintf("%.1f%%", 100*s.Accuracy)
+	if joint.Counted >= 1000 {
+		text[accuracy] = text[accuracyDecimal]
+	}
+	text[confidenceInterval] = fmt.Sprintf("%.0f to %.0f%%", 100*s.Low, 100*s.High)
+	if s.AUC != nil {
+		text[auc] = fmt.Sprintf("%.3f", *s.AUC)
+	}
+	if len(s.AUCRange) == 2 {
+		text[auc] += fmt.Sprintf(" (%.2f to %.2f)", s.AUCRange[0], s.AUCRange[1])
+	}
+	if s.LogLoss != nil {
+		text[logLoss] = fmt.Sprintf("%.3f", *s.LogLoss)
+	}
+	return text
+}
+
+// addBound sets the score of a member that has only an upper bound. Like an accuracy, that is withheld below minErrors.
+func addBound(text map[string]string, bound api.UpperBound, joint api.Score, minErrors int) {
+	switch {
+	case joint.Number != nil:
+		text[mae] = "at least " + ml.Thousands(ml.Round(bound.Error, cmp.Or(joint.Number.Error, bound.Error)/10))
+	case bound.Counted-bound.Correct >= minErrors:
+		text[accuracy] = fmt.Sprintf("at most %.0f%%", 100*float64(bound.Correct)/float64(bound.Counted))
+		text[accuracyDecimal] = text[accuracy]
+	}
+}
+
+// bar returns {value, low, high} for drawing s as a bar with a confidence interval. The value is the accuracy or, for
+// regression, the error, scaled so that the bars of all scores fit between 0 and 1.
+func bar(s api.Score, all []api.Score) [3]float64 {
+	if s.Number == nil {
+		return [3]float64{s.Accuracy, s.Low, s.High}
+	}
+	longest := 1e-300
+	for _, other := range all {
+		if other.Number != nil {
+			longest = max(longest, other.Number.Error, other.Number.High)
+		}
+	}
+	return [3]float64{s.Number.Error / longest, s.Number.Low / longest, s.Number.High / longest}
+}
+
+// remarks returns a sentence for each note on a member. Members with the same note share it.
+func remarks(e api.Evaluation) (sentences []string) {
+	var notes []string
+	names := map[string][]string{}
+	for _, s := range e.Ranking() {
+		if s.Note != "" && names[s.Note] == nil {
+			notes = append(notes, s.Note)
+		}
+		names[s.Note] = append(names[s.Note], s.Name)
+	}
+	for _, note := range notes {
+		sentences = append(sentences, strings.Join(names[note], ", ")+": "+note+".")
+	}
+	return sentences
+}

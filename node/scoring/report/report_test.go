@@ -1,0 +1,89 @@
+package report_test
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/node/api"
+	"caucus/node/scoring/report"
+)
+
+func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
+	const evil = `"><script>alert(1)</script>`
+	score := api.Score{Name: evil, Model: evil + "!", Note: evil, Counted: 100, Accuracy: 0.9, Low: 0.8, High: 0.95, Counts: 0.5}
+	e := api.Evaluation{
+		About: "Evaluated on your 100 rows.", Verdict: evil, Target: evil, Method: evil, Joint: score, Members: []api.Score{score, score},
+		Classes: []string{"well", evil}, Confusion: [][]int{{85, 5}, {5, 5}}, Notes: []string{"age 104 is far outside"}, File: "/home/ana/a.csv",
+	}
+	page, err := report.Page(e, report.Columns{}, "0.5.0", time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for text, wanted := range map[string]bool{
+		"<script": false, "age 104": false, "/home/ana": false, "&lt;script&gt;": true, `<rect width="90.0%"`: true,
+		"recalled 5 of its 10 rows, with 5 false positives": true, "Wilson interval": true,
+	} {
+		if strings.Contains(string(page), text) != wanted {
+			t.Errorf("it has %q: %v", text, !wanted)
+		}
+	}
+}
+
+func TestLabelsAreAddedToTheCellsOfAnOlderNode(t *testing.T) {
+	member := api.Score{Name: "together", Counted: 10, Accuracy: 0.7, Counts: 0.5, CountsAnyone: new(0.4)}
+	e := api.Evaluation{
+		Joint: api.Score{Name: "together", Counted: 10, Accuracy: 0.9}, Anyone: &member, Members: []api.Score{member, member},
+		Mean: &api.Score{Name: "plain mean", Counted: 10, Accuracy: 0.8}, Always: api.Score{Name: "always no", Counted: 10},
+	}
+	report.AddCells(&e)
+	if c, line := e.Cells.Columns[0], e.Cells.Lines[0]; c.Title+c.Label+line.Name+line.Label != "right"+"accuracy"+"together"+"ensemble" {
+		t.Errorf("got %+v and %+v", c, line)
+	}
+	for i := range e.Cells.Columns {
+		e.Cells.Columns[i].Label = ""
+	}
+	for i := range e.Cells.Lines {
+		e.Cells.Lines[i].Label = ""
+	}
+	rows := report.New(e, report.Columns{}).Cells()
+	got := strings.Join(rows[0], "|")
+	for _, row := range rows[1:] {
+		got += "|" + row[0]
+	}
+	const want = "NAME|ACCURACY|95% CI|WEIGHT|WEIGHT (FOR ANYONE)|" +
+		"ensemble|ensemble (for anyone)|together|together|unweighted mean|baseline (always no)"
+	if got != want {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
+	for _, c := range []struct {
+		least, rows, answered int
+		confusion             [][]int
+		want                  string
+	}{
+		{20, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 20 rows have it"},
+		{0, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 5 rows have it"},
+		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "Ranges keep counts below 20 private"},
+		{20, 400, 400, [][]int{{369, 0}, {3, 28}}, "Ranges keep counts below 20 private"},
+		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "recalled 0 of its 31 rows, with 0 false positives"},
+		{20, 400, 3, nil, "bo: predicted fewer than 20 rows"},
+		{20, 12, 3, nil, "Evaluated on fewer than 20 rows"},
+	} {
+		all := api.Score{Name: "ana", Counted: c.rows}
+		e := api.Evaluation{
+			About: fmt.Sprintf("Evaluated on your %d rows.", c.rows), Joint: all, Members: []api.Score{all, {Name: "bo", Counted: c.answered}},
+			Classes: []string{"well", "ill"}, Confusion: c.confusion, MinRows: c.least,
+		}
+		report.AddCells(&e)
+		page, err := report.Page(e, report.Columns{}, "", time.Time{})
+		small := regexp.MustCompile(`\b(1|3|12)( of| such| rows| false|</td>)`).Find(page)
+		if err != nil || small != nil || !strings.Contains(string(page), c.want) {
+			t.Errorf("it lacks %q, or has %q: %v", c.want, small, err)
+		}
+	}
+}

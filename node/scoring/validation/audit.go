@@ -1,0 +1,151 @@
+package validation
+
+import (
+	"slices"
+
+	"caucus/node/api"
+	"caucus/node/scoring/audit"
+	"caucus/node/scoring/finding"
+	"caucus/node/team"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// trainingRows returns the votes on this node's table: on its centroids if a teammate could be asked only about those.
+func (r *Result) trainingRows() []Row {
+	if len(r.Means) > 0 {
+		return r.Means
+	}
+	return r.table
+}
+
+// audit returns each voter's verdict on the labelled rows and, unless the team disputes it, on this node's table.
+func (r *Result) audit() []audit.Verdict {
+	e := audit.Evidence{Seats: r.seats()}
+	for _, row := range r.labelled() {
+		e.Audited = append(e.Audited, r.onlyVotes(row, r.isAuditable))
+		e.Witnesses = append(e.Witnesses, r.onlyVotes(row, r.isWitness))
+	}
+	if r.tableDoubt != "" {
+		return audit.Run(e)
+	}
+	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose trust
+	// is fitted on them.
+	isAuditable := func(row Row, j int) bool {
+		return j > 0 && r.isAuditable(row, j) && !r.isUsable(vote.LowerTrust, row, j)
+	}
+	for _, row := range r.trainingRows() {
+		e.Audited = append(e.Audited, r.onlyVotes(row, isAuditable))
+		e.Witnesses = append(e.Witnesses, r.onlyVotes(r.withTableMates(row), r.isWitness))
+	}
+	return audit.Run(e)
+}
+
+func (r *Result) isWitness(row Row, voter int) bool { return r.isUsable(vote.Answer, row, voter) }
+
+func (r *Result) isAuditable(row Row, voter int) bool {
+	return r.isUsable(vote.Answer|vote.UpperBound, row, voter)
+}
+
+// onlyVotes returns the row without the votes that keep rejects.
+func (r *Result) onlyVotes(row Row, keep func(Row, int) bool) weight.Row {
+	kept := row.Row
+	kept.Votes = slices.Clone(row.Votes)
+	for j := range kept.Votes {
+		if !keep(row, j) {
+			kept.Votes[j] = NoVote
+		}
+	}
+	return kept
+}
+
+// withTableMates gives this node's vote on a centroid to the teammates that cross-validate on the same table, since
+// they are not asked about centroids. Their votes on the real rows would be unfair to those who are.
+func (r *Result) withTableMates(row Row) Row {
+	if row.Votes[0].Origin != vote.GroupMean {
+		return row
+	}
+	row.Votes = slices.Clone(row.Votes)
+	for j, m := range r.View.Voters {
+		if row.Votes[j].Abstain != "" && m.CanVote() && r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust) {
+			row.Votes[j] = row.Votes[0]
+		}
+	}
+	return row
+}
+
+// mute returns the verdicts' muted members. An earlier verdict stands while its evidence is incomplete, or a faulty
+// member would regain its weight whenever an honest one closes a laptop.
+func (r *Result) mute(verdicts []audit.Verdict) (muted team.IDs) {
+	v := r.View
+	isGone := func(m *team.Member) bool { return v.Member(m.ID) == nil || !v.Member(m.ID).CanVote() }
+	mayLackQuorum := r.Failed || slices.ContainsFunc(v.Away, isGone)
+	for j, m := range v.Voters {
+		verdict := verdicts[j]
+		isUntested := verdict.Rows == 0 && (mayLackQuorum || !m.CanVote())
+		stands := v.Trust.Muted.Has(m.ID) && (isUntested || verdict.IsBeaten && mayLackQuorum)
+		if !m.IsTrusted && (stands || verdict.IsBeaten && verdict.HasQuorum) {
+			muted = append(muted, m.ID)
+		}
+	}
+	for _, m := range v.Away {
+		if v.Member(m.ID) == nil && v.Trust.Muted.Has(m.ID) {
+			muted = append(muted, m.ID)
+		}
+	}
+	return muted
+}
+
+// auditFigures returns the evidence against each muted member. Only the node's owner may see it, since exact losses can
+// reveal the targets of a hidden test.
+func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
+	for j, m := range r.View.Voters {
+		verdict := r.verdicts[j]
+		if !r.Trust.FailsAudit(m) || verdict.Rows == 0 {
+			continue
+		}
+		notes = append(notes, finding.AuditFigures.With(
+			"member", m.Name, "rows", verdict.Rows, "number", r.View.Self.Number != nil, "loss", verdict.Loss,
+			"best", r.View.Voters[verdict.Best].Name, "best_loss", verdict.BestLoss, "baseline", verdict.Baseline,
+			"centroids", j > 0 && len(r.Means) > 0))
+	}
+	return notes
+}
+
+// lowerByUpperBounds lowers the trust of each voter that does worse than the reference on rows that it may have trained
+// on. Leakage can only flatter, so such errors are real. Only leak-free votes of the reference count, and each voter is
+// compared with it alone, so a model that has memorised the rows costs nobody any weight.
+func (r *Result) lowerByUpperBounds(trust []float64, rows []Row, reference int) {
+	for j := range trust {
+		var pairs weight.ValidationSet
+		for _, row := range rows {
+			if !r.isUsable(vote.UpperBound, row, j) || !row.IsFairTo(j) || !r.isUsable(vote.RaiseTrust, row, reference) {
+				continue
+			}
+			pair := row.Row
+			pair.Votes = []vote.Ballot{row.Votes[reference], row.Votes[j]}
+			pair.Votes[0].Weight = 1
+			pair.Votes[1].Weight = 1
+			pairs = append(pairs, pair)
+		}
+		if pairs != nil {
+			fitted := pairs.FitTrust(2)
+			trust[j] = min(trust[j], trust[reference]*fitted[1]/fitted[0])
+		}
+	}
+}
+
+// addToBound counts a voter's vote on a row that it may have trained on. bound is nil before the first one.
+func addToBound(bound *api.UpperBound, row Row, voter int) *api.UpperBound {
+	if bound == nil {
+		bound = &api.UpperBound{}
+	}
+	b := row.Votes[voter]
+	bound.Counted++
+	if b.Probabilities == nil {
+		bound.Error += (row.lossOf(b) - bound.Error) / float64(bound.Counted)
+	} else if b.Label == row.Label {
+		bound.Correct++
+	}
+	return bound
+}

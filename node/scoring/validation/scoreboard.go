@@ -1,0 +1,312 @@
+package validation
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/scoring/finding"
+	"caucus/node/scoring/metrics"
+	"caucus/node/team"
+	"caucus/node/team/compare"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// A Board accumulates rows into a leaderboard.
+type Board struct {
+	Result
+	combiner weight.Combiner
+	sums     *metrics.Board
+	shares   []float64             // each voter's share of the total vote weight, over all rows
+	anyone   []float64             // like shares, but without the extra weight of this node's own vote
+	origins  []map[vote.Origin]int // for each voter, how many votes were on new rows, out of fold, on training rows, etc.
+	bounds   []*api.UpperBound     // for each voter, its score on rows that it may have trained on
+	twins    []int                 // for each voter, how many rows have the same features as several of its training rows
+	lastCase int                   // Row.Case of the previous row, to count duplicates or one person's rows as one case
+}
+
+// NewBoard returns an empty leaderboard. An empty method or audience (--for) selects the default.
+func (r *Result) NewBoard(method, audience string) *Board {
+	c := r.newCombiner(method, audience)
+	b, ensembles := &Board{Result: *r, combiner: c}, metrics.Ensembles{Joint: c.Count}
+	if c.Method == api.Auto && c.SelfWeight > 0 {
+		ensembles.Anyone, ensembles.Personal = r.newCombiner(method, api.ForAnyone).Count, r.newCombiner(method, api.ForMe).Count
+	}
+	var names []string
+	for _, m := range r.View.Voters {
+		names, b.origins = append(names, m.Name), append(b.origins, map[vote.Origin]int{})
+	}
+	b.sums, b.twins, b.shares = metrics.New(names, r.View.Labels, ensembles), make([]int, len(names)), make([]float64, len(names))
+	b.anyone = make([]float64, len(names))
+	b.bounds = make([]*api.UpperBound, len(names))
+	return b
+}
+
+func (b *Board) add(row Row, factors []weight.Factors) {
+	for j, v := range row.Votes {
+		if origin := b.standings[j].origin(v.Origin); v.Abstain == "" || origin.IsLearnt() {
+			b.origins[j][origin]++
+		}
+		if b.isUsable(vote.UpperBound, row, j) && !math.IsNaN(row.Number) {
+			b.bounds[j] = addToBound(b.bounds[j], row, j)
+		}
+		if v.Twins {
+			b.twins[j]++
+		}
+	}
+	add := b.sums.Add
+	if row.Case != 0 && row.Case == b.lastCase {
+		add = b.sums.AddToCase
+	}
+	add(row.Answer, b.votes(vote.Rank, row, b.combiner.Method, factors))
+	b.lastCase = row.Case
+}
+
+// comparable returns the rows on which members can be compared fairly. For each member, it drops the rows that the member
+// was trained on and has no out-of-fold vote for. If too few would be left, those rows stay, and only that member is not
+// scored on them.
+func (b *Board) comparable(rows []Row) []Row {
+	const enoughRows = 300  // enough to detect a difference of 5 percentage points
+	const enoughShare = 0.7 // allows for natural duplicates: 23 % of new rows in the red wine data equal old ones
+	for j := range b.View.Voters {
+		rest := slices.DeleteFunc(slices.Clone(rows), func(row Row) bool {
+			o := b.standings[j].origin(row.Votes[j].Origin)
+			return o.IsLearnt() && !o.Allows(vote.Rank)
+		})
+		isLargeTable := j == 0 && b.standings[0].origin(OnTable(b.View.Self)).Allows(vote.Rank) && len(rest) > 0
+		if isLargeTable || len(rest) >= enoughRows || float64(len(rest)) >= enoughShare*float64(len(rows)) {
+			rows = rest
+		}
+	}
+	return rows
+}
+
+// Scoreboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
+// ensemble prediction is cross-validated: each of five folds uses the vote weights fitted on the other four.
+func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFinding) *api.Evaluation {
+	rows, onlyLabelled := r.rankingRows()
+	if r.Test != nil {
+		rows, onlyLabelled = r.Test, true
+	}
+	if r.TableRows == 0 && len(rows) == 0 {
+		none := finding.NoRows.With()
+		return &api.Evaluation{Verdict: none.Text, Findings: []api.EvaluationFinding{none}}
+	}
+	b := r.NewBoard(method, audience)
+	factors := r.foldFactors()
+	byCase := func(a, b Row) int { return cmp.Compare(a.Case, b.Case) }
+	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
+		b.add(row, factors[row.Index%folds])
+	}
+	b.shares, b.anyone = r.meanShares(method, audience), nil
+	if b.combiner.IsPersonal() {
+		b.anyone = r.meanShares(method, api.ForAnyone)
+	}
+	about := finding.OnTable
+	switch {
+	case r.Test != nil:
+		about = finding.OnTest
+	case onlyLabelled:
+		about = finding.OnLabelled
+	case len(r.Labelled) > 0:
+		about = finding.OnBoth
+	}
+	byCopy := func(m *team.Member) bool { return m.Lent != nil && (!onlyLabelled || !m.Online) }
+	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
+}
+
+// AddFile scores rows of a test file, using the vote weights learnt so far. It returns a FileResult for each member whose
+// score on this node's table the file confirms or refutes, and for each member with leakage whose trust it could measure.
+func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
+	old, factors, anyone := b.standings, b.factors(b.Trust), b.combiner
+	anyone.For = api.ForAnyone
+	b.standings = b.review(rows)
+	for j, s := range b.standings {
+		b.standings[j] = cmp.Or(s, old[j])
+	}
+	for _, row := range b.comparable(rows) {
+		b.add(row, factors)
+	}
+	for _, row := range rows {
+		votes := b.liveVotes(row, b.combiner.Method, factors)
+		addShares(b.shares, b.combiner, votes)
+		addShares(b.anyone, anyone, votes)
+	}
+	tests := b.settledBy(rows)
+	maps.Copy(tests, b.leaksOnFile(rows))
+	return tests
+}
+
+// OfFile returns the leaderboard after the calls of AddFile. Its arguments are the test file's number of rows, and whether
+// the rows stayed on this machine (--here).
+func (b *Board) OfFile(rows int, here bool, notes ...api.EvaluationFinding) *api.Evaluation {
+	b.shares, b.anyone = normalized(b.shares), normalized(b.anyone)
+	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
+}
+
+// finish builds the evaluation: scores, notes, and members sorted by name. The argument about is the message that says
+// which rows were scored, out of totalRows. onTable is true for rows of this node's table, which were not sent to members.
+// byCopy reports whether a local copy of a member's model voted in its place.
+func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.EvaluationFinding) *api.Evaluation {
+	e, v := b.sums.Evaluation(), b.View
+	b.addCounts(e.Members)
+	notes = slices.Concat(metrics.Rare(e, 0), notes)
+	if onTable {
+		notes = append(notes, b.tableNotes(e.Members)...)
+	}
+	if muted := b.Trust.MutedNote(v.Voters...); muted != "" {
+		notes = append(notes, finding.Muted.With("note", muted))
+	}
+	allUnseen, canVote, measured := true, 0, 0
+	for j, m := range v.Voters {
+		s := &e.Members[j]
+		s.Model = m.Kind
+		if s.Counted == 0 {
+			s.AtMost = b.bounds[j]
+		}
+		kind, values := b.noteOn(j, s, onTable, byCopy(m))
+		if s.Origin == vote.HeldOut.String() {
+			extendToChance(s, len(v.Labels))
+		}
+		if kind != (finding.Kind{}) {
+			note := kind.With(append(values, "member", m.Name, "bound", s.AtMost != nil)...)
+			s.Note, e.Findings = note.Text, append(e.Findings, note)
+		}
+		if kind == finding.NotAsked && m.Online {
+			e.Unasked = append(e.Unasked, m.Name)
+		}
+		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
+			notes = append(notes, finding.Twins.With("member", m.Name))
+		}
+		hasWeight := !isSilenced(b.Trust.Learnt(m.ID)) && !b.Trust.IsMuted(m)
+		if m.CanVote() && (s.Counted > 0 || hasWeight) {
+			canVote++
+		}
+		allUnseen = allUnseen && s.AtMost == nil
+		if s.Counted > 0 {
+			measured++
+			// A vote marked NewRow does not prove that the row was unseen: the row may be an edited copy of a training row.
+			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0
+		}
+	}
+	var abouts []api.EvaluationFinding
+	if measured > 0 {
+		abouts = append(abouts, about.With("rows", e.Joint.Counted, "of", totalRows))
+	}
+	if measured > 0 && allUnseen {
+		abouts = append(abouts, finding.AllUnseen.With())
+	}
+	if measured > 1 && measured < canVote {
+		part := finding.PartOfTeam.With("members", measured, "of", canVote)
+		e.Verdict, e.Findings = finding.Join(api.EvaluationFinding{Text: e.Verdict}, part), append(e.Findings, part)
+	}
+	e.About, e.Notes = finding.Join(abouts...), append(e.Notes, finding.Texts(notes)...)
+	e.Findings = slices.Concat(abouts, e.Findings, notes)
+	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
+	e.Method, e.Target = b.combiner.Method, v.Self.Target
+	return &e
+}
+
+// addCounts sets Score.Counts, each voter's share of the vote weight. It also sets CountsAnyone, the share when this node's
+// own vote gets no extra weight, if that makes a difference.
+func (b *Board) addCounts(scores []api.Score) {
+	const shown = 0.02 // a smaller difference is not worth a column
+	differs := b.shares != nil && b.anyone != nil && floats.Distance(b.shares, b.anyone, math.Inf(1)) >= shown
+	for j, share := range b.shares {
+		scores[j].Counts = share
+		if differs {
+			scores[j].CountsAnyone = &b.anyone[j]
+		}
+	}
+}
+
+// tableNotes says why the figures of held-out rows may not hold for new ones.
+func (b *Board) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
+	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
+	name, rank := "", math.MaxInt
+	for j, m := range b.View.Voters {
+		if b.standings[j] == farAhead {
+			notes = append(notes, finding.FarAhead.With("member", m.Name))
+		}
+		if s := scores[j]; s.Rank > 0 && s.Rank < rank && m.Later != nil && m.Match >= team.SameOrder {
+			later, name, rank = m.Later, m.Name, s.Rank
+		}
+	}
+	if later == nil {
+		return notes
+	}
+	return append(notes, finding.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
+}
+
+// extendToChance raises the upper ends of the confidence intervals to at least chance level. With uninformative features,
+// cross-validation scores below chance: a random pattern in four folds is reversed in the fifth.
+func extendToChance(s *api.Score, labels int) {
+	if s.AUCRange != nil {
+		s.AUCRange[1] = max(s.AUCRange[1], 0.5)
+	}
+	if labels > 0 {
+		s.High = max(s.High, 1/float64(labels))
+	}
+}
+
+// noteOn returns the remark to show beside a voter's score, if any, such as why it has no rank. It also sets s.Origin and
+// s.Trained.
+func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
+	m, counts := b.View.Voters[voter], b.origins[voter]
+	// Find the voter's most common vote.Origin: among its scored votes if it has a rank, otherwise among its unscored ones.
+	origin, maxCount := vote.NewRow, 0
+	for _, o := range slices.Sorted(maps.Keys(counts)) {
+		if o.IsLearnt() {
+			s.Trained += counts[o]
+		}
+		if o.Allows(vote.Rank) == (s.Rank > 0) && counts[o] > maxCount {
+			origin, maxCount, s.Origin = o, counts[o], o.String()
+		}
+	}
+	switch {
+	case !m.CanVote():
+		return finding.Offline, nil
+	case m.IsFitting() && s.Rank == 0:
+		return finding.Fitting, nil
+	case hasLeak(m) && s.Rank == 0:
+		// A silenced vote has almost no weight. Weights are relative, so nobody is silenced if all voters have leakage.
+		silenced := isSilenced(b.Trust.Learnt(m.ID))
+		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
+		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
+	case compare.IsInverted(s.AUCRange) && !origin.IsLearnt():
+		return finding.Swapped, nil
+	case m.SplitsPersons && onTable && s.Rank == 0:
+		return finding.SplitsPersons, nil
+	case origin == vote.OtherColumns:
+		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
+		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
+	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
+		return finding.ByCopy, []any{"answers", m.Lent.IsAnswers()}
+	case counts[vote.Reported] > 0 && s.Rank > 0:
+		return finding.Reported, nil
+	case origin == vote.Learnt && s.Counted > 0 && m.HasOurFolds():
+		return finding.FewInCommon, nil
+	case len(counts) > 0:
+		return notesOn[origin], nil
+	case !m.Online && !onTable && len(b.Test) > 0 && b.Test[0].Votes[voter].Abstain == NoVote.Abstain:
+		return finding.MissedTest, nil
+	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
+		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers(), "swapped", b.Own.Doubts[m.ID].Swapped}
+	case OnTable(m) == vote.Learnt && b.Table == nil:
+		return finding.Untestable, nil
+	}
+	return finding.NoAnswer, nil
+}
+
+var notesOn = map[vote.Origin]finding.Kind{
+	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows,
+	vote.Learnt: finding.Untestable, vote.Unchecked: finding.UnknownRows,
+	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
+}

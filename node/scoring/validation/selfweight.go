@@ -1,0 +1,292 @@
+package validation
+
+import (
+	"math"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/train"
+	"caucus/node/api"
+	"caucus/node/scoring/finding"
+	"caucus/node/team"
+	"caucus/node/team/compare"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// withStandIns substitutes for missing or unusable votes on this node's training rows. For this node, it uses the
+// out-of-fold vote of an "auto" model (r.Baseline). For a member with the same table, it uses this node's vote, since the
+// two probably agree on new rows. Rows that still have no vote of this node are dropped.
+func (r *Result) withStandIns(rows []Row) (complete []Row) {
+	for _, row := range rows {
+		own, hasOwn := row.Votes[0], r.isUsable(vote.Answer, row, 0)
+		if !hasOwn {
+			own, hasOwn = r.Baseline[row.TableRow]
+		}
+		if !hasOwn {
+			continue
+		}
+		row.Votes, own.Origin = slices.Clone(row.Votes), vote.StandIn
+		for j, m := range r.View.Voters {
+			if row.TableRow >= 0 && m.CanVote() && m.Match >= team.SameGroups && !r.isUsable(vote.Answer, row, j) {
+				row.Votes[j], row.Votes[j].PoolID = own, m.PoolID
+			}
+		}
+		complete = append(complete, row)
+	}
+	return complete
+}
+
+// ownRows returns this node's training rows, followed by its labelled rows. If teammates voted on cluster means instead of
+// training rows, each training row is replaced by the mean of its cluster.
+func (r *Result) ownRows() []Row { return r.withStandIns(slices.Concat(r.trainingRows(), r.Labelled)) }
+
+// rankingRows returns the rows on which to compare members: the training rows plus the rows that users have labelled. It
+// returns only the latter if more members can be ranked on them.
+func (r *Result) rankingRows() (rows []Row, onlyLabelled bool) {
+	if len(r.Labelled) >= weight.MinRows && r.countRanked(r.Labelled) > r.countRanked(r.table) {
+		return r.Labelled, true
+	}
+	return slices.Concat(r.table, r.Labelled), len(r.table) == 0
+}
+
+func (r *Result) countRanked(rows []Row) (voters int) {
+	for j := range r.View.Voters {
+		if r.anyUsable(vote.Rank, rows, j) {
+			voters++
+		}
+	}
+	return voters
+}
+
+// measure compares the team with this node's model on this node's rows, or says why that is not possible.
+func (r *Result) measure() team.OwnValidation {
+	v, all := r.View, r.ownRows()
+	switch {
+	case len(all) >= weight.MinRows:
+	case r.TableRows == 0:
+		return notMeasured(finding.NoTable.With("own", len(r.Labelled), "taught", len(r.Taught) > 0))
+	case r.Problem != nil:
+		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
+	case r.Table == nil: // this evaluation collected no votes on the training table
+		last := v.OwnValidation
+		return r.keepLastResult(team.OwnValidation{Spread: last.Spread, IsSpreadBorrowed: last.IsSpreadBorrowed})
+	case len(all) < weight.MinRows/2:
+		return notMeasured(finding.FewRows.With())
+	}
+	doubts := r.findDoubts(r.validationSet(vote.Answer, all, 1, r.equalTrust()))
+	from := r.withoutNeedlessMeans(doubts)
+	own := from.measureOwnRows(from.ownRows(), doubts)
+	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnValidation.SelfWeight {
+		return r.keepLastResult(own)
+	}
+	return own
+}
+
+// keepLastResult fills in own.Worth, the comparison of this node with its team, when teammates' votes are missing. It
+// reuses the previous comparison if the cause is temporary, such as offline teammates. Otherwise it records the cause.
+func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
+	v := r.View
+	if v.OwnValidation.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsFitting()) {
+		own.Worth, own.Fading = v.OwnValidation.Worth, v.OwnValidation.Fading
+		return own
+	}
+	own.Worth, own.NoTeamVotes = notMeasured(r.whyNobody(own)).Worth, r.Failed
+	return own
+}
+
+// isStopped reports whether a voter has no part in the predictions for this node's rows.
+func (r *Result) isStopped(m *team.Member, doubts map[identity.ID]compare.Doubt) bool {
+	isSwappedByOthers := m.Doubt.Swapped && r.View.OwnValidation.Doubts[m.ID].Text == ""
+	return isSwappedByOthers || doubts[m.ID].Swapped || doubts[m.ID].OtherCodes || r.Trust.FailsAudit(m)
+}
+
+// withoutNeedlessMeans returns r without its centroids if only stopped voters needed them, since real rows show more.
+func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Doubt) *Result {
+	onTable := *r
+	onTable.Means = nil
+	for j, m := range r.View.Voters {
+		needsMeans := j > 0 && r.anyUsable(vote.Answer, r.Means, j) && !r.anyUsable(vote.Answer, r.table, j)
+		if needsMeans && !r.isStopped(m, doubts) {
+			return r
+		}
+	}
+	if len(onTable.ownRows()) < len(r.ownRows()) {
+		return r
+	}
+	return &onTable
+}
+
+// measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, the
+// prediction interval, and whether the team beats this node alone. The result's State is api.Measured if a teammate
+// took part.
+func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt) (own team.OwnValidation) {
+	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalTrust())
+	own.Doubts = doubts
+	factors := r.equalTrust()
+	// Find out which sorts of teammates voted. stacked is true if a teammate's trust is learnt from this node's training
+	// table. apart is true if a teammate's trust cannot be learnt there; only then does this node's vote get a self weight.
+	var stacked, apart, otherTable bool
+	for j, m := range v.Voters {
+		stopped := r.isStopped(m, doubts)
+		factors[j].Trust = r.Trust.In(m, compare.Doubt{Swapped: stopped})
+		factors[j].Fixed = m.Fixed
+		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
+		switch {
+		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
+		case r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust):
+			stacked = stacked || r.anyUsable(vote.Rank, all, 0)
+		default:
+			apart, otherTable = true, otherTable || m.Match < team.SameGroups
+		}
+	}
+	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew, IsFixed: v.IsFixed()}
+	f.HasStandIn = v.HasStandIn()
+	labelled := r.withStandIns(r.Labelled)
+	figures, onMeans := all, len(r.Means) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
+	if len(labelled) >= weight.MinRows {
+		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
+			figures = labelled
+		}
+		// Drop the training rows and use only the labelled rows in two cases: the two sets are distributed differently, or the
+		// team beats this node on the labelled rows while the training rows have only votes on cluster means.
+		whole, table := r.validationSet(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
+		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
+			all, figures = labelled, labelled
+		}
+		onMeans = false
+	}
+	// Votes on cluster means are already overconfident, so don't sharpen them with Power. Sharpening triples the "team is
+	// worse" verdicts for members with similar tables.
+	if onMeans {
+		f.Power, own.FromGroupMeans = 0, apart
+	}
+	// Without out-of-fold predictions, a built-in model stands in for this node's. That compares tables, and not models.
+	hasEvidence := otherTable || !v.HasStandIn()
+	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !isSilenced(r.Trust.Learnt(v.Self.ID))
+	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
+		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
+	}
+	set := r.validationSet(vote.Answer, figures, 1, factors)
+	anyone := set.Answers(f)
+	personal := set.PersonalAnswers(f, anyone)
+	if apart || stacked {
+		own.Worth = r.worth(set, f.SelfWeight, anyone, personal, onMeans)
+	}
+	if !otherTable {
+		own.Choice = ""
+	}
+	if v.Self.Number != nil && len(set) >= weight.MinRows && !r.standInFlatters(set) {
+		own.Spread = spread(set, personal)
+		hasTrainingRows := len(figures) > len(labelled)
+		own.IsSpreadBorrowed = v.HasStandIn() && v.Self.Number.Most == 0 && hasTrainingRows
+	}
+	return own
+}
+
+// fitSelfWeight returns the extra weight of this node's vote, and how it fades on rows unlike this node's. Regression needs
+// more caution than classification, because the error on a single row has no bound.
+func (r *Result) fitSelfWeight(set weight.ValidationSet, f weight.Formula, onMeans bool) (selfWeight float64, fading weight.Fading) {
+	selfWeight = set.FitSelfWeight(set.Answers(f))
+	if r.View.Self.Number == nil {
+		return selfWeight, fading
+	}
+	if onMeans {
+		selfWeight, fading.ShiftShare = set.RaiseForShift(selfWeight)
+	}
+	fading.OutlierDensity = r.validationSet(vote.Answer, r.table, 0, r.equalTrust()).OutlierDensity()
+	return selfWeight, fading
+}
+
+// findDoubts finds teammates whose predictions seem to mean something different from this node's, as with swapped labels.
+// For a teammate that did not answer, the previous finding is kept.
+func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Doubt {
+	v := r.View
+	doubts, known := r.fileDoubts(), [][]int{v.Self.LabelIndexes}
+	scored, _ := r.rankingRows()
+	for j, m := range v.Voters[1:] {
+		known = append(known, m.LabelIndexes)
+		doubt := r.doubtAbout(j+1, set, scored)
+		hasVoted := slices.ContainsFunc(set, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" })
+		if previous := v.OwnValidation.Doubts[m.ID]; !hasVoted && !previous.FromFile {
+			doubt = previous
+		}
+		if doubt.Swapped && r.tableDoubt == team.TableDisputed { // the swap may be in this node's table
+			continue
+		}
+		if doubt.Text != "" {
+			doubts[m.ID] = doubt
+		}
+	}
+	voters, doubt := compare.Codes(set, v.Labels, known)
+	for _, j := range voters {
+		doubts[v.Voters[j].ID] = doubt
+	}
+	for _, m := range v.Voters {
+		if m.IsTrusted {
+			delete(doubts, m.ID)
+		}
+	}
+	return doubts
+}
+
+// doubtAbout tests a teammate for swapped classes or another unit. scored has the rows for the test by AUC.
+func (r *Result) doubtAbout(voter int, set weight.ValidationSet, scored []Row) compare.Doubt {
+	v := r.View
+	if v.Self.Number != nil {
+		return compare.Numbers(set, voter, v.Self.Target)
+	}
+	doubt := compare.Labels(set, voter, v.Labels, v.Voters[voter].LabelIndexes)
+	if !doubt.Swapped && (r.isInverted(scored, voter) || r.isInverted(r.Means, voter)) {
+		return compare.Inverted(v.Labels)
+	}
+	return doubt
+}
+
+// standInFlatters reports whether the stand-in for this node's regression model has smaller errors than that model has
+// even on its own table. Its prediction intervals would then be too narrow.
+func (r *Result) standInFlatters(set weight.ValidationSet) bool {
+	var errors []float64
+	for _, row := range set {
+		if b := row.Votes[0]; b.Origin == vote.StandIn {
+			errors = append(errors, math.Abs(b.Number-row.GroupMeanShift-row.Number))
+		}
+	}
+	return errors != nil && ml.ErrorBound(errors) < r.View.Self.Number.Most
+}
+
+// spread estimates prediction intervals from the errors of the predictions. If the team predicted a cluster mean instead of the
+// real row, the team's prediction is first corrected by how much that substitution changes this node's own.
+func spread(set weight.ValidationSet, answers []vote.Result) ml.Spread {
+	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
+	for k, row := range set {
+		numbers[k] = answers[k].Number - row.GroupMeanShift
+		errors[k] = math.Abs(numbers[k] - row.Number)
+	}
+	return ml.NewSpread(numbers, errors)
+}
+
+// Credit scores the local copies of teammates' models on each cluster of this node's training rows. The scores are
+// published on this node's model card.
+func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
+	v := r.View
+	hasCopy := func(m *team.Member) bool { return m.HasLentModel() && !m.Lent.Mailed }
+	if r.Table == nil || v.Self.Groups == nil || v.Self.Credit == nil && !slices.ContainsFunc(v.Voters, hasCopy) {
+		return v.Self.Credit
+	}
+	// An external model of this node gets no score: withStandIns may have replaced its votes with those of r.Baseline.
+	_, fitted := v.Self.Model.(*train.Model)
+	table := r.validationSet(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
+	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
+		m := v.Voters[j]
+		if right == nil || m.Lent != nil && m.Lent.Mailed || m.Match >= team.SameGroups && (j > 0 || !fitted) {
+			continue
+		}
+		if credit == nil {
+			credit = map[identity.ID]team.Credit{}
+		}
+		credit[m.ID] = team.Credit{Right: right, Says: r.Own.Doubts[m.ID].Says, Where: r.Own.Doubts[m.ID].Where}
+	}
+	return credit
+}

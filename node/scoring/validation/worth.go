@@ -1,0 +1,129 @@
+package validation
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/node/api"
+	"caucus/node/scoring/finding"
+	"caucus/node/team"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+func notMeasured(why api.EvaluationFinding) team.OwnValidation {
+	return team.OwnValidation{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
+}
+
+// whyNobody explains to the user why no teammate took part in the evaluation on this node's rows.
+func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
+	anybody := func(is func(*team.Member) bool) bool {
+		return slices.ContainsFunc(r.View.Voters[1:], func(m *team.Member) bool { return m.CanVote() && is(m) })
+	}
+	switch {
+	case r.Failed:
+		return finding.Unanswered.With()
+	case len(own.Doubts) > 0:
+		return finding.OtherLabels.With()
+	case anybody(r.Trust.FailsAudit):
+		return finding.AllMuted.With()
+	case anybody(func(m *team.Member) bool { return m.Match >= team.SameGroups }):
+		return finding.SameRows.With()
+	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
+		return finding.FewVotes.With()
+	case anybody(func(m *team.Member) bool { return !m.HasLentModel() && r.View.Self.Groups == nil }):
+		return finding.NoGroups.With()
+	case anybody((*team.Member).CanVote):
+		return finding.AllAbstain.With()
+	}
+	return finding.NoTeammate.With()
+}
+
+// worth reports whether the team predicts better than this node's model alone. Both lists hold the ensemble's predictions: personal
+// gives this node's own vote its extra weight (selfWeight), and anyone does not.
+func (r *Result) worth(
+	set weight.ValidationSet, selfWeight float64, anyone, personal []vote.Result, onMeans bool,
+) api.Worth {
+	v := r.View
+	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
+	if !slices.ContainsFunc(set, func(row weight.Row) bool { return row.Label != set[0].Label }) && len(v.Self.Labels) == 1 {
+		w.Text = finding.OneLabel.With().Text
+		return w
+	}
+	if v.For == api.ForAnyone {
+		personal = anyone
+	}
+	score := func(answers []vote.Result) float64 { return stat.Mean(set.Scores(answers), nil) }
+	var found []api.EvaluationFinding
+	better := 0
+	if len(set) >= weight.MinRows {
+		scored := w
+		scored.Rows, scored.Number = len(set), v.Self.Number != nil
+		scored.Alone, scored.Together, scored.Anyone = score(set.OwnAnswers()), score(personal), score(anyone)
+		shown, verdict := figures(scored, set.Compare(anyone))
+		// Scores on cluster means are too low, so they are not shown. Only a "team is worse" verdict is kept: on real data, just
+		// 19 of 44 "team is better" verdicts held for new rows.
+		if onMeans {
+			better = min(verdict, 0)
+		} else {
+			w, found, better = scored, append(found, shown), verdict
+		}
+	}
+	couldLend := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match == team.OtherTable }
+	needsCopies, isNumber := onMeans && slices.ContainsFunc(v.Voters, couldLend), v.Self.Number != nil
+	switch {
+	case better > 0:
+		w.Verdict, found = api.Better, append(found, finding.Better.With())
+	case better < 0:
+		w.Verdict, found = api.Worse, append(found, finding.Worse.With("way", bias(set, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
+	default:
+		found = append(found, finding.CannotTell.With())
+	}
+	isUnseen := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match < team.SameGroups }
+	if onMeans && len(r.labelled()) < weight.MinRows && !v.IsFixed() && slices.ContainsFunc(v.Voters, isUnseen) {
+		found = append(found, finding.OnCentroids.With("lend", needsCopies && !isNumber))
+	}
+	// Ask teammates to lend their models: cluster means hide the strengths of this node's model, so its vote counts too little.
+	if needsCopies && isNumber {
+		advice := finding.AskToLend.With()
+		w.Advice, found = advice.Text, append(found, advice)
+	}
+	if better < 0 || selfWeight >= 0.5 { // tell the user that it matters whether they pass --for me or --for anyone
+		w.Choice = finding.Choice.With().Text
+	}
+	w.Text = finding.Join(found...)
+	return w
+}
+
+// figures returns the sentence with the scores behind a verdict (positive: the team is better, negative: worse). It resets
+// the verdict to 0 if the rounded scores do not support it.
+func figures(w api.Worth, better int) (_ api.EvaluationFinding, verdict int) {
+	team := w.Together
+	if better < 0 {
+		team = w.Anyone
+	}
+	gain, shown := team-w.Alone, finding.Percent
+	if w.Number {
+		gain, shown = -gain, finding.FormatError
+	}
+	if better != 0 && (gain*float64(better) <= 0 || shown(team) == shown(w.Alone)) {
+		return figures(w, 0)
+	}
+	return finding.Figures.With("number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0), better
+}
+
+// bias returns "higher" or "lower" if the team's predictions mostly err in that direction, and "" otherwise.
+func bias(set weight.ValidationSet, answers []vote.Result) string {
+	high, off := 0.0, 0.0
+	for k, row := range set {
+		high += answers[k].Number - row.Number
+		off += math.Abs(answers[k].Number - row.Number)
+	}
+	if math.Abs(high) <= 0.75*off {
+		return ""
+	}
+	return map[bool]string{true: "higher", false: "lower"}[high > 0]
+}
