@@ -58,7 +58,7 @@ func TestLinksLeadSomewhere(t *testing.T) {
 }
 
 func TestPagesThatTheCodeNamesExist(t *testing.T) {
-	sources := readFiles(`^(Makefile|\.ci/.*|(bench|cluster|cmd|configs|ml|node|python|tests)/.*\.(go|py|js|yaml|conf|service|in))$`)
+	sources := readFiles(`^(Makefile|\.ci/.*|(bench|cluster|cmd|configs|internal|ml|node|python|tests)/.*\.(go|py|js|yaml|conf|service|in))$`)
 	sources["a message of an earlier release"] = "docs/operations.md docs/contest.md"
 	for name, source := range sources {
 		for _, found := range regexp.MustCompile(`\b(docs/[\w/-]+\.md)(?:#([\w-]+))?`).FindAllStringSubmatch(source, -1) {

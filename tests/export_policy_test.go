@@ -16,13 +16,13 @@ import (
 // export.Policy, or get a copy that has passed it.
 var copyMakers = map[string][]string{
 	".WithoutFingerprints": {"lend.Pack"},
-	"lend.Pack":            {"host.copyModel", "pack.copyOf"},
-	"answers.NewWriter":    {"host.predictRows"},
-	".predictRows":         {"host.copyAnswers", "host.predictFile"},
-	".predictFile":         {"host.copyAnswers"},
-	".copyAnswers":         {"host.makeCopy"},
-	".makeCopy":            {"host.applyExportPolicy"},
-	"LentCopy =":           {"host.makeCopy"},
+	"lend.Pack":            {"agent.copyModel", "pack.copyOf"},
+	"answers.NewWriter":    {"agent.predictRows"},
+	".predictRows":         {"agent.copyAnswers", "agent.predictFile"},
+	".predictFile":         {"agent.copyAnswers"},
+	".copyAnswers":         {"agent.makeCopy"},
+	".makeCopy":            {"agent.applyExportPolicy"},
+	"LentCopy =":           {"agent.makeCopy"},
 	"lend.WriteFile":       {"node.Export", "lend.export"},
 	"pack.Write":           {"pack.Start"},
 }
@@ -69,7 +69,7 @@ func TestNoCopyBypassesTheExportPolicy(t *testing.T) {
 		}
 		return nil
 	}
-	for _, root := range []string{"cmd", "configs", "node"} {
+	for _, root := range []string{"cmd", "configs", "internal", "node"} {
 		if err := filepath.WalkDir(root, visit); err != nil {
 			t.Fatal(err)
 		}

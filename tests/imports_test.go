@@ -9,7 +9,7 @@ import (
 // layers lists the folders from the bottom up. A package belongs to the longest folder that contains it. It may import
 // packages of that folder and of earlier lines, but not of a neighbour on its own line.
 var layers = [][]string{
-	{"internal"},
+	{"internal/advice", "internal/ballast"},
 	{"ml", "cluster"},
 	{"node/api"},
 	{"node/question", "node/event"},
@@ -27,6 +27,8 @@ var layers = [][]string{
 	{"node/addon/evaluate"},
 	{"node"},
 	{"configs"},
+	{"internal/terminal"},
+	{"internal/agent"},
 	{"cmd"},
 	{"bench", "tests"},
 }

@@ -48,7 +48,7 @@ func TestOnlyPackageOutputWritesFilesOfUsers(t *testing.T) {
 		}
 		return err
 	}
-	for _, root := range []string{"cluster", "cmd", "configs", "ml", "node", "python/caucus"} {
+	for _, root := range []string{"cluster", "cmd", "configs", "internal", "ml", "node", "python/caucus"} {
 		if err := fs.WalkDir(os.DirFS("."), root, visit); err != nil {
 			t.Fatal(err)
 		}

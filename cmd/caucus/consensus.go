@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"caucus/cmd/caucus/terminal"
+	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/node/addon/batch"

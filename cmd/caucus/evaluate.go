@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/describe"
-	"caucus/cmd/caucus/terminal"
+	"caucus/internal/terminal"
+	"caucus/internal/terminal/describe"
 	"caucus/node/addon/output"
 	"caucus/node/api"
 	"caucus/node/scoring/report"

@@ -8,14 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/host"
 	"caucus/configs"
+	"caucus/internal/agent"
 	"caucus/ml"
 	"caucus/node/addon/output"
 )
 
 func exportCommand() *cobra.Command {
-	var s host.Command
+	var s agent.Command
 	var save string
 	cmd := &cobra.Command{
 		Use:   "export FILE --save NAME.caucus",

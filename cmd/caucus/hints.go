@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus"
-	"caucus/cmd/caucus/describe"
-	"caucus/cmd/caucus/resume"
 	"caucus/configs"
+	"caucus/internal/agent/resume"
+	"caucus/internal/terminal/describe"
 	"caucus/node/api"
 )
 

@@ -26,15 +26,15 @@ import (
 
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
-	"caucus/cmd/caucus/ballast"
-	"caucus/cmd/caucus/host"
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/agent"
+	"caucus/internal/ballast"
+	"caucus/internal/terminal"
 	"caucus/node/api"
 )
 
 // thisHost is the machine and the terminal of this process.
-var thisHost = &host.Host{Machine: machine.This(), Terminal: terminal.Standard(), Version: version(), PageTunnel: "srv.us", OwnsProcess: true}
+var thisHost = &agent.Host{Machine: machine.This(), Terminal: terminal.Standard(), Version: version(), PageTunnel: "srv.us", OwnsProcess: true}
 
 func main() {
 	defer runtime.KeepAlive(ballast.Bytes)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/describe"
+	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/node/api"
 )

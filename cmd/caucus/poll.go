@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"caucus/cmd/caucus/host"
 	"caucus/configs"
+	"caucus/internal/agent"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream"
@@ -61,7 +61,7 @@ func namedPoll(o upstream.Options, settings configs.Model, pairs []string) (poll
 		p.names = append(p.names, name)
 		p.row = append(p.row, ml.ParseCell(value))
 	}
-	task := host.DefaultTask(settings)
+	task := agent.DefaultTask(settings)
 	fitsTask := task.Columns == nil || task.Find(p.names[0]) >= 0
 	if o.Labels == nil && o.Number == nil && fitsTask {
 		p.options.Labels = task.Labels

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/host"
 	"caucus/configs"
+	"caucus/internal/agent"
 	"caucus/node/addon/output"
 	"caucus/node/api"
 	"caucus/node/api/plain"
@@ -19,7 +19,7 @@ import (
 
 func privacyCommand() *cobra.Command {
 	var a asker
-	var s host.Command
+	var s agent.Command
 	var save string
 	cmd := &cobra.Command{
 		Use:   "privacy [FILE]",

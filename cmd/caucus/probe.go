@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/state"
-	"caucus/cmd/caucus/host"
-	"caucus/cmd/caucus/resume"
 	"caucus/configs"
+	"caucus/internal/agent"
+	"caucus/internal/agent/resume"
 	"caucus/node/api/shell"
 	"caucus/node/model/upstream"
 )
@@ -75,7 +75,7 @@ func inspect(ctx context.Context, m configs.Model, o upstream.Options) (*upstrea
 		return nil, upstream.Report{}, err
 	}
 	if !server.Card().Predicts() {
-		server = server.Named(host.DefaultTask(m)).(*upstream.Server)
+		server = server.Named(agent.DefaultTask(m)).(*upstream.Server)
 	}
 	return server, server.Inspect(ctx), ctx.Err()
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/terminal"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated pages in docs/reference")

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster/state"
-	"caucus/cmd/caucus/describe"
+	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"

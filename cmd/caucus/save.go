@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/host"
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/agent"
+	"caucus/internal/terminal"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/output"
 	"caucus/node/api"
@@ -106,7 +106,7 @@ func saveExport(out output.File, exported []byte) error {
 		return out.SaveBytes(exported)
 	}
 	out.Protected = nil
-	old, err := host.ReadMail(out.Path)
+	old, err := agent.ReadMail(out.Path)
 	if err != nil || out.Check() != nil {
 		return refusal
 	}

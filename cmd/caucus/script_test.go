@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cmd/caucus/terminal"
+	"caucus/internal/terminal"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )

@@ -5,12 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/host"
 	"caucus/configs"
+	"caucus/internal/agent"
 )
 
 func serveCommand() *cobra.Command {
-	var s host.Command
+	var s agent.Command
 	cmd := &cobra.Command{
 		Use:   "serve [FILE] [LINK]",
 		Short: "Run a node that serves one model",
@@ -39,7 +39,7 @@ key in the --config file (public-url).`,
 }
 
 // serve runs a node. Its output goes through a queue, so that a paused terminal (after Ctrl-S, say) cannot block the node.
-func serve(cmd *cobra.Command, s *host.Command) error {
+func serve(cmd *cobra.Command, s *agent.Command) error {
 	// No queue for a notebook: all notes must be printed before the line that tells the notebook that the node has started.
 	if cmd.Flags().Changed("child") {
 		return thisHost.Serve(cmd.Context(), s, cmd.Flags())

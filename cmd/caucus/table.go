@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/terminal"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/output"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"caucus/cmd/caucus/describe"
-	"caucus/cmd/caucus/terminal"
+	"caucus/internal/terminal"
+	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/api/plain"

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/describe"
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/terminal"
+	"caucus/internal/terminal/describe"
 	"caucus/ml/train"
 	"caucus/node/addon/output"
 )

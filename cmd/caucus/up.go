@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/state"
-	"caucus/cmd/caucus/describe"
-	"caucus/cmd/caucus/host"
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/agent"
+	"caucus/internal/terminal"
+	"caucus/internal/terminal/describe"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -45,10 +45,10 @@ If --data is a folder, each file in it gets its own node. The built-in folder
 			if err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
-			if cmd.Flags().Changed("nodes") && (nodes < 1 || nodes > len(host.DemoKinds)) {
-				return usageError("--nodes %d: use 1 to %d, since each node gets another model type", nodes, len(host.DemoKinds))
+			if cmd.Flags().Changed("nodes") && (nodes < 1 || nodes > len(agent.DemoKinds)) {
+				return usageError("--nodes %d: use 1 to %d, since each node gets another model type", nodes, len(agent.DemoKinds))
 			}
-			demo := host.Demo{Data: model.Data, Nodes: nodes, Common: common}
+			demo := agent.Demo{Data: model.Data, Nodes: nodes, Common: common}
 			return thisHost.Up(cmd.Context(), demo, func(n *node.Node, count int) error {
 				err := showExample(cmd.Context(), n, count)
 				if err == nil && !noBrowser && hasBrowser() {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/describe"
+	"caucus/internal/terminal/describe"
 	"caucus/node/api"
 	"caucus/node/scoring/report"
 )

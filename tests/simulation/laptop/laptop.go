@@ -19,9 +19,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus"
-	"caucus/cmd/caucus/host"
-	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
+	"caucus/internal/agent"
+	"caucus/internal/terminal"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -36,7 +36,7 @@ type Laptop struct {
 	URL, Password string
 
 	// Prepare, if set, can change the program before each start.
-	Prepare func(*simulation.Process, *host.Host)
+	Prepare func(*simulation.Process, *agent.Host)
 
 	screen    *screen
 	interrupt context.CancelFunc
@@ -91,13 +91,13 @@ func (l *Laptop) ServeUnattended(args ...string) error {
 
 func (l *Laptop) start(args []string) error {
 	l.Stop()
-	var command host.Command
+	var command agent.Command
 	flags, err := parse(command.Flags, args)
 	if err != nil {
 		return err
 	}
 	l.Program, l.screen, l.ended = l.Start(), &screen{page: make(chan []string, 1)}, make(chan struct{})
-	h := &host.Host{Machine: l.Program.Machine, Terminal: terminal.New(l.screen, l.screen), Version: caucus.Version}
+	h := &agent.Host{Machine: l.Program.Machine, Terminal: terminal.New(l.screen, l.screen), Version: caucus.Version}
 	h.Terminal.Interactive, h.Log = true, slog.New(slog.NewTextHandler(h.Terminal.Log(), nil))
 	if l.Prepare != nil {
 		l.Prepare(l.Program, h)
@@ -124,14 +124,14 @@ func (l *Laptop) Export(name string, args ...string) ([]byte, error) {
 
 // ExportShowing is like Export, and writes what the command prints to screen.
 func (l *Laptop) ExportShowing(screen io.Writer, name string, args ...string) ([]byte, error) {
-	var command host.Command
+	var command agent.Command
 	flags, err := parse(command.ExportFlags, args)
 	if err != nil {
 		return nil, err
 	}
 	program := l.Start()
 	defer program.Exit()
-	h := &host.Host{Machine: program.Machine, Terminal: terminal.New(screen, screen), Version: caucus.Version}
+	h := &agent.Host{Machine: program.Machine, Terminal: terminal.New(screen, screen), Version: caucus.Version}
 	return h.Export(context.Background(), &command, flags, name)
 }
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cmd/caucus/host"
+	"caucus/internal/agent"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -22,7 +22,7 @@ import (
 func TestAQuestionIsRecordedBeforeItIsEncrypted(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
-		bo.Prepare = func(p *simulation.Process, _ *host.Host) { p.Record() }
+		bo.Prepare = func(p *simulation.Process, _ *agent.Host) { p.Record() }
 		table := filepath.Join(t.TempDir(), "table.csv")
 		if err := os.WriteFile(table, []byte("colour,ripe\n"+strings.Repeat("red,yes\ngreen,no\n", 20)), 0o600); err != nil {
 			t.Fatal(err)

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strconv"
 
-	"caucus/cmd/caucus/host"
+	"caucus/internal/agent"
 	"caucus/tests/simulation"
 )
 
-func record(p *simulation.Process, _ *host.Host) { p.Record() }
+func record(p *simulation.Process, _ *agent.Host) { p.Record() }
 
 // A secret must be in no byte that a node sends.
 type secret struct{ what, bytes string }

@@ -1,0 +1,109 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"caucus/configs"
+	"caucus/internal/advice"
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/model/answers"
+	"caucus/node/question"
+)
+
+// copyAnswers returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
+func (h *Host) copyAnswers(ctx context.Context, d *draft, settings configs.Model) ([]byte, error) {
+	if d.parent.lentRows > 0 {
+		file, err := h.predictRows(ctx, d, d.parent.lentRows, parentID, d.parent.lentBatches(d.Model.Card()))
+		if err != nil {
+			return nil, fmt.Errorf("cannot lend your predictions: %w", err)
+		}
+		return file, nil
+	}
+	file, err := h.predictFile(ctx, d, settings.Answers, settings.ID)
+	if err != nil {
+		return nil, fmt.Errorf("cannot lend your predictions for %s: %w", filepath.Base(settings.Answers), err)
+	}
+	return file, nil
+}
+
+// predictRows returns an answers file for the rows that next returns until io.EOF. rows is their total number. With
+// d.RowIDs, they must have the column id.
+func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, next func() (question.Rows, error)) ([]byte, error) {
+	card := d.RedactedCard()
+	if err := answers.Check(card, rows); err != nil {
+		return nil, err
+	}
+	w := answers.NewWriter(d.Model, card, d.Policy.Dropped)
+	if d.RowIDs != nil {
+		if err := w.UseIDs(id, rows); err != nil {
+			return nil, err
+		}
+	}
+	progress := h.Terminal.Progress("answering")
+	for asked, err := next(); err != io.EOF; asked, err = next() {
+		if err == nil {
+			err = w.Add(ctx, asked)
+		}
+		if err != nil {
+			return nil, err
+		}
+		progress(float64(w.Len()) / float64(rows))
+	}
+	if warning := w.Warning(); warning != "" {
+		h.note(d, warning)
+	}
+	if d.RowIDs != nil {
+		d.RowIDs.Lent = w.Association()
+		if unusable := w.CountWithoutID(); unusable > 0 {
+			h.note(d, fmt.Sprintf("%s is missing or repeated in %d of the lent rows. They are matched only by their feature values", d.RowIDs.Column, unusable))
+		}
+	}
+	w.AddMeans(ctx, d.groups(d.MinRows))
+	return w.File()
+}
+
+// predictFile returns the model's predictions for the file of --answers. It parses the file as "caucus consensus FILE" does,
+// so that a teammate who asks about the same file gets identical rows, and finds their predictions.
+func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]byte, error) {
+	card := d.RedactedCard()
+	if err := answers.Check(card, 1); err != nil {
+		return nil, err
+	}
+	file, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("there is no such file. %w", advice.ReplaceAnswers)
+	} else if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	reader, err := table.Open(file, table.Layout{Names: ml.Names(card.Columns)})
+	if err != nil {
+		return nil, err
+	}
+	text, rows, err := reader.Part(answers.MaxRows(card)+1, math.MaxInt)
+	if err := cmp.Or(err, answers.Check(card, rows)); err != nil {
+		return nil, err
+	}
+	asked, err := question.Open(card, text, nil)
+	if err != nil {
+		return nil, err
+	}
+	h.note(d, slices.Concat(reader.Notes(), asked.Notes)...)
+	return h.predictRows(ctx, d, rows, id, func() (question.Rows, error) {
+		chunk, err := asked.Next()
+		if err != nil {
+			return question.Rows{}, err
+		}
+		return chunk.Rows, nil
+	})
+}

@@ -1,0 +1,164 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"caucus/cluster"
+	"caucus/cluster/session"
+	"caucus/configs"
+	"caucus/internal/agent/resume"
+	"caucus/internal/terminal"
+	"caucus/ml"
+	"caucus/ml/groups"
+	"caucus/ml/table"
+	"caucus/node"
+)
+
+// A draft is a node's configuration with the model loaded. assemble completes it.
+type draft struct {
+	node.Config
+	parent  fromParent // what a notebook has sent, if the model comes from one
+	notes   []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
+	notLent error      // why the model cannot be lent, although the user asked for it
+}
+
+// note adds notes to d, and prints them unless a notebook will.
+func (h *Host) note(d *draft, notes ...string) {
+	d.notes = append(d.notes, notes...)
+	if d.parent.rows == nil {
+		h.Terminal.Notes(notes)
+	}
+}
+
+// openDraft loads or trains a node's model, and opens its hidden test, if any. config.Folder must be set. If the user named
+// no training table or target column, it tries to get them from the team.
+func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model, parent fromParent) (draft, error) {
+	if err := config.CheckFounder(); err != nil {
+		return draft{}, terminal.WithCode(terminal.ExitUsage, err)
+	}
+	config.WasHere = resume.WasHere(config.Folder, config.Here || model.HereUnsaved) // before Protect changes the format
+	if config.Here || config.MembersOnly {
+		if err := config.Folder.Protect(); err != nil {
+			return draft{}, err
+		}
+	}
+	if model.Answers != "" {
+		if err := config.Folder.ProtectAnswers(); err != nil {
+			return draft{}, err
+		}
+	}
+	taken, err := h.followTeam(ctx, config, &model)
+	if err != nil {
+		return draft{}, err
+	}
+	if taken.Taken != nil && model.HandOut {
+		return draft{}, terminal.UsageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
+	}
+	if model.HandOut {
+		defer h.lowerGCTarget()()
+	}
+	past, err := h.readHistory(config.Folder, model)
+	if err != nil {
+		return draft{}, err
+	}
+	d, err := h.openModelAndTest(ctx, draft{Config: config, parent: parent}, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	if err == nil && model.StatesContract() {
+		err = config.Folder.ProtectContract()
+	}
+	if err != nil {
+		return d, err
+	}
+	d.HiddenTest.Takes, d.HiddenTest.Taken = taken.Takes, taken.Taken
+	h.note(&d, d.fewCentroidsNote(model.Groups)...)
+	h.showContest(d.HiddenTest, config.Here)
+	return d, nil
+}
+
+// assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its
+// privacy report shows what the node would really send.
+func (h *Host) assemble(d draft, settings configs.Model) node.Config {
+	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
+	d.Events, d.DrainTimeout, d.MetricsToken = h.events, h.service.DrainTimeout, h.metricsToken
+	d.Stop = h.stop
+	d.Params = settings.Params
+	d.MinRows, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop
+	if d.Table != nil {
+		d.Drop = d.Table.Dropped // use the file's spelling of the column names
+	}
+	d.Groups = d.groups(settings.Groups)
+	if d.Model.Card().TakesFile() { // this model needs picture files, so it cannot be evaluated on the table's embeddings
+		d.Table = nil
+	}
+	return d.Config
+}
+
+// groups clusters the model's rows into groups of at least minRows. It returns nil if minRows is 0, or there are no rows.
+func (d *draft) groups(minRows int) *groups.Set {
+	switch card := d.Model.Card(); {
+	case minRows <= 0:
+	case d.parent.rows != nil:
+		return d.groupsOfParent(card.Columns, minRows)
+	case d.Table != nil:
+		return groups.Of(d.Table, minRows, card)
+	}
+	return nil
+}
+
+// fewCentroidsNote warns if a table of many rows has so few persons that its centroids say little about teammates.
+func (d *draft) fewCentroidsNote(minRows int) []string {
+	const enough = 10
+	if minRows <= 0 || d.Table == nil || d.Table.Persons == nil {
+		return nil
+	}
+	count := len(cmp.Or(d.groups(minRows), &groups.Set{}).Rows)
+	if count >= enough {
+		return nil
+	}
+	const text = "a centroid needs %d persons, so your table has only %d to test teammates on. " +
+		"A faulty one may go unnoticed, unless it lends its model or you label rows"
+	return []string{fmt.Sprintf(text, max(minRows, groups.MinRows), count)}
+}
+
+// groupsOfParent clusters a notebook's rows by the columns that are not dropped.
+func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
+	var kept []int
+	for j, c := range all {
+		if !slices.Contains(d.Policy.Dropped, c.Name) {
+			kept = append(kept, j)
+		}
+	}
+	columns := table.Pick(all, kept)
+	rows := d.parent.rows
+	persons := d.parent.persons
+	if d.Table != nil && d.Table.Persons != nil {
+		rows = table.Pick(rows, d.Table.InFile) // the table lacks the rows without a target
+		persons = d.Table.Persons
+	}
+	row := func(i int) (values ml.Row) {
+		for _, j := range kept {
+			values = append(values, rows[i].At(j))
+		}
+		return values
+	}
+	set := groups.OfRows(columns, len(rows), row, minRows, persons)
+	if set != nil && len(kept) < len(all) {
+		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
+	}
+	return set
+}
+
+// awaitJoin waits for the node's first attempt to join. problem is a failure that the node will retry; err is a fatal one.
+func awaitJoin(ctx context.Context, n *node.Node) (problem, err error) {
+	select {
+	case problem = <-n.Joined():
+	case <-ctx.Done():
+	}
+	if errors.Is(problem, session.ErrToken) {
+		return nil, terminal.WithCode(terminal.ExitNotJoined, problem)
+	}
+	return problem, nil
+}

@@ -1,0 +1,125 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"caucus/cluster/state"
+	"caucus/configs"
+	"caucus/internal/advice"
+	"caucus/node/addon/export"
+	"caucus/node/addon/lend"
+)
+
+// applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentCopy). Every copy of the user's
+// model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.notLent says why.
+// The error is a *hiddentest.Question if the node must not start before the user has answered.
+func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs.Model, past history) (err error) {
+	settings.Lend = settings.Lend || d.parent.lends()
+	request := h.exportRequest(d, settings, past)
+	if d.Policy, err = export.NewPolicy(ctx, request); err != nil {
+		return err
+	}
+	d.HiddenTest.State = request.Test.State
+	if err := h.makeCopy(ctx, d, settings); err != nil || d.LentCopy == nil {
+		return err
+	}
+	h.note(d, request.ColumnWarnings(settings.Groups)...)
+	h.note(d, d.Policy.Warnings()...)
+	return nil
+}
+
+// exportRequest describes d to package export, which cannot import the settings.
+func (h *Host) exportRequest(d *draft, settings configs.Model, past history) *export.Request {
+	test := export.OwnTest{Config: d.HiddenTest, WasHandedOut: past.state.HandsOut}
+	if !d.Here {
+		test.File = settings.Test
+	}
+	return &export.Request{
+		Model: export.Model{
+			Model:       d.Model,
+			Table:       d.Table,
+			File:        d.File,
+			Sheet:       settings.Sheet,
+			Rows:        d.parent.rows,
+			IsLoaded:    settings.File != "",
+			IsHandedOut: settings.IsForeign,
+		},
+		Consent: export.Consent{
+			Code:      settings.Yes,
+			ToAll:     settings.Yes == configs.YesToAll,
+			HasDialog: settings.HasDialog,
+		},
+		Test:       test,
+		Drop:       settings.Drop,
+		Lend:       settings.Lend,
+		Nodes:      func() []export.Node { return h.exportNodes(d.Folder) },
+		IsSameFile: configs.IsSameFile,
+		Note:       func(text string) { h.note(d, text) },
+	}
+}
+
+// exportNodes returns the user's saved nodes, and last the one in own, which may be nil.
+func (h *Host) exportNodes(own *state.Folder) (nodes []export.Node) {
+	for _, l := range h.savedNodes() {
+		if own == nil || filepath.Clean(own.Path("")) != l.Path {
+			nodes = append(nodes, exportNode(l))
+		}
+	}
+	if own == nil {
+		return nodes
+	}
+	self := exportNode(configs.ReadLast(own.Path("")))
+	self.IsSelf = true
+	return append(nodes, self)
+}
+
+func exportNode(l *configs.Last) export.Node {
+	n := export.Node{
+		Name:     l.NameAmong(nil),
+		Path:     l.Path,
+		Data:     l.Effective["data"],
+		Sheet:    l.Effective["sheet"],
+		Drops:    l.Drops,
+		Lends:    l.Effective["lend"] == "true",
+		HandsOut: l.Effective["hand-out"] == "true",
+		HasTeam:  len(l.Teammates) > 0,
+	}
+	if l.Effective["here"] != "true" {
+		n.Test = l.Effective["test"]
+	}
+	return n
+}
+
+// makeCopy sets d.LentCopy to the model or its predictions, if d.Policy allows that.
+func (h *Host) makeCopy(ctx context.Context, d *draft, settings configs.Model) (err error) {
+	switch {
+	case !settings.Lend && settings.Answers != "":
+		d.notLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(settings.Answers), advice.Lend)
+	case !settings.Lend:
+	case settings.Answers == "" && d.parent.lentRows == 0:
+		d.LentCopy, d.notLent = d.copyModel(ctx, settings.File)
+	default:
+		d.notLent = cmp.Or(export.CheckGuessing(d.Switches, settings.AllowGuessing), d.Policy.CheckAnswers())
+		if d.notLent == nil {
+			d.LentCopy, err = h.copyAnswers(ctx, d, settings)
+		}
+	}
+	return err
+}
+
+// copyModel serialises the model. path is its file, if it has one.
+func (d *draft) copyModel(ctx context.Context, path string) ([]byte, error) {
+	if err := d.Policy.CheckModel(); err != nil {
+		return nil, err
+	}
+	if d.parent.file == nil {
+		return lend.Pack(d.Model, path)
+	}
+	if err := lend.CheckFile(ctx, d.parent.file, d.Model, d.parent.rows); err != nil {
+		return nil, err
+	}
+	return d.parent.file, nil
+}

@@ -1,0 +1,199 @@
+package agent
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
+	"caucus/configs"
+	"caucus/internal/agent/resume"
+	"caucus/internal/terminal"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/node/api"
+)
+
+// A demoNode is one of the nodes that "caucus up" starts.
+type demoNode struct {
+	name, kind string
+	table      *dataset.Dataset
+}
+
+// DemoKinds are the model types of the nodes of "caucus up", in their order. Only the last cannot do regression.
+var DemoKinds = []string{"knn", "randforest", "svm", "tree", "linear", "boost", train.Auto, "bayes"}
+
+const defaultDemoNodes = 3
+
+// A Demo has the settings of "caucus up".
+type Demo struct {
+	Data   configs.Data
+	Nodes  int         // 0 means the default
+	Common node.Config // all nodes get its fixed weights and trusted members
+}
+
+// planSharedTable plans nodes that are all trained on one table.
+func (h *Host) planSharedTable(data configs.Data, count int) (team []demoNode, err error) {
+	t, err := h.OpenTable(data)
+	if err != nil {
+		return nil, err
+	}
+	if t.Numbers != nil && count == len(DemoKinds) {
+		return nil, terminal.UsageError("--nodes %d: only %d model types can do regression", count, count-1)
+	}
+	for _, kind := range DemoKinds[:count] {
+		team = append(team, demoNode{kind, kind, t})
+	}
+	return team, nil
+}
+
+// openTeam plans nodes that share one table or, if the data are a folder, one node for each file in it.
+func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
+	data := demo.Data
+	list, open := os.ReadDir, h.OpenTable
+	if isExample(data.File) && !state.Exists(data.File) {
+		data.File, list, open = dataset.FlowersDir, dataset.Flowers.ReadDir, openExample
+	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
+		return h.planSharedTable(data, cmp.Or(demo.Nodes, defaultDemoNodes))
+	}
+	if demo.Nodes > 0 {
+		return nil, terminal.UsageError("each file in the folder %s gets its own node, so leave out --nodes", demo.Data.File)
+	}
+	files, err := list(data.File)
+	if err != nil {
+		return nil, err
+	}
+	var printed []string
+	for _, file := range files {
+		name, _, _ := strings.Cut(file.Name(), ".")
+		if name == "" || file.IsDir() || strings.HasSuffix(file.Name(), ".md") {
+			continue
+		}
+		if len(team) == maxDemoNodes {
+			return nil, fmt.Errorf("%s has more than %d files. Each gets its own node, which is too many for one machine", data.File, maxDemoNodes)
+		}
+		one := data
+		one.File, one.InTeam = filepath.Join(data.File, file.Name()), true
+		t, err := open(one, printed...)
+		if err != nil {
+			return nil, err
+		}
+		printed = append(printed, t.Notes...)
+		team = append(team, demoNode{name, DemoKinds[len(team)%defaultDemoNodes], t})
+	}
+	if len(team) == 0 {
+		return nil, fmt.Errorf("%s has no files", data.File)
+	}
+	return team, nil
+}
+
+const maxDemoNodes = 20
+
+// isExample reports whether --data names the built-in example. The README of 0.3.0 calls it docs/flowers.
+func isExample(name string) bool {
+	return name == configs.Example || filepath.Clean(name) == filepath.FromSlash("docs/flowers")
+}
+
+// openExample reads a table of the built-in example folder. It has the signature of OpenTable.
+func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
+	text, err := dataset.Flowers.ReadFile(filepath.ToSlash(data.File))
+	if err != nil {
+		return nil, err
+	}
+	return dataset.Read(bytes.NewReader(text), dataset.Options{Label: data.Label, As: data.As, Drop: data.Drop, Person: data.Person})
+}
+
+// Up runs the nodes of "caucus up" until ctx ends, or one of them is told to stop. Once all have joined, it calls ready
+// with the last node and the node count.
+func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, count int) error) error {
+	team, err := h.openTeam(demo)
+	if err != nil {
+		return err
+	}
+	root, err := h.Machine.Folder("")
+	if err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var last *node.Node      // the node started last, which other commands ask by default
+	var join []identity.Link // join link of the node started last, for the next one
+	ports := freePorts(filepath.Join(root, "nodes"), len(team))
+	for i, s := range team {
+		config, err := h.demoConfig(ctx, demo, s, root, ports[i])
+		if err != nil {
+			return err
+		}
+		config.Join = join
+		config.Stop = stop
+		if last, err = node.Start(ctx, config); err != nil {
+			return err
+		}
+		defer last.Close()
+		if i == 0 && !strings.HasSuffix(last.URL(), ":"+ports[0]) {
+			h.Terminal.Say("Note: port %s is in use. In the examples, use %s instead.", ports[0], last.URL())
+		}
+		if err := <-last.Joined(); err != nil {
+			return err
+		}
+		token, _ := config.Folder.Token()
+		join = []identity.Link{{URL: last.URL(), Token: &token}}
+	}
+	if err := ready(last, len(team)); err != nil {
+		return err
+	}
+	_, err = (&screen{Host: h, Node: last, events: last.Events().Notices()}).begin().watch(ctx, nil)
+	return err
+}
+
+// demoConfig trains the model of a demo node, and opens its state directory.
+func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port string) (node.Config, error) {
+	m, err := h.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, train.Options{})
+	if err != nil {
+		return node.Config{}, err
+	}
+	config := node.Config{
+		Name:      s.name,
+		Model:     m,
+		Table:     s.table,
+		For:       api.ForAnyone,
+		StateRoot: filepath.Join(root, "up"),
+		Weights:   demo.Common.Weights,
+		Trust:     demo.Common.Trust,
+		IsDemo:    true,
+	}
+	if demo.Nodes != 0 && demo.Nodes != defaultDemoNodes { // or a smaller demo would miss the members of a larger one
+		config.StateRoot += fmt.Sprint("-", demo.Nodes)
+	}
+	config.Setup.Fixed = `"caucus up" is only a demo. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
+	config = h.assemble(draft{Config: config}, configs.Model{Groups: groups.MinRows})
+	if config.Folder, err = config.OpenFolder(); err != nil {
+		return config, err
+	}
+	return config, config.Folder.Write("port", []byte(port)) // the node tries its saved port first
+}
+
+// freePorts returns 5001, which all examples use, and then ports that none of the user's saved nodes uses.
+func freePorts(nodes string, count int) (ports []string) {
+	var taken []string
+	folders, _ := os.ReadDir(nodes) // the folder does not exist before the first start
+	for _, folder := range folders {
+		text, _ := os.ReadFile(filepath.Join(nodes, folder.Name(), "port"))
+		taken = append(taken, string(text))
+	}
+	for port := 5001; len(ports) < count; port++ {
+		if text := strconv.Itoa(port); port == 5001 || !slices.Contains(taken, text) {
+			ports = append(ports, text)
+		}
+	}
+	return ports
+}

@@ -1,0 +1,51 @@
+// Package agent starts a node, and starts it again whenever its settings change. The terminal, the web UI and the
+// simulated teams of package simulation all start nodes through it.
+//
+//	flags, environment, serve.yaml ──┐
+//	                                 ├─> configs ──> makePlan ──> node.Start ──> the screen
+//	PATCH /settings ──> flags ───────┘               trains the model
+//
+// serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
+// hiddentest.go open its model and its test, and assemble.go puts them together. policy.go decides which copy of
+// the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the web UI.
+// child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.
+package agent
+
+import (
+	"log/slog"
+	"runtime/debug"
+
+	"caucus/cluster/machine"
+	"caucus/configs"
+	"caucus/internal/terminal"
+	"caucus/node/event"
+)
+
+// A Host starts nodes on one machine, and prints their status for the user.
+type Host struct {
+	Machine  *machine.Machine
+	Terminal *terminal.Terminal
+	Log      *slog.Logger // logger for the nodes; nil: the default logger
+	Version  string       // the program's version
+
+	PageTunnel  string            // SSH tunnel service to use when the user makes the node public from the web UI
+	OpenPage    func(link string) // if set, Serve calls it to open the node's page in a browser
+	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
+
+	// Serve sets these on its own copy of the Host; see service.go.
+	service      configs.Service
+	metricsToken string
+	serviceLog   *slog.Logger // nil without --log-format and --log-level
+	events       *event.Stream
+	stop         func() // ends Serve as Ctrl-C does
+	isChild      bool   // a parent process, such as a notebook, has started the node
+}
+
+// lowerGCTarget collects garbage sooner until restore is called. With large tables this saves memory at little cost.
+func (h *Host) lowerGCTarget() (restore func()) {
+	if !h.OwnsProcess {
+		return func() {}
+	}
+	usual := debug.SetGCPercent(25)
+	return func() { debug.SetGCPercent(usual) }
+}

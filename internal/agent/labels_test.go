@@ -1,0 +1,156 @@
+package agent_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/internal/agent"
+	"caucus/node/api"
+	"caucus/tests/simulation"
+)
+
+// fruitTeam starts ana with some flags, and bo, who uses her labelled rows. All that ana sends is recorded.
+func fruitTeam(t *simulation.T, flags ...string) (ana, bo *person) {
+	ana = newPerson(t, "ana")
+	prepare := ana.Prepare
+	ana.Prepare = func(p *simulation.Process, h *agent.Host) {
+		prepare(p, h)
+		p.Record()
+	}
+	rows := slices.Repeat([]string{"red,9.5,yes", "green,2.5,no"}, 20)
+	table := ana.write("fruit.csv", append([]string{"colour,size,ripe"}, rows...))
+	ana.serve(append([]string{table, "--model", "tree"}, flags...)...)
+	return ana, newPerson(t, "bo").serve(table, "--model", "tree", "--labels-from", "ana", "--join", ana.link().String())
+}
+
+func fruitRow(colour string) string {
+	return fmt.Sprintf(`{"features":{"colour":%q,"size":8},"label":"yes"}`, colour)
+}
+
+func (p *person) labelFruit(colour string) { p.want(200, "", "POST /labels", "["+fruitRow(colour)+"]") }
+
+// wantSent checks whether a text has left since the program started.
+func (p *person) wantSent(text string, want bool) {
+	p.Helper()
+	time.Sleep(time.Minute) // simulated
+	p.want(200, "", "GET /weights", "")
+	if got := bytes.Contains(bytes.Join(p.Program.Sent(), nil), []byte(text)); got != want {
+		p.Fatalf("%q has left: %t, want %t", text, got, want)
+	}
+}
+
+// storeOldLabels writes labelled rows and an undo point as releases before 0.9.0 did.
+func (p *person) storeOldLabels(now, before string) {
+	p.check(os.WriteFile(filepath.Join(p.folder(), "labels.jsonl"), []byte(now+"\n"), 0o600))
+	p.check(os.WriteFile(filepath.Join(p.folder(), "labels-before.jsonl"), []byte(before+"\n"), 0o600))
+}
+
+func (p *person) hasFormat(format int) bool {
+	secret, err := os.ReadFile(filepath.Join(p.folder(), "secret.json"))
+	p.check(err)
+	return strings.Contains(string(secret), fmt.Sprintf(`"format":%d`, format))
+}
+
+func TestRowsLabelledUnderHereLeaveOnlyWithConsent(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := fruitTeam(t, "--here")
+		ana.labelFruit("planted")
+		if !ana.hasFormat(9) {
+			t.Error("an older release would open the folder, and send the row")
+		}
+		ana.want(409, "--here=false", "POST /labels/share", "")
+		ana.want(200, "", "PATCH /settings", `{"here":false}`)
+		ana.shows("label --share")
+		ana.wantSent("planted", false)
+
+		ana.Stop()
+		ana.serve().labelFruit("crimson")
+		ana.wantSent("crimson", true)
+		ana.wantSent("planted", false)
+		ana.want(200, `"labels":2`, "GET /weights", "")
+		ana.has(ana.send("GET /privacy", ""), `labelled rows \(now 1\)`, `locally \(now 1\).*label --share`)
+		bo.eventually("GET /labels", `"used":1,"given":{"ana":1}`)
+
+		ana.want(200, "", "POST /labels/share", "")
+		ana.wantSent("planted", true)
+		bo.eventually("GET /labels", `"used":2,"given":{"ana":2}`)
+		ana.Stop()
+		if got := replyOf[api.Labels](ana.serve(), "POST /labels/undo", ""); got.Used != 1 || got.Withheld != 0 {
+			t.Errorf("the consent should outlast a restart and an undo: %+v", got)
+		}
+	})
+}
+
+func TestRowsOfEarlierReleasesFollowTheSavedSetting(t *testing.T) {
+	for _, c := range []struct {
+		name, saved, upgraded string
+		leaves                bool
+	}{
+		{"turned off with the upgrade", "--here", "--here=false", false},
+		{"turned off later", "--here", "--here", false},
+		{"turned on only with the upgrade", "--here=false", "--here", true},
+		{"another privacy setting", "--members-only", "--members-only", true},
+		{"turned off, but never saved, as with CAUCUS_HERE", "--members-only", "--here=false", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			simulation.Run(t, func(t *simulation.T) {
+				ana, _ := fruitTeam(t, c.saved)
+				ana.Stop()
+				ana.storeOldLabels(fruitRow("planted"), fruitRow("replaced"))
+				ana.serve(c.upgraded).want(200, "", "PATCH /settings", `{"here":false}`)
+				ana.wantSent("planted", c.leaves)
+				ana.Stop()
+				ana.serve().want(200, "", "POST /labels/undo", "")
+				ana.wantSent("replaced", c.leaves)
+				if ana.hasFormat(9) == c.leaves {
+					t.Error("older releases should refuse the folder exactly if it has local rows")
+				}
+			})
+		})
+	}
+}
+
+func TestHereStaysOnUntilOldRowsAreMarked(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, _ := fruitTeam(t, "--here")
+		ana.Stop()
+		ana.storeOldLabels(fruitRow("planted"), fruitRow("planted"))
+		ana.beforeWrite.Store(new(func(path string) error {
+			if filepath.Base(path) == "labels.jsonl" {
+				return errors.New("disk full")
+			}
+			return nil
+		}))
+		ana.serve().Stop()
+		ana.has(fmt.Sprint(ana.try("--here=false")), "which labelled rows stay.*disk full")
+		ana.beforeWrite.Store(nil)
+		ana.serve("--here=false").wantSent("planted", false)
+	})
+}
+
+// Release 0.7.0 took the first row of this table for its header.
+func TestAHeaderlessTableKeepsItsLabelledRows(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "node")
+		rows := slices.Repeat([]string{"0.1,3.5,0.2,0", "1.6,4.5,0.9,1"}, 20)
+		table := ana.write("plain.csv", append([]string{"1.5,1.5,0.25,1"}, rows...))
+		ana.start(table, "--model", "tree", "--label", "1", "--drop", "1.5_2").Stop()
+		ana.write("nodes/node/found.json", []string{`{"target":"1","columns":["1.5","0.25"]}`})
+		const row = `{"features":{"0.25":0.8,"1.5":1.7,"1.5_2":4},"label":"1"}`
+		ana.storeOldLabels(row+"\n"+strings.Replace(row, "1.7", "1.8", 1), row)
+
+		ana.start(table, "--label", "column4").eventually("GET /weights", `"labels":2,.*"correct":2`)
+		ana.want(200, "", "POST /labels/undo", "")
+		ana.eventually("GET /weights", `"labels":1,.*"correct":1`)
+		if !ana.hasFormat(8) {
+			t.Error("0.7.0 would open the folder, and not drop column2 from the rows")
+		}
+	})
+}

@@ -1,0 +1,200 @@
+package agent
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"caucus/cluster/state"
+	"caucus/configs"
+	"caucus/internal/advice"
+	"caucus/internal/terminal"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/onnx"
+	"caucus/ml/table"
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/pack"
+	"caucus/node/api"
+	"caucus/node/api/shell"
+)
+
+// openModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
+// model server may lack column and label names: it gets them from the team.
+func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
+	other := m.File != "" || m.Upstream != "" || m.LLM != ""
+	if m.Upstream == "" && m.StatesContract() {
+		h.Terminal.Say("Note: the --reply settings have no effect without --upstream")
+	}
+	if !other || m.Data.File != "" {
+		if t, err = h.OpenTable(m.Data); err != nil {
+			return nil, nil, err
+		}
+	}
+	switch {
+	case m.File != "":
+		model, err = LoadModel(m)
+		if file, ok := model.(*onnx.Model); ok && t != nil {
+			model, err = file.Measured(ctx, t)
+		}
+	case other:
+		o := h.ServerOptions(m, t)
+		t = o.Table
+		model, err = h.openServer(ctx, m, o, t, joins)
+	default:
+		o := train.Options{}
+		if m.Lend && m.Answers == "" {
+			o.MaxNumbers = lend.MaxParameters
+		}
+		model, err = h.FitModel(ctx, t, m.Fit, o)
+		// The fit stopped early, since the model is too large to lend. It can still vote, so fit it without the size limit.
+		if errors.Is(err, train.ErrTooLarge) {
+			h.Terminal.Say("Note: this model will be too large to lend. %s", advice.ChooseSmaller)
+			model, err = h.FitModel(ctx, t, m.Fit, train.Options{})
+		}
+	}
+	return model, t, err
+}
+
+// LoadModel reads a model file: the output of "caucus train", a whole team packed into one file, ONNX, or XGBoost JSON.
+func LoadModel(m configs.Model) (ml.Model, error) {
+	b, err := readModelFile(m.File)
+	if err != nil {
+		return nil, err
+	}
+	var model ml.Model
+	kind, err := onnx.Kind(b)
+	switch {
+	case pack.Is(b):
+		model, err = pack.Read(b)
+	case lend.IsFile(b):
+		err = errors.New("this is a teammate's exported model, which votes alongside your own. Run: caucus serve YOUR.csv" + shell.Flag("with", m.File))
+	case err != nil:
+	case kind == "caucus":
+		model, err = train.Load(bytes.NewReader(b))
+	default:
+		model, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", m.File, err)
+	}
+	return model, nil
+}
+
+// readModelFile reads a file whole, unless it is too large for a model of its kind.
+func readModelFile(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	r := bufio.NewReader(file)
+	start, _ := r.Peek(100)
+	maxBytes := int64(1000 << 20)
+	switch kind, err := onnx.Kind(start); {
+	case err != nil && len(start) > 0:
+		return nil, fmt.Errorf("%s: %w", path, err)
+	case kind == "caucus":
+		maxBytes = train.MaxFile // also enough for a file that holds a whole team
+	}
+	tooLarge := fmt.Errorf("%s is too large: the limit for this type of model file is %d MB", path, maxBytes>>20)
+	if info, err := file.Stat(); err == nil && info.Size() > maxBytes {
+		return nil, tooLarge
+	}
+	b, err := io.ReadAll(io.LimitReader(r, maxBytes+1)) // Stat gives no size for a pipe
+	if int64(len(b)) > maxBytes {
+		return nil, tooLarge
+	}
+	return b, err
+}
+
+// OpenTable reads a table and prints the reader's notes about it. Pass notes that the user has already seen to skip them.
+func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, error) {
+	if d.File == "" || d.File == configs.Flowers {
+		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
+			h.Terminal.Say("Note: the model is trained on Iris, so the settings of a table (--drop, --label, --sheet) have no effect. %s", advice.ChooseData)
+		}
+		if len(d.Ignore) > 0 {
+			h.Terminal.Say("Note: the model is trained on all features of Iris. %s", advice.ChooseData)
+		}
+		return dataset.Iris(), nil
+	}
+	defer h.lowerGCTarget()()
+	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
+	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
+	o.Person = d.Person
+	t, err := dataset.Open(d.File, o)
+	if err != nil && o.As != d.As { // the team's choice of classification or regression may not suit this target: retry without it
+		o.As = ""
+		t, err = dataset.Open(d.File, o)
+	}
+	if (d.File == "YOUR.csv" || d.File == "YOUR-PICTURES/") && err != nil {
+		return nil, errors.New("replace " + d.File + " with the path of your own data")
+	}
+	if errors.Is(err, fs.ErrNotExist) && h.OpenPage != nil {
+		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the Caucus icon", d.File)
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.File, advice.ChooseData)
+	}
+	if err == nil && !d.IsQuiet {
+		h.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(printed, note) }))
+		h.Terminal.Advised(t.Advice)
+	}
+	return t, err
+}
+
+// FitModel fits the model that f describes, with a progress bar. o supplies the other options, such as size limits.
+func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f configs.Fit, o train.Options) (*train.Model, error) {
+	defer h.lowerGCTarget()()
+	params := map[string]float64{}
+	for name, text := range f.Params {
+		if text == "None" { // None means the default, as in scikit-learn
+			continue
+		}
+		x, err := strconv.ParseFloat(text, 64)
+		if err != nil {
+			return nil, terminal.UsageError("the hyperparameter %s (--params) must be a number, not %q", name, text)
+		}
+		params[name] = x
+	}
+	o.Kind, o.Params, o.Progress = f.Kind, params, h.Terminal.Progress("learning")
+	o.Progress(0)
+	return train.New(ctx, t, o)
+}
+
+// StartFile starts a temporary node for a model file on the loopback interface, and returns the link to its page. It moves
+// h.Machine's home to a temporary folder, so that other commands do not see the node.
+func (h *Host) StartFile(ctx context.Context, path string) (link string, stop func(), err error) {
+	model, err := LoadModel(configs.Model{File: path})
+	if err != nil {
+		return "", nil, err
+	}
+	root, err := os.MkdirTemp("", "caucus-")
+	if err != nil {
+		return "", nil, state.CannotWrite(os.TempDir(), err)
+	}
+	h.Machine.Home, h.Machine.Owner = root, "file"
+	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), DrainTimeout: time.Millisecond}
+	n, err := node.Start(ctx, h.assemble(draft{Config: config}, configs.Model{}))
+	if err != nil {
+		os.RemoveAll(root)
+		return "", nil, err
+	}
+	return n.PageLink(), func() {
+		n.Close()
+		os.RemoveAll(root)
+	}, nil
+}

@@ -1,0 +1,234 @@
+// Package resume chooses which of the user's saved nodes "caucus serve" starts, and explains the choice.
+package resume
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cluster/machine"
+	"caucus/cluster/state"
+	"caucus/configs"
+	"caucus/internal/terminal"
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/api/shell"
+)
+
+// RunningError means that nothing was started, because the requested node is already running.
+type RunningError struct {
+	Page string // the link to the node's page; empty while the node is starting
+}
+
+func (RunningError) Error() string { return "your node is still starting in another window" }
+
+// A Selection is the node that "caucus serve" has chosen among the user's nodes, with its state directory open.
+type Selection struct {
+	machine  *machine.Machine
+	terminal *terminal.Terminal
+
+	root   string // the directory that holds all state directories
+	Folder *state.Folder
+	Last   *configs.Last
+	others []*configs.Last
+	Name   string // the value of --node that selects this node; set by Again
+	isNew  bool
+	beside bool           // a node without --name was passed over because it is already running
+	script configs.Script // the non-interactive command lines that have started this node, including this one
+}
+
+// Find opens the state directory of the requested node. Only trying a folder's lock tells whether its node is running. Find
+// tries as few locks as possible, since a script may be starting the other nodes at the same time.
+func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs.Request, typed configs.Settings) (*Selection, error) {
+	s := &Selection{machine: m, terminal: t, root: root, others: configs.ReadAll(root)}
+	for _, l := range s.others {
+		migrateTask(l)
+	}
+	request.InScript = !t.Interactive
+	if request.OnlyPrivacy = request.OnlyPrivacy && !request.AsksForNew(); request.OnlyPrivacy {
+		if err := s.checkNoneRuns(request, typed); err != nil {
+			return nil, err
+		}
+	}
+	for s.Folder == nil {
+		var err error
+		switch l := configs.Choose(s.others, request); {
+		case l != nil && !l.Running:
+			s.Folder, err = s.machine.Disk.OpenFree(root, l.Folder)
+			l.Running = s.Folder == nil
+			s.beside = s.beside || l.Running && l.Effective["name"] == ""
+			if l.Running && (request.OnlyPrivacy || request.Node != "") {
+				err = errors.New("nothing has changed: " + s.stopFirst(l, typed))
+			}
+		case request.Node != "":
+			err = s.noSuchNode(request.Node)
+		case l != nil && request.Bare:
+			err = RunningError{s.showRunning(l)}
+		case request.Given["name"] != "":
+			s.Folder, err = s.machine.Disk.OpenFolder(root, request.Given["name"])
+		default:
+			s.Folder, err = s.openNew()
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	s.Last, s.isNew = configs.ReadLast(s.Folder.Path("")), !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
+	migrateTask(s.Last)
+	s.others = slices.DeleteFunc(s.others, inFolder(s.Folder.Name()))
+	if s.isNew && request.OnlyPrivacy && s.beside { // the user wants to change a node that is running, but has saved no settings yet
+		s.Folder.Close()
+		return nil, errors.New("nothing has changed: your node is starting. Stop it first, with Ctrl-C in its terminal")
+	}
+	s.script = s.Last.Script.After(request, s.beside)
+	return s, nil
+}
+
+func (s *Selection) noSuchNode(name string) error {
+	names := []string{}
+	for _, l := range s.others {
+		names = append(names, l.NameAmong(s.others))
+	}
+	return fmt.Errorf("--node %s: no such node. Your nodes: %s", name, cmp.Or(strings.Join(names, ", "), "none so far"))
+}
+
+func inFolder(name string) func(*configs.Last) bool {
+	return func(l *configs.Last) bool { return l.Folder == name }
+}
+
+// openNew opens the first unused state directory: node, node-2, and so on.
+func (s *Selection) openNew() (*state.Folder, error) {
+	for n, name := 2, "node"; ; n, name = n+1, fmt.Sprint("node-", n) {
+		if slices.ContainsFunc(s.others, inFolder(name)) {
+			continue
+		}
+		if folder, err := s.machine.Disk.OpenFree(s.root, name); folder != nil || err != nil {
+			return folder, err
+		}
+		s.beside = true
+	}
+}
+
+// commands returns the start commands for up to three of the nodes, as one text.
+func commands(nodes, all []*configs.Last) string {
+	var list []string
+	for _, l := range nodes[:min(3, len(nodes))] {
+		list = append(list, Command(l.CalledBy(all)))
+	}
+	return strings.Join(slices.Compact(list), ", or ")
+}
+
+// Repeat fills unset flags from the node's last start. It returns the settings to save, and notes for the user.
+func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request configs.Request) (configs.Next, []string) {
+	otherTask := false
+	if !s.isNew {
+		_, otherTask = request.ChangesTask(s.Last)
+	}
+	if s.terminal.Interactive { // a script says all that it wants, and relies on --data ending --drop
+		s.keepDropped(flags, typed, request.Given)
+	}
+	next, notes := s.Last.Repeat(flags, typed, otherTask)
+	next.Script = s.script
+	if name := typed["name"]; next.KeepsName && name == s.Last.Folder && name != next.Name {
+		notes = append(notes, fmt.Sprintf("%s keeps the name %s, which was set in the web UI. You can change it there", name, next.Name))
+	}
+	again := maps.Clone(next.Settings)
+	maps.DeleteFunc(again, func(name, value string) bool {
+		return value == "" || typed[name] != "" || value != s.Last.Effective[name] || again.HasSecrets(name)
+	})
+	if len(again) > 0 {
+		s.terminal.Say("As last time:%s", AsTyped(again))
+	}
+	if taken := s.Last.Inherit(flags, request.Given, s.others); len(taken) > 0 {
+		maps.Copy(next.Settings, taken)
+		s.terminal.Say("As your other node with this table:%s", AsTyped(taken))
+	}
+	return next, notes
+}
+
+// Again sets s.Name from the node's name. It returns a function that builds a restart command with one setting changed.
+func (s *Selection) Again(name string) func(setting, value string) string {
+	node := (&configs.Last{Folder: s.Last.Folder, Name: name}).NameAmong(s.others)
+	s.Name = node
+	return func(setting, value string) string {
+		if setting == "" {
+			return Restart(node, nil)
+		}
+		return Restart(node, configs.Settings{setting: value})
+	}
+}
+
+// Save saves the node's settings, and prints what has changed since its last start. Call it after Again.
+func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
+	if err := next.Write(s.Folder, configs.TaskOf(card)); err != nil {
+		s.terminal.Say("Note: saving the settings failed, so repeat them at the next start: %v", err)
+		return
+	}
+	now := configs.ReadLast(s.Folder.Path(""))
+	if changed, back := s.Last.Changes(now); len(changed) > 0 {
+		s.terminal.Say("Your node has changed:%s. To undo this, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(s.Name, back))
+	}
+	s.warnOfUndropped(now, card)
+	s.warnOfSecondTest(now)
+	all := append(slices.Clone(s.others), now)
+	inTeam := slices.IndexFunc(s.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
+	switch called, stopped := now.CalledBy(all), s.stoppedOthers(); {
+	case len(s.others) == 0:
+	case s.isNew && now.Effective["name"] != "" && !joins && inTeam >= 0:
+		s.terminal.Say("A new name creates a new node, which is not in your team. To go back, press Ctrl-C and run:\n  %s\n"+
+			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Effective["name"]}))
+	case len(stopped) == 0 && now.Effective["name"] != "": // the user has named this node, and cannot have meant another
+	case s.isNew:
+		s.terminal.Say("This is a new node. To restart it: %s", Command(called))
+		if len(stopped) > 0 {
+			s.terminal.Say("Your other nodes are kept. To start one: %s", commands(stopped, all))
+		}
+	case len(stopped) > 0:
+		s.terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(stopped, all))
+	default:
+		s.terminal.Say("Starting your node:%s", AsTyped(called))
+	}
+}
+
+// warnOfSecondTest warns if a new node hands out a file from which another node keeps a hidden test. Each splits it on its own.
+func (s *Selection) warnOfSecondTest(now *configs.Last) {
+	handsOutFile := func(l *configs.Last) bool {
+		return l.Effective["hand-out"] == "true" && configs.IsSameFile(l.Effective["data"], now.Effective["data"])
+	}
+	if i := slices.IndexFunc(s.others, handsOutFile); s.isNew && i >= 0 && handsOutFile(now) {
+		name := s.others[i].NameAmong(s.others)
+		s.terminal.Say("Warning: your node %s keeps a hidden test from this file, and this new node may hand out its rows. "+
+			"To continue that test, press Ctrl-C, and start with --node %s", name, shell.Quote(name))
+	}
+}
+
+// stoppedOthers returns the user's other nodes that are not running.
+func (s *Selection) stoppedOthers() []*configs.Last {
+	running, _ := api.FindRunning(s.machine) // ignore the error: at worst, running nodes are listed too
+	return slices.DeleteFunc(slices.Clone(s.others), func(l *configs.Last) bool {
+		return slices.ContainsFunc(running, func(r api.Running) bool { return r.Password == l.Password })
+	})
+}
+
+// Command returns the "caucus serve" command line with these settings.
+func Command(s configs.Settings) string { return terminal.Program() + " serve" + AsTyped(s) }
+
+// AsTyped formats settings as command-line flags, with a leading space: " --data iris.csv --lend".
+func AsTyped(s configs.Settings) (text string) {
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		switch value := s.Printable(name); {
+		case value == "true" && (name == "here" || name == "members-only" || name == "lend" || name == "hand-out"):
+			text += " --" + name
+		case value == "true" || value == "false" || value == "": // boolean flags need "=", and PowerShell drops an empty argument
+			text += " --" + name + "=" + value
+		default:
+			text += " --" + name + " " + shell.Quote(value)
+		}
+	}
+	return text
+}

@@ -1,0 +1,69 @@
+package resume
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"caucus/configs"
+	"caucus/internal/terminal"
+	"caucus/node/api"
+	"caucus/node/api/shell"
+)
+
+// showRunning tells the user that the node is already running, and how to start another. It returns the URL of its web
+// page.
+func (s *Selection) showRunning(l *configs.Last) (page string) {
+	where := "It is still starting."
+	running, _ := api.FindRunning(s.machine) // ignore the error: only the web UI's link is missing then
+	for _, r := range running {
+		if l.Password == r.Password {
+			page = r.URL + "/#password=" + r.Password
+			where = "Page: " + page
+		}
+	}
+	s.terminal.Println("Your node is already running.", where)
+	if others := slices.DeleteFunc(slices.Clone(s.others), inFolder(l.Folder)); len(others) > 0 {
+		s.terminal.Say("To start another one: %s", commands(others, s.others))
+	}
+	s.terminal.Say("To create a new one: %s", Command(configs.Settings{"name": "NAME"}))
+	return page
+}
+
+// checkNoneRuns returns an error if a running node may be the one that the user wants to restrict with a privacy flag, such
+// as --here. Otherwise the command would start a second node with that flag, and leave the running one unprotected.
+func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Settings) error {
+	running, err := api.FindRunning(s.machine)
+	if err != nil {
+		return err
+	}
+	var advice []string
+	for _, r := range running {
+		i := slices.IndexFunc(s.others, func(l *configs.Last) bool { return l.Password == r.Password })
+		switch name := request.Given["name"]; {
+		case name != "" && name != r.Name:
+		case i >= 0:
+			advice = append(advice, s.stopFirst(s.others[i], typed))
+		default: // the node was started by a notebook or by "caucus up"
+			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and restart it with the new settings", r.Name, r.URL))
+		}
+	}
+	if advice == nil {
+		return nil
+	}
+	return fmt.Errorf("nothing has changed: %s", strings.Join(advice, "\n"))
+}
+
+// stopFirst returns the advice to stop a running node, with the command that restarts it with the typed settings.
+func (s *Selection) stopFirst(l *configs.Last, typed configs.Settings) string {
+	settings := maps.Clone(typed)
+	delete(settings, "name")
+	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(s.others), settings))
+}
+
+// Restart returns the command line that starts the named node with the settings s.
+func Restart(node string, s configs.Settings) string {
+	return terminal.Program() + " serve --node " + shell.Quote(node) + AsTyped(s)
+}

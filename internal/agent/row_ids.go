@@ -1,0 +1,58 @@
+package agent
+
+import (
+	"fmt"
+
+	"caucus/configs"
+	"caucus/internal/terminal"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/ml/train"
+	"caucus/node/addon/export"
+	"caucus/node/privacy"
+	"caucus/node/team"
+)
+
+const idNeedsConsent = "rows are not matched by id, because of your privacy settings: whoever guesses an id could read " +
+	"your prediction for it. To match them anyway, add --allow-guessing"
+
+// addRowIDs checks the setting --id, and sets d.RowIDs if it applies. The model and the table of d must be open.
+func (h *Host) addRowIDs(d *draft, settings configs.Model) error {
+	column, card := settings.ID, d.Model.Card()
+	switch {
+	case column == "":
+		return nil
+	case card.IsPictures():
+		return terminal.UsageError("images have no id column: omit --id")
+	}
+	dropped := privacy.DroppedFeatures([]ml.Column{{Name: column}}, settings.Drop, nil)
+	if err := dataset.CheckIDColumn(column, card.Target, dropped); err != nil {
+		return err
+	}
+	if _, isBuiltIn := d.Model.(*train.Model); isBuiltIn && card.Find(column) >= 0 {
+		return fmt.Errorf("the model uses %s as a feature, so it cannot be the id. Retrain the model without it (--ignore), or omit --id", column)
+	}
+	if export.CheckGuessing(d.Switches, settings.AllowGuessing) != nil {
+		h.note(d, idNeedsConsent)
+		return nil
+	}
+	if d.Table != nil && d.parent.ids != nil {
+		note, err := d.Table.SetIDs(column, table.Pick(d.parent.ids, d.Table.InFile))
+		if err != nil {
+			return err
+		}
+		if note != "" {
+			h.note(d, note)
+		}
+	}
+	d.RowIDs = &team.RowIDs{Column: column}
+	switch {
+	case d.Table == nil:
+	case d.Table.IDs == nil:
+		return fmt.Errorf("the table has no id column %q: omit --id", column)
+	default:
+		d.RowIDs.Table = d.Table.Sketch(d.MinRows)
+	}
+	return nil
+}

@@ -1,0 +1,349 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"caucus"
+	"caucus/cluster/identity"
+	"caucus/configs"
+	"caucus/internal/terminal"
+	"caucus/internal/terminal/describe"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/node/api/plain"
+	"caucus/node/api/shell"
+	"caucus/node/event"
+)
+
+// A screen prints what happens while a node runs: once whether the node is in its team, and then its events.
+type screen struct {
+	*Host
+	*node.Node
+	restartCommand func(setting, value string) string // returns the command to restart with a changed setting; nil with "caucus up"
+	links          []identity.Link                    // the links of --join
+	before         *configs.Last                      // the node's last start; nil with "caucus up"
+	privacyNote    string                             // a note on what teammates learn; empty if the user has seen it
+	noData         bool                               // no table was given, so the model was trained on Iris
+	hasOwnTable    bool                               // a built-in model was trained on the user's file
+
+	alone  <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
+	tunnel string
+	worth  api.Worth
+	link   string
+	notes  map[string]bool
+	events *event.Reader
+	news   []api.Event // the events that wait to be printed
+	status string      // the status line printed last; empty before the first
+	isIn   bool        // what that line has said
+	page   string      // the link to the web UI, as printed last
+}
+
+// joins reports whether this node joins or rejoins an existing team, so it need not print an invitation.
+func (s *screen) joins() bool {
+	return len(s.links) > 0 || s.before != nil && len(s.before.Teammates) > 0
+}
+
+// discoveryTimeout is how long finding teammates takes at most on a working network.
+const discoveryTimeout = 10 * time.Second
+
+// begin initializes the screen and prints commands to try next.
+func (s *screen) begin() *screen {
+	s.notes, s.alone = map[string]bool{}, time.After(discoveryTimeout)
+	s.Terminal.Printf("Next steps: %s hints%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	if !s.Card().IsIris() { // Iris is public
+		s.Terminal.Printf("What leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	}
+	if s.privacyNote != "" && s.joins() {
+		s.Terminal.Say("Note: %s", s.privacyNote)
+	}
+	return s
+}
+
+// watch prints updates until ctx ends, the node fails or a change arrives. It waits for 0.5 s without a new status, so
+// that brief problems are not shown, and members that come together share a line.
+func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
+	refresh := time.After(0)
+	changed := s.Changed()
+	published := s.readEvents()
+	before := ""
+	for {
+		select {
+		case <-ctx.Done():
+			return nil, nil
+		case err := <-s.Failed():
+			return nil, err
+		case c := <-changes:
+			return &c, nil
+		case <-s.alone:
+		case <-changed:
+			changed = s.Changed()
+		case <-published:
+			if published = s.readEvents(); len(s.news) == 0 {
+				continue
+			}
+		case <-refresh:
+			refresh = nil
+			in, line := s.Status()
+			if line == before || in && before == "" {
+				s.show(ctx)
+			} else {
+				refresh = time.After(500 * time.Millisecond)
+			}
+			before = line
+			continue
+		}
+		if refresh == nil {
+			refresh = time.After(100 * time.Millisecond)
+		}
+	}
+}
+
+// hasOwnWording has the events that the console words itself, with details that must stay out of a log. It prints all
+// others as they are.
+var hasOwnWording = map[api.EventKind]bool{
+	api.EventStart:     true,
+	api.EventNotJoined: true,
+	api.EventURL:       true,
+	api.EventTunnel:    true,
+	api.EventMuted:     true,
+	api.EventNotLent:   true,
+	api.EventMismatch:  true,
+	api.EventNote:      true,
+}
+
+// readEvents adds the new events to s.news, and returns the channel that tells of more.
+func (s *screen) readEvents() <-chan struct{} {
+	events, more := s.events.Read()
+	s.news = append(s.news, slices.DeleteFunc(events, func(e api.Event) bool { return hasOwnWording[e.Kind] })...)
+	return more
+}
+
+// show prints what is new.
+func (s *screen) show(ctx context.Context) {
+	if note := s.TunnelNote(); note != s.tunnel {
+		s.Terminal.Printf("\n%s\n", terminal.Clean(note))
+		s.tunnel = note
+	}
+	s.showInvitation(ctx)
+	isFirst := s.status == ""
+	if !isFirst {
+		s.showStatus()
+	}
+	if news := s.newWorth(s.Worth()); news != nil && s.before != nil {
+		s.Terminal.Println()
+		for _, line := range news {
+			s.Terminal.Println(plain.Line(line))
+		}
+	}
+	if notes := s.newNotes(ctx); len(notes) > 0 {
+		s.Terminal.Println()
+		for _, note := range notes {
+			s.Terminal.Say("Note: %s", terminal.Lines(note))
+		}
+	}
+	if isFirst { // last, where the link is easy to find
+		s.showStatus()
+	}
+	if help := s.SearchHelp(); help != "" && !s.seen(help) {
+		s.Terminal.Printf("\n%s\n", terminal.Clean(help))
+	}
+}
+
+// showStatus prints the events, and the status line if the node has got in or out of its team.
+func (s *screen) showStatus() {
+	s.PublishChanges()
+	s.readEvents()
+	in, line := s.Status()
+	isNews := s.status == "" || in != s.isIn || !in && line != s.status
+	if isNews && in { // the line counts them
+		s.news = slices.DeleteFunc(s.news, func(e api.Event) bool {
+			return e.Kind == api.EventJoin || e.Kind == api.EventRecovery
+		})
+	}
+	var parts []string
+	for _, sentence := range event.Summarize(s.news) {
+		parts = append(parts, sentence+".")
+	}
+	if isNews {
+		s.Terminal.Println()
+		parts = append(parts, line)
+		s.status = line
+		s.isIn = in
+	} else if in && slices.ContainsFunc(s.news, event.ChangesMembers) {
+		parts = append(parts, s.Standing())
+	}
+	if link := s.PageLink(); link != s.page {
+		parts = append(parts, "Page: "+link)
+		s.page = link
+	}
+	s.news = nil
+	if parts != nil {
+		s.Terminal.Println(terminal.Clean(strings.Join(parts, " ")))
+	}
+}
+
+// newWorth returns the lines to print about whether the team beats this node's model alone. The verdict is printed whenever
+// it changes, but the hints now.Advice and now.Choice only once.
+func (s *screen) newWorth(now api.Worth) (news []string) {
+	if now.State != api.Measured {
+		return nil
+	}
+	if now.Verdict != s.worth.Verdict && now.Verdict != api.Unknown {
+		s.worth.Verdict, news = now.Verdict, append(news, now.Text) // Text includes the advice
+	} else if now.Advice != "" && s.worth.Advice == "" {
+		news = append(news, now.Advice)
+	}
+	s.worth.Advice = cmp.Or(now.Advice, s.worth.Advice)
+	if now.Choice != "" && s.worth.Choice == "" {
+		s.worth.Choice, news = now.Choice, append(news, now.Choice)
+	}
+	return news
+}
+
+// showInvitation prints the join command whenever it changes, as when a tunnel opens.
+func (s *screen) showInvitation(ctx context.Context) {
+	link := s.JoinLink()
+	if link == s.link || s.JoinProblem() != nil { // until the node has joined, its link would lead to a separate team
+		return
+	}
+	team := s.Members(ctx)
+	if !s.joins() || s.link != "" || s.HandsOut() {
+		who := "Teammates paste this to join:"
+		if strings.HasPrefix(link, "http://127.") {
+			who = "To join from another terminal of this machine, paste this:"
+		}
+		s.Terminal.ShowLine(who, describe.LineToPaste(team.Invitation))
+		if hint := ownAppHint(team); hint != "" {
+			s.Terminal.Println(hint)
+		}
+		if s.privacyNote != "" && !s.joins() && s.link == "" {
+			s.Terminal.Say("Note: %s", s.privacyNote)
+		}
+		if team.InvitationNote != "" {
+			s.Terminal.Say("Note: %s", team.InvitationNote)
+		}
+		if line := caucus.InstallLine(); line != "" && !strings.HasPrefix(link, "http://127.") {
+			s.Terminal.ShowLine("They need Caucus first:", line)
+		}
+		if note := s.LinkNote(); note != "" && s.before != nil && !strings.HasPrefix(link, "http://127.") {
+			s.Terminal.Say("Note: %s", note)
+		}
+	}
+	s.link = link
+}
+
+// ownAppHint tells the teammates of a node that serves an app how to serve theirs: the join line starts a built-in model.
+func ownAppHint(team api.Members) string {
+	switch {
+	case team.Members[0].Model != "flask":
+		return ""
+	case strings.HasPrefix(team.Invitation, "--model"):
+		return "For another app, replace --model with --upstream URL."
+	}
+	return "For another app, add --upstream URL."
+}
+
+// newNotes returns the notes about the team that have not been printed yet.
+func (s *screen) newNotes(ctx context.Context) []string {
+	adopting, _ := s.StillAdopting()
+	team := s.Members(ctx)
+	isAlone := len(team.Members) == 1
+	notes := s.teamLeft(team)
+	if team.Admin != nil {
+		notes = append(notes, describe.Admin(team))
+	}
+	if team.NewTable != "" {
+		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.restartCommand("", ""))
+		team.Members, team.Differences = team.Members[:1], nil
+	} else if target := s.OthersPredict(ctx); target != "" && s.noData {
+		notes = append(notes, fmt.Sprintf("Your model does not vote here. It is trained on Iris, and your team predicts %s.\n"+
+			"To vote, press Ctrl-C and run this with your own file:\n  %s", plain.Line(target), s.restartCommand("data", "YOUR.csv")+shell.Flag("label", target)))
+		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {
+			notes = append(notes, "Without a file, you can query your team at "+team.Members[i].URL)
+		}
+		team.Members, team.Differences = team.Members[:1], nil
+	}
+	team = withoutMembers(team, adopting)
+	for _, note := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasPrinted))...) {
+		notes = append(notes, plain.Line(note))
+	}
+	if s.hasOwnTable && s.CanTakeTable() {
+		notes = append(notes, s.tableOffer())
+	}
+	if !s.joins() && isAlone {
+		if other := s.neighbour(); other != "" {
+			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.restartCommand("join", other))
+		}
+	}
+	return slices.DeleteFunc(notes, s.seen)
+}
+
+// withoutMembers returns team without the named teammates, and without the differences that concern only them.
+func withoutMembers(team api.Members, names []string) api.Members {
+	isOther := func(name string) bool { return !slices.Contains(names, name) }
+	team.Members = slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.ID != team.Self && !isOther(m.Name) })
+	team.Differences = slices.DeleteFunc(team.Differences, func(d api.Difference) bool {
+		return len(d.Members) > 0 && !slices.ContainsFunc(d.Members, isOther)
+	})
+	return team
+}
+
+// tableOffer says how to swap the user's table for the handed-out one.
+func (s *screen) tableOffer() string {
+	link := "LINK-OF-YOUR-TEAM"
+	if len(s.links) > 0 {
+		link = s.links[0].String()
+	}
+	return "Your team hands out a table for its hidden test. To train on that table instead of yours, press Ctrl-C and run:\n  " +
+		s.restartCommand("data", "") + " --model auto" + shell.Flag("join", link) // the old --model may not suit that table
+}
+
+// teamLeft returns a note if a join link has moved this node out of its previous team.
+func (s *screen) teamLeft(team api.Members) []string {
+	if link, err := identity.ParseLink(team.JoinLink); err != nil || len(s.links) == 0 || len(team.Members) == 1 || *link.Token == s.before.Token {
+		return nil
+	}
+	var names []string
+	for _, old := range s.before.Teammates {
+		if slices.ContainsFunc(team.Members, func(m api.Member) bool { return m.ID == old.ID }) {
+			return nil
+		}
+		names = append(names, old.Name)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("This node has left the team of %s. To go back, use their join link", strings.Join(names[:min(3, len(names))], ", "))}
+}
+
+// neighbour returns the address of another node on this machine, or "".
+func (s *screen) neighbour() string {
+	running, _ := api.FindRunning(s.Machine) // ignore the error: the result is only used for a hint
+	for _, r := range running {
+		if r.URL != s.URL() {
+			return r.URL
+		}
+	}
+	return ""
+}
+
+// wasPrinted reports whether the warning d was printed before, and marks it as printed. Warnings about more than three members
+// count as the same even if the members differ.
+func (s *screen) wasPrinted(d api.Difference) bool {
+	if len(d.Members) > 3 {
+		return s.seen(fmt.Sprint(d.Kind, d.Columns))
+	}
+	return s.seen(fmt.Sprint(d.Kind, d.Columns, d.Members))
+}
+
+// seen records key, and reports whether it was recorded before.
+func (s *screen) seen(key string) bool {
+	printed := s.notes[key]
+	s.notes[key] = true
+	return printed
+}
