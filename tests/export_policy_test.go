@@ -69,7 +69,7 @@ func TestNoCopyBypassesTheExportPolicy(t *testing.T) {
 		}
 		return nil
 	}
-	for _, root := range []string{"cmd", "configs", "internal", "node"} {
+	for _, root := range []string{"cmd", "internal", "node"} {
 		if err := filepath.WalkDir(root, visit); err != nil {
 			t.Fatal(err)
 		}

@@ -26,7 +26,7 @@ var layers = [][]string{
 	{"node/addon"},
 	{"node/addon/evaluate"},
 	{"node"},
-	{"configs"},
+	{"internal/settings"},
 	{"internal/terminal"},
 	{"internal/agent"},
 	{"cmd"},

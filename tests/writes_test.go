@@ -19,11 +19,11 @@ var directWrites = map[string]*regexp.Regexp{
 var mayWrite = map[string]string{
 	"node/addon/output/output.go":      "all files that users name",
 	"node/addon/batch/journal.go":      "a journal beside the predictions, never over another file",
-	"configs/token.go":                 "a new --token-file, never over another file",
+	"internal/settings/token.go":       "a new --token-file, never over another file",
 	"cluster/state/replace.go":         "the atomic write itself",
 	"cluster/machine/machine.go":       "state",
 	"cmd/caucus/probe.go":              "state",
-	"configs/next.go":                  "state",
+	"internal/settings/next.go":        "state",
 	"node/addon/output/checksums.go":   "state",
 	"node/api/running.go":              "state",
 	"node/addon/hiddentest/handout.go": "state",
@@ -48,7 +48,7 @@ func TestOnlyPackageOutputWritesFilesOfUsers(t *testing.T) {
 		}
 		return err
 	}
-	for _, root := range []string{"cluster", "cmd", "configs", "internal", "ml", "node", "python/caucus"} {
+	for _, root := range []string{"cluster", "cmd", "internal", "ml", "node", "python/caucus"} {
 		if err := fs.WalkDir(os.DirFS("."), root, visit); err != nil {
 			t.Fatal(err)
 		}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node/model/upstream/curl"
 )
@@ -23,7 +23,7 @@ const irisFeatures = 4
 const howToAggregate = "Write the URLs and the numbers like this: localhost:5001 localhost:5002 5.1 3.5 1.4 0.2"
 
 func aggregateCommand() *cobra.Command {
-	var settings configs.Model
+	var wanted settings.Model
 	cmd := &cobra.Command{
 		Use:   "aggregate [URL...] [NUMBER... | NAME=VALUE...]",
 		Short: "Take a majority vote of model servers, without a node",
@@ -37,10 +37,10 @@ and those numbers. To enter the numbers first, type one at the first prompt.`,
   caucus aggregate localhost:5001 localhost:5002 Sex=female Age=29`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			defer exitOnInterrupt(cmd.Context())()
-			return aggregate(cmd.Context(), settings, args, bufio.NewReader(os.Stdin))
+			return aggregate(cmd.Context(), wanted, args, bufio.NewReader(os.Stdin))
 		},
 	}
-	settings.ProbeFlags(cmd.Flags())
+	wanted.ProbeFlags(cmd.Flags())
 	return cmd
 }
 
@@ -49,7 +49,7 @@ var isNamedValue = regexp.MustCompile(`^[^=?:@]+=`).MatchString
 
 // aggregate prompts for the URLs and numbers that args lack, and prints the majority vote. The prompts match, word for word,
 // those of the script that this command replaces.
-func aggregate(ctx context.Context, settings configs.Model, args []string, in *bufio.Reader) error {
+func aggregate(ctx context.Context, wanted settings.Model, args []string, in *bufio.Reader) error {
 	var urls, names, pairs []string
 	var row ml.Row
 	for _, arg := range args {
@@ -72,12 +72,12 @@ func aggregate(ctx context.Context, settings configs.Model, args []string, in *b
 	case len(row) != 0 && len(row) != irisFeatures:
 		return fmt.Errorf("an Iris flower has 4 numbers, not %d. For other data, write NAME=VALUE. %s", len(row), howToAggregate)
 	}
-	options, err := appOptions(settings)
+	options, err := appOptions(wanted)
 	if err != nil {
 		return err
 	}
 	if pairs != nil {
-		p, err := namedPoll(options, settings, pairs)
+		p, err := namedPoll(options, wanted, pairs)
 		if err != nil {
 			return err
 		}

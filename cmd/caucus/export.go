@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/configs"
 	"caucus/internal/agent"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node/addon/output"
 )
@@ -31,7 +31,7 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			if filepath.Ext(save) != ".caucus" {
 				return usageError("give a file to write, with the extension .caucus: --save north.caucus")
 			}
-			inputs := configs.Files(cmd.Flags())
+			inputs := settings.Files(cmd.Flags())
 			out := outputFile(save, output.Export, inputs...)
 			if _, isOwn := checksums().Compare(save, inputs...); isOwn { // --with *.caucus includes the user's own export
 				out.Protected = nil

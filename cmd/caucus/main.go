@@ -26,9 +26,9 @@ import (
 
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/agent"
 	"caucus/internal/ballast"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/api"
 )
@@ -156,7 +156,7 @@ votes into one prediction.`,
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())
-	root.SetGlobalNormalizationFunc(configs.FlagAliases)
+	root.SetGlobalNormalizationFunc(settings.FlagAliases)
 	root.SetFlagErrorFunc(withAdvice)
 	formatFlags(root)
 	return root

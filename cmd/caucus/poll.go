@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"caucus/configs"
 	"caucus/internal/agent"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream"
@@ -45,7 +45,7 @@ func classicPoll(o upstream.Options, row ml.Row) poll {
 }
 
 // namedPoll returns the poll for NAME=VALUE pairs, which are the features unless the options have some.
-func namedPoll(o upstream.Options, settings configs.Model, pairs []string) (poll, error) {
+func namedPoll(o upstream.Options, wanted settings.Model, pairs []string) (poll, error) {
 	p := poll{options: o, isTypedOrder: o.Columns == nil}
 	for _, pair := range pairs {
 		name, value, _ := strings.Cut(pair, "=")
@@ -61,7 +61,7 @@ func namedPoll(o upstream.Options, settings configs.Model, pairs []string) (poll
 		p.names = append(p.names, name)
 		p.row = append(p.row, ml.ParseCell(value))
 	}
-	task := agent.DefaultTask(settings)
+	task := agent.DefaultTask(wanted)
 	fitsTask := task.Columns == nil || task.Find(p.names[0]) >= 0
 	if o.Labels == nil && o.Number == nil && fitsTask {
 		p.options.Labels = task.Labels

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/configs"
 	"caucus/internal/agent"
+	"caucus/internal/settings"
 	"caucus/node/addon/output"
 	"caucus/node/api"
 	"caucus/node/api/plain"
@@ -37,7 +37,7 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
 				return usageError("--save %s: the privacy report is HTML. Use a file name such as privacy.html", save)
 			}
-			get, given := a.privacyReport, configs.Given(cmd.Flags())
+			get, given := a.privacyReport, settings.Given(cmd.Flags())
 			delete(given, "json")
 			delete(given, "save")
 			if given["data"]+given["model-file"]+given["config"] != "" {
@@ -50,7 +50,7 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 			case err != nil:
 				return err
 			case save != "":
-				return savePrivacyReport(report, outputFile(save, output.PrivacyReport, configs.Files(cmd.Flags())...))
+				return savePrivacyReport(report, outputFile(save, output.PrivacyReport, settings.Files(cmd.Flags())...))
 			case a.json:
 				return printJSON(report)
 			}

@@ -13,15 +13,15 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/agent"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/node/api/shell"
 	"caucus/node/model/upstream"
 )
 
 func probeCommand() *cobra.Command {
-	var settings configs.Model
+	var wanted settings.Model
 	cmd := &cobra.Command{
 		Use:   "probe URL",
 		Short: "Test a model server, and print the command that serves it",
@@ -33,7 +33,7 @@ URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
 		Example: `  caucus probe localhost:5000 --data heart.csv --label target
   caucus probe @request.txt --data heart.csv --reply 'Result: (\w+)'`,
 		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 1 || (len(args) == 1) == (settings.Upstream != "") {
+			if len(args) > 1 || (len(args) == 1) == (wanted.Upstream != "") {
 				return errors.New("give one URL, curl command or @FILE. " +
 					"Put a command between quotes, and name a table with --data")
 			}
@@ -41,21 +41,21 @@ URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				settings.Upstream = args[0]
+				wanted.Upstream = args[0]
 			}
-			if info, err := os.Stat(settings.Upstream); err == nil && !info.IsDir() {
-				return usageError("%s is a file. If it has the request, write @%[1]s. For a table, add --data", settings.Upstream)
+			if info, err := os.Stat(wanted.Upstream); err == nil && !info.IsDir() {
+				return usageError("%s is a file. If it has the request, write @%[1]s. For a table, add --data", wanted.Upstream)
 			}
-			return probe(cmd.Context(), settings, cmd.Flags())
+			return probe(cmd.Context(), wanted, cmd.Flags())
 		},
 	}
-	cmd.Flags().StringVar(&settings.Upstream, "upstream", "", "The `URL`, in place of the argument")
-	settings.ProbeFlags(cmd.Flags())
+	cmd.Flags().StringVar(&wanted.Upstream, "upstream", "", "The `URL`, in place of the argument")
+	wanted.ProbeFlags(cmd.Flags())
 	return cmd
 }
 
 // appOptions describes a model server by the flags of "caucus probe" or "caucus aggregate".
-func appOptions(m configs.Model) (upstream.Options, error) {
+func appOptions(m settings.Model) (upstream.Options, error) {
 	if m.Data.File == "" {
 		return thisHost.ServerOptions(m, nil), nil
 	}
@@ -68,7 +68,7 @@ func appOptions(m configs.Model) (upstream.Options, error) {
 }
 
 // inspect opens a model server as a node would, and tests it.
-func inspect(ctx context.Context, m configs.Model, o upstream.Options) (*upstream.Server, upstream.Report, error) {
+func inspect(ctx context.Context, m settings.Model, o upstream.Options) (*upstream.Server, upstream.Report, error) {
 	o.Reply = m.Reply
 	server, err := upstream.Open(ctx, m.Upstream, o)
 	if err != nil {
@@ -80,7 +80,7 @@ func inspect(ctx context.Context, m configs.Model, o upstream.Options) (*upstrea
 	return server, server.Inspect(ctx), ctx.Err()
 }
 
-func probe(ctx context.Context, m configs.Model, flags *pflag.FlagSet) error {
+func probe(ctx context.Context, m settings.Model, flags *pflag.FlagSet) error {
 	options, err := appOptions(m)
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func probe(ctx context.Context, m configs.Model, flags *pflag.FlagSet) error {
 	if !server.Card().Predicts() {
 		return errors.New("the task is unknown. " + nameTheTask)
 	}
-	given := configs.Given(flags)
+	given := settings.Given(flags)
 	if addBetterOrders(given, server) {
 		toDo = strings.TrimSpace(toDo + " The command has the proposed order, so check it.")
 	}
@@ -125,7 +125,7 @@ func probe(ctx context.Context, m configs.Model, flags *pflag.FlagSet) error {
 }
 
 // addBetterOrders adds the flags that the server's warnings propose to given, and reports whether there are any.
-func addBetterOrders(given configs.Settings, server *upstream.Server) bool {
+func addBetterOrders(given settings.Settings, server *upstream.Server) bool {
 	features, classes := server.BetterOrders()
 	if features != nil {
 		given["feature-names"] = shell.Columns(features)
@@ -138,7 +138,7 @@ func addBetterOrders(given configs.Settings, server *upstream.Server) bool {
 
 // serveLine returns the command that starts a node with the probed settings. A request with credentials is saved in a
 // file, to which the command refers.
-func serveLine(m configs.Model, given configs.Settings) (string, error) {
+func serveLine(m settings.Model, given settings.Settings) (string, error) {
 	maps.DeleteFunc(given, func(name, _ string) bool { return strings.HasPrefix(name, "reply") })
 	if m.Data.File != "" {
 		given["data"] = m.Data.File // as it was typed

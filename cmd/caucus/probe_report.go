@@ -9,14 +9,14 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/sniff"
 )
 
 // probeError adds the likely cause to the reason why an app does not vote.
-func probeError(r upstream.Report, card ml.Card, m configs.Model) error {
+func probeError(r upstream.Report, card ml.Card, m settings.Model) error {
 	fmt.Println()
 	showNotes(r.Warnings)
 	needsSelector := r.IsPage && r.Status == http.StatusOK && m.Reply.Prediction == ""

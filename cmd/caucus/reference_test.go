@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 )
 
@@ -174,19 +174,19 @@ const otherVariables = `
 `
 
 func settingFlags() *pflag.FlagSet {
-	settings := pflag.NewFlagSet("", pflag.ContinueOnError)
-	configs.Flags(settings, new(configs.Model), new(configs.Node))
-	return settings
+	serveFlags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	settings.Flags(serveFlags, new(settings.Model), new(settings.Node))
+	return serveFlags
 }
 
 func settingsReference() string {
-	settings := settingFlags()
+	serveFlags := settingFlags()
 	unsaved, perTable := []string{"--join"}, []string{}
-	for _, f := range visibleFlags(settings) {
-		if configs.IsForOneStart(f.Name) {
+	for _, f := range visibleFlags(serveFlags) {
+		if settings.IsForOneStart(f.Name) {
 			unsaved = append(unsaved, "--"+f.Name)
 		}
-		if configs.IsPerTable(f.Name) {
+		if settings.IsPerTable(f.Name) {
 			perTable = append(perTable, "--"+f.Name)
 		}
 	}
@@ -194,11 +194,11 @@ func settingsReference() string {
 	for _, group := range flagGroups(serveCommand()) {
 		page += "\n## " + group.title + "\n\n| Flag | Environment variable | Description |\n| --- | --- | --- |\n"
 		for _, f := range visibleFlags(group.flags) {
-			if settings.Lookup(f.Name) == nil {
+			if serveFlags.Lookup(f.Name) == nil {
 				continue
 			}
 			syntax, description := describeFlag(f)
-			page += fmt.Sprintf("| `%s` | `%s` | %s |\n", syntax, configs.EnvName(f.Name), description)
+			page += fmt.Sprintf("| `%s` | `%s` | %s |\n", syntax, settings.EnvName(f.Name), description)
 		}
 	}
 	return page + withCode(otherVariables)

@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/configs"
 	"caucus/internal/agent"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/output"
@@ -35,7 +35,7 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 	if err != nil {
 		return files // without a home folder, there are no nodes
 	}
-	for _, node := range configs.ReadAll(root) {
+	for _, node := range settings.ReadAll(root) {
 		role := "a table of your node " + cmp.Or(node.Name, node.Folder)
 		for _, setting := range []string{"data", "test", "answers"} {
 			files = append(files, output.Protected{Path: node.Effective[setting], Role: role})

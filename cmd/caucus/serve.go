@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/configs"
 	"caucus/internal/agent"
+	"caucus/internal/settings"
 )
 
 func serveCommand() *cobra.Command {
@@ -68,8 +68,8 @@ The flags are those of "caucus serve", which also restarts the node later.`
 
 // parseArgs turns positional arguments (files and links) into flags.
 func parseArgs(cmd *cobra.Command, words []string) error {
-	err := configs.ParseArgs(cmd.Flags(), words, cmd.Name() == "join")
-	if warning := configs.SeveralModels(cmd.Flags()); err == nil && warning != "" {
+	err := settings.ParseArgs(cmd.Flags(), words, cmd.Name() == "join")
+	if warning := settings.SeveralModels(cmd.Flags()); err == nil && warning != "" {
 		say("Note: %s", warning)
 	}
 	return err

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/output"
@@ -88,7 +88,7 @@ func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 	if plain {
 		text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	}
-	if bytes.Equal(configs.StartOf(path, int64(len(text))+1), text) {
+	if bytes.Equal(settings.StartOf(path, int64(len(text))+1), text) {
 		return nil // nothing changes, so this succeeds even if the file has become a node's table
 	}
 	return outputFile(path, output.Table(text)).SaveBytes(text)

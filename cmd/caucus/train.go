@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml/train"
@@ -15,7 +15,7 @@ import (
 )
 
 func trainCommand() *cobra.Command {
-	var settings configs.Model
+	var wanted settings.Model
 	var save string
 	cmd := &cobra.Command{
 		Use:   "train [FILE]",
@@ -25,22 +25,22 @@ func trainCommand() *cobra.Command {
   caucus serve titanic.model`,
 		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := configs.Load(cmd.Flags()); err != nil {
+			if err := settings.Load(cmd.Flags()); err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
 			if !cmd.Flags().Changed("model") {
-				settings.Kind = configs.Given(cmd.Flags()).DefaultKind()
+				wanted.Kind = settings.Given(cmd.Flags()).DefaultKind()
 			}
-			out := outputFile(save, output.Model, configs.Files(cmd.Flags())...)
+			out := outputFile(save, output.Model, settings.Files(cmd.Flags())...)
 			if err := out.Check(); err != nil {
 				return err
 			}
-			t, err := thisHost.OpenTable(settings.Data)
+			t, err := thisHost.OpenTable(wanted.Data)
 			if err != nil {
 				return err
 			}
 			dropped := t.Dropped // copied here, so that a large t can be garbage-collected during training
-			m, err := thisHost.FitModel(cmd.Context(), t, settings.Fit, train.Options{Save: save != ""})
+			m, err := thisHost.FitModel(cmd.Context(), t, wanted.Fit, train.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ func trainCommand() *cobra.Command {
 			return out.Save(m.Save)
 		},
 	}
-	settings.TrainFlags(cmd.Flags())
+	wanted.TrainFlags(cmd.Flags())
 	cmd.Flags().StringVar(&save, "save", "", "Write the model to `FILE`")
 	return cmd
 }

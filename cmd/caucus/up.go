@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/agent"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node"
@@ -20,8 +20,8 @@ import (
 )
 
 func upCommand() *cobra.Command {
-	var model configs.Model
-	var settings configs.Node
+	var model settings.Model
+	var wanted settings.Node
 	var noBrowser bool
 	var nodes int
 	cmd := &cobra.Command{
@@ -38,10 +38,10 @@ If --data is a folder, each file in it gets its own node. The built-in folder
   caucus up --data flowers`,
 		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := configs.Load(cmd.Flags()); err != nil {
+			if err := settings.Load(cmd.Flags()); err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
-			common, err := settings.Config(thisHost.Machine)
+			common, err := wanted.Config(thisHost.Machine)
 			if err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
@@ -58,7 +58,7 @@ If --data is a folder, each file in it gets its own node. The built-in folder
 			})
 		},
 	}
-	configs.UpFlags(cmd.Flags(), &model, &settings)
+	settings.UpFlags(cmd.Flags(), &model, &wanted)
 	cmd.Flags().IntVar(&nodes, "nodes", 0, "Start `N` nodes, each with another model type; at most 8, or 7 in regression (default: 3)")
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "Do not open the web UI in a browser")
 	return cmd

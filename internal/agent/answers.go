@@ -12,8 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"caucus/configs"
 	"caucus/internal/advice"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/model/answers"
@@ -21,7 +21,7 @@ import (
 )
 
 // copyAnswers returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
-func (h *Host) copyAnswers(ctx context.Context, d *draft, settings configs.Model) ([]byte, error) {
+func (h *Host) copyAnswers(ctx context.Context, d *draft, wanted settings.Model) ([]byte, error) {
 	if d.parent.lentRows > 0 {
 		file, err := h.predictRows(ctx, d, d.parent.lentRows, parentID, d.parent.lentBatches(d.Model.Card()))
 		if err != nil {
@@ -29,9 +29,9 @@ func (h *Host) copyAnswers(ctx context.Context, d *draft, settings configs.Model
 		}
 		return file, nil
 	}
-	file, err := h.predictFile(ctx, d, settings.Answers, settings.ID)
+	file, err := h.predictFile(ctx, d, wanted.Answers, wanted.ID)
 	if err != nil {
-		return nil, fmt.Errorf("cannot lend your predictions for %s: %w", filepath.Base(settings.Answers), err)
+		return nil, fmt.Errorf("cannot lend your predictions for %s: %w", filepath.Base(wanted.Answers), err)
 	}
 	return file, nil
 }

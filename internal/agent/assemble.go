@@ -9,8 +9,8 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/session"
-	"caucus/configs"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/groups"
@@ -36,7 +36,7 @@ func (h *Host) note(d *draft, notes ...string) {
 
 // openDraft loads or trains a node's model, and opens its hidden test, if any. config.Folder must be set. If the user named
 // no training table or target column, it tries to get them from the team.
-func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model, parent fromParent) (draft, error) {
+func (h *Host) openDraft(ctx context.Context, config node.Config, model settings.Model, parent fromParent) (draft, error) {
 	if err := config.CheckFounder(); err != nil {
 		return draft{}, terminal.WithCode(terminal.ExitUsage, err)
 	}
@@ -80,16 +80,16 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 
 // assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its
 // privacy report shows what the node would really send.
-func (h *Host) assemble(d draft, settings configs.Model) node.Config {
+func (h *Host) assemble(d draft, wanted settings.Model) node.Config {
 	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
 	d.Events, d.DrainTimeout, d.MetricsToken = h.events, h.service.DrainTimeout, h.metricsToken
 	d.Stop = h.stop
-	d.Params = settings.Params
-	d.MinRows, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop
+	d.Params = wanted.Params
+	d.MinRows, d.Version, d.Drop = wanted.Groups, h.Version, wanted.Drop
 	if d.Table != nil {
 		d.Drop = d.Table.Dropped // use the file's spelling of the column names
 	}
-	d.Groups = d.groups(settings.Groups)
+	d.Groups = d.groups(wanted.Groups)
 	if d.Model.Card().TakesFile() { // this model needs picture files, so it cannot be evaluated on the table's embeddings
 		d.Table = nil
 	}

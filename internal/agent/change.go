@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
-	"caucus/configs"
 	"caucus/internal/advice"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
@@ -104,7 +104,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	}
 	card := next.config.Model.Card()
 	resume.AddNames(next.next.Settings, next.config, card)
-	commit, clean, err := next.next.Stage(h.selected.Folder, configs.TaskOf(card))
+	commit, clean, err := next.next.Stage(h.selected.Folder, settings.TaskOf(card))
 	defer clean()
 	if err != nil {
 		return err
@@ -159,10 +159,10 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	typed, last := configs.Given(flags), h.plan.next.AsLast(h.selected.Folder)
+	typed, last := settings.Given(flags), h.plan.next.AsLast(h.selected.Folder)
 	h.files.Use(slices.Concat(h.plan.files(), s.model.With, []string{typed["data"], typed["test"]})...)
 	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
-	request := configs.Request{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
 	if data, isTyped := typed["data"]; isTyped && data == "" && h.node.CanTakeTable() {
 		if err := h.node.FetchTable(ctx); err != nil {
 			return nil, err
@@ -197,7 +197,7 @@ func (h *runner) setProgress(what string, part float64) {
 
 // leftBehind returns the question that the user must confirm if a change would cost the node its teammates or its labelled
 // rows, by joining another team or by predicting something else. Otherwise it returns "".
-func (h *runner) leftBehind(ctx context.Context, request configs.Request, links []identity.Link, last *configs.Last) string {
+func (h *runner) leftBehind(ctx context.Context, request settings.Request, links []identity.Link, last *settings.Last) string {
 	var left []string
 	switch n := len(last.Teammates); {
 	case len(links) > 0 && h.node.Members(ctx).LinkOutdated: // a new link is the way back to them

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
@@ -194,7 +194,7 @@ func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []
 	}
 	running, _ := api.FindRunning(h.Machine) // ignore the error: at worst, running nodes are listed too
 	for _, f := range before {
-		l := configs.ReadLast(filepath.Join(config.StateRoot, f.Name()))
+		l := settings.ReadLast(filepath.Join(config.StateRoot, f.Name()))
 		runs := func(r api.Running) bool { return r.Password == l.Password }
 		if len(l.Teammates) > 0 && !l.WasServed() && !slices.ContainsFunc(running, runs) {
 			leftBehind = append(leftBehind, f.Name())
@@ -228,7 +228,7 @@ func withStdin(ctx context.Context, stdin *bufio.Reader, lentRows chan<- []ml.Ro
 
 // serveChild runs a node for a parent process, such as a notebook. It reads the training rows and an exported model, if the
 // parent sends them. After the first attempt to join, it prints childStarted as one line of JSON.
-func (h *Host) serveChild(ctx context.Context, config node.Config, model configs.Model, sends parentSends, leftBehind []string) error {
+func (h *Host) serveChild(ctx context.Context, config node.Config, model settings.Model, sends parentSends, leftBehind []string) error {
 	stdin := bufio.NewReader(os.Stdin)
 	sent, err := sends.read(stdin)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/advice"
+	"caucus/internal/settings"
 	"caucus/node/addon/export"
 	"caucus/node/addon/lend"
 )
@@ -16,47 +16,47 @@ import (
 // applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentCopy). Every copy of the user's
 // model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.notLent says why.
 // The error is a *hiddentest.Question if the node must not start before the user has answered.
-func (h *Host) applyExportPolicy(ctx context.Context, d *draft, settings configs.Model, past history) (err error) {
-	settings.Lend = settings.Lend || d.parent.lends()
-	request := h.exportRequest(d, settings, past)
+func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted settings.Model, past history) (err error) {
+	wanted.Lend = wanted.Lend || d.parent.lends()
+	request := h.exportRequest(d, wanted, past)
 	if d.Policy, err = export.NewPolicy(ctx, request); err != nil {
 		return err
 	}
 	d.HiddenTest.State = request.Test.State
-	if err := h.makeCopy(ctx, d, settings); err != nil || d.LentCopy == nil {
+	if err := h.makeCopy(ctx, d, wanted); err != nil || d.LentCopy == nil {
 		return err
 	}
-	h.note(d, request.ColumnWarnings(settings.Groups)...)
+	h.note(d, request.ColumnWarnings(wanted.Groups)...)
 	h.note(d, d.Policy.Warnings()...)
 	return nil
 }
 
 // exportRequest describes d to package export, which cannot import the settings.
-func (h *Host) exportRequest(d *draft, settings configs.Model, past history) *export.Request {
+func (h *Host) exportRequest(d *draft, wanted settings.Model, past history) *export.Request {
 	test := export.OwnTest{Config: d.HiddenTest, WasHandedOut: past.state.HandsOut}
 	if !d.Here {
-		test.File = settings.Test
+		test.File = wanted.Test
 	}
 	return &export.Request{
 		Model: export.Model{
 			Model:       d.Model,
 			Table:       d.Table,
 			File:        d.File,
-			Sheet:       settings.Sheet,
+			Sheet:       wanted.Sheet,
 			Rows:        d.parent.rows,
-			IsLoaded:    settings.File != "",
-			IsHandedOut: settings.IsForeign,
+			IsLoaded:    wanted.File != "",
+			IsHandedOut: wanted.IsForeign,
 		},
 		Consent: export.Consent{
-			Code:      settings.Yes,
-			ToAll:     settings.Yes == configs.YesToAll,
-			HasDialog: settings.HasDialog,
+			Code:      wanted.Yes,
+			ToAll:     wanted.Yes == settings.YesToAll,
+			HasDialog: wanted.HasDialog,
 		},
 		Test:       test,
-		Drop:       settings.Drop,
-		Lend:       settings.Lend,
+		Drop:       wanted.Drop,
+		Lend:       wanted.Lend,
 		Nodes:      func() []export.Node { return h.exportNodes(d.Folder) },
-		IsSameFile: configs.IsSameFile,
+		IsSameFile: settings.IsSameFile,
 		Note:       func(text string) { h.note(d, text) },
 	}
 }
@@ -71,12 +71,12 @@ func (h *Host) exportNodes(own *state.Folder) (nodes []export.Node) {
 	if own == nil {
 		return nodes
 	}
-	self := exportNode(configs.ReadLast(own.Path("")))
+	self := exportNode(settings.ReadLast(own.Path("")))
 	self.IsSelf = true
 	return append(nodes, self)
 }
 
-func exportNode(l *configs.Last) export.Node {
+func exportNode(l *settings.Last) export.Node {
 	n := export.Node{
 		Name:     l.NameAmong(nil),
 		Path:     l.Path,
@@ -94,17 +94,17 @@ func exportNode(l *configs.Last) export.Node {
 }
 
 // makeCopy sets d.LentCopy to the model or its predictions, if d.Policy allows that.
-func (h *Host) makeCopy(ctx context.Context, d *draft, settings configs.Model) (err error) {
+func (h *Host) makeCopy(ctx context.Context, d *draft, wanted settings.Model) (err error) {
 	switch {
-	case !settings.Lend && settings.Answers != "":
-		d.notLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(settings.Answers), advice.Lend)
-	case !settings.Lend:
-	case settings.Answers == "" && d.parent.lentRows == 0:
-		d.LentCopy, d.notLent = d.copyModel(ctx, settings.File)
+	case !wanted.Lend && wanted.Answers != "":
+		d.notLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(wanted.Answers), advice.Lend)
+	case !wanted.Lend:
+	case wanted.Answers == "" && d.parent.lentRows == 0:
+		d.LentCopy, d.notLent = d.copyModel(ctx, wanted.File)
 	default:
-		d.notLent = cmp.Or(export.CheckGuessing(d.Switches, settings.AllowGuessing), d.Policy.CheckAnswers())
+		d.notLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckAnswers())
 		if d.notLent == nil {
-			d.LentCopy, err = h.copyAnswers(ctx, d, settings)
+			d.LentCopy, err = h.copyAnswers(ctx, d, wanted)
 		}
 	}
 	return err

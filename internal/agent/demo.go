@@ -13,8 +13,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
@@ -36,13 +36,13 @@ const defaultDemoNodes = 3
 
 // A Demo has the settings of "caucus up".
 type Demo struct {
-	Data   configs.Data
+	Data   settings.Data
 	Nodes  int         // 0 means the default
 	Common node.Config // all nodes get its fixed weights and trusted members
 }
 
 // planSharedTable plans nodes that are all trained on one table.
-func (h *Host) planSharedTable(data configs.Data, count int) (team []demoNode, err error) {
+func (h *Host) planSharedTable(data settings.Data, count int) (team []demoNode, err error) {
 	t, err := h.OpenTable(data)
 	if err != nil {
 		return nil, err
@@ -100,11 +100,11 @@ const maxDemoNodes = 20
 
 // isExample reports whether --data names the built-in example. The README of 0.3.0 calls it docs/flowers.
 func isExample(name string) bool {
-	return name == configs.Example || filepath.Clean(name) == filepath.FromSlash("docs/flowers")
+	return name == settings.Example || filepath.Clean(name) == filepath.FromSlash("docs/flowers")
 }
 
 // openExample reads a table of the built-in example folder. It has the signature of OpenTable.
-func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
+func openExample(data settings.Data, _ ...string) (*dataset.Dataset, error) {
 	text, err := dataset.Flowers.ReadFile(filepath.ToSlash(data.File))
 	if err != nil {
 		return nil, err
@@ -157,7 +157,7 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 
 // demoConfig trains the model of a demo node, and opens its state directory.
 func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port string) (node.Config, error) {
-	m, err := h.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, train.Options{})
+	m, err := h.FitModel(ctx, s.table, settings.Fit{Kind: s.kind}, train.Options{})
 	if err != nil {
 		return node.Config{}, err
 	}
@@ -175,7 +175,7 @@ func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port
 		config.StateRoot += fmt.Sprint("-", demo.Nodes)
 	}
 	config.Setup.Fixed = `"caucus up" is only a demo. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
-	config = h.assemble(draft{Config: config}, configs.Model{Groups: groups.MinRows})
+	config = h.assemble(draft{Config: config}, settings.Model{Groups: groups.MinRows})
 	if config.Folder, err = config.OpenFolder(); err != nil {
 		return config, err
 	}

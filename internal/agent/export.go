@@ -10,8 +10,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml/train"
@@ -20,7 +20,7 @@ import (
 
 // Export returns the file of "caucus export". It opens no port, and leaves no state behind.
 func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, defaultName string) ([]byte, error) {
-	if err := configs.Load(flags); err != nil {
+	if err := settings.Load(flags); err != nil {
 		return nil, terminal.WithCode(terminal.ExitUsage, err)
 	}
 	if s.model.Data.File+s.model.File+s.model.Upstream == "" {
@@ -29,7 +29,7 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 	if !flags.Changed("model") {
 		s.model.Kind = train.Auto
 	}
-	if taken := new(configs.Last).Inherit(flags, configs.Given(flags), h.savedNodes()); len(taken) > 0 {
+	if taken := new(settings.Last).Inherit(flags, settings.Given(flags), h.savedNodes()); len(taken) > 0 {
 		h.Terminal.Say("Using the settings of your node with this table:%s", resume.AsTyped(taken))
 	}
 	config, err := h.configure(&s.node)
@@ -54,13 +54,13 @@ func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, def
 }
 
 // savedNodes returns the user's nodes, the newest first.
-func (h *Host) savedNodes() []*configs.Last {
+func (h *Host) savedNodes() []*settings.Last {
 	root, err := h.Machine.Folder("nodes")
 	if err != nil {
 		return nil // without a home folder, there are none
 	}
-	return configs.ReadAll(root)
+	return settings.ReadAll(root)
 }
 
 // ExportFlags declares the settings of "caucus export".
-func (s *Command) ExportFlags(flags *pflag.FlagSet) { configs.ExportFlags(flags, &s.model, &s.node) }
+func (s *Command) ExportFlags(flags *pflag.FlagSet) { settings.ExportFlags(flags, &s.model, &s.node) }

@@ -11,8 +11,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/advice"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -37,7 +37,7 @@ func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.
 
 // followTeam completes the model's settings by asking the team. A node without data or a model downloads the training table
 // that the team gives to members. A node with its own data finds out which column the team predicts.
-func (h *Host) followTeam(ctx context.Context, config node.Config, model *configs.Model) (c hiddentest.Config, err error) {
+func (h *Host) followTeam(ctx context.Context, config node.Config, model *settings.Model) (c hiddentest.Config, err error) {
 	dir := config.Folder.Path(hiddentest.Dir)
 	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
 	if !c.Takes && (model.Data.File == "" || model.Label != "" && model.As != "") {
@@ -50,14 +50,14 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	if c.Takes && len(config.Join) == 0 { // the table may have changed while this node was off
 		// Don't wait long: the teacher, who hands out the table, is often offline.
 		briefly, cancel := context.WithTimeout(ctx, 2*time.Second)
-		link, offer, _ = h.AskTeam(briefly, configs.TeacherLinks(config.Folder.Path("")))
+		link, offer, _ = h.AskTeam(briefly, settings.TeacherLinks(config.Folder.Path("")))
 		cancel()
 	}
 	token, _ := config.Folder.Token()
 	staysInTeam := link == nil || link.Token == nil || *link.Token == token
 	if !c.Takes {
 		if staysInTeam {
-			model.TeamLabels = configs.ReadLast(config.Folder.Path("")).TeamLabels()
+			model.TeamLabels = settings.ReadLast(config.Folder.Path("")).TeamLabels()
 		}
 		if offer.Target != "" {
 			model.TeamLabels = slices.Insert(model.TeamLabels, 0, offer.Target)
@@ -107,7 +107,7 @@ func organiserName(old, now hiddentest.Offer, folder *state.Folder) string {
 
 // teammateName returns the name of a member of the node's team at its last run, or "".
 func teammateName(id identity.ID, folder *state.Folder) string {
-	for _, m := range configs.ReadLast(folder.Path("")).Teammates {
+	for _, m := range settings.ReadLast(folder.Path("")).Teammates {
 		if m.ID == string(id) {
 			return m.Name
 		}
@@ -116,7 +116,7 @@ func teammateName(id identity.ID, folder *state.Folder) string {
 }
 
 // learnFrom saves t, the training table given to students, in dir, and makes it the model's training data.
-func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err error) {
+func learnFrom(t *hiddentest.HandOut, dir string, model *settings.Model) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
 		model.Label, model.TeamAs = t.Target, t.As
 	}
@@ -130,22 +130,22 @@ func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err err
 type history struct {
 	dir      string // the directory in which package hiddentest stores its files
 	state    hiddentest.State
-	dropped  []string         // the columns of --drop at the last start
-	settings configs.Settings // those of the last start
-	lent     []string         // the column names, if the last run lent a model trained on the whole table; else nil
+	dropped  []string          // the columns of --drop at the last start
+	settings settings.Settings // those of the last start
+	lent     []string          // the column names, if the last run lent a model trained on the whole table; else nil
 }
 
 // readHistory reads the history from a state directory. A damaged competition file is an error only with --hand-out or --test.
-func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past history, err error) {
+func (h *Host) readHistory(folder *state.Folder, model settings.Model) (past history, err error) {
 	past.dir = folder.Path(hiddentest.Dir)
-	past.state, err = hiddentest.Load(folder, configs.Written(folder))
+	past.state, err = hiddentest.Load(folder, settings.Written(folder))
 	if !model.HandOut && model.Test == "" {
 		if err != nil {
 			h.Terminal.Say("Note: %v", err)
 		}
 		return past, nil
 	}
-	last := configs.ReadLast(folder.Path(""))
+	last := settings.ReadLast(folder.Path(""))
 	past.settings = last.Effective
 	past.dropped = strings.Split(last.Effective["drop"], ",")
 	if last.Effective["lend"] == "true" && last.Effective["hand-out"] != "true" && len(last.Teammates) > 0 {
@@ -160,7 +160,7 @@ func commitContest(config node.Config, saveSettings func() error) (err error) {
 	if state := config.HiddenTest.State; state.IsEmpty() {
 		err = saveSettings()
 	} else {
-		err = state.Commit(config.Folder, configs.Written(config.Folder), saveSettings)
+		err = state.Commit(config.Folder, settings.Written(config.Folder), saveSettings)
 	}
 	config.HiddenTest.Gate.Decide(err == nil)
 	return err
@@ -168,12 +168,12 @@ func commitContest(config node.Config, saveSettings func() error) (err error) {
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
 // or about to join one. If the user must first confirm a change to the competition, the error is a *hiddentest.Question.
-func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Model, past history, joins bool) (_ draft, err error) {
+func (h *Host) openModelAndTest(ctx context.Context, d draft, model settings.Model, past history, joins bool) (_ draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)
 	}
 	d.MinRows = model.Groups
-	settings := hiddentest.Settings{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
+	testSettings := hiddentest.Settings{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
 	var hasUnits bool
 	if model.HandOut {
@@ -182,14 +182,14 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 			return d, err
 		}
 		dropped, hasUnits = whole.Dropped, whole.Units != nil
-		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, settings); err != nil {
+		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, testSettings); err != nil {
 			return d, err
 		}
 		keepsSplit := past.settings["hand-out"] == "true" && model.Test == "" && !model.NewContest
 		if keepsSplit && whole.StatesPersons && model.Person != past.settings["person"] {
 			h.Terminal.Say("Note: an existing hidden test keeps its rows, so it may split a person. A new competition would not (--new-contest)")
 		}
-		model.Data = configs.Data{IsQuiet: true, Ignore: model.Ignore, ID: model.ID, Person: model.Person}
+		model.Data = settings.Data{IsQuiet: true, Ignore: model.Ignore, ID: model.ID, Person: model.Person}
 		if err := learnFrom(d.HiddenTest.Offered, past.dir, &model); err != nil {
 			return d, err
 		}
@@ -215,7 +215,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 	if err := h.addRowIDs(&d, model); err != nil {
 		return d, err
 	}
-	if err := h.addTest(ctx, &d, model, past.state, settings); err != nil {
+	if err := h.addTest(ctx, &d, model, past.state, testSettings); err != nil {
 		return d, err
 	}
 	err = h.applyExportPolicy(ctx, &d, model, past)
@@ -223,17 +223,17 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model configs.Mode
 }
 
 // addTest prepares the hidden test of d, if it has one, and updates the competition's state.
-func (h *Host) addTest(ctx context.Context, d *draft, model configs.Model, old hiddentest.State, settings hiddentest.Settings) error {
+func (h *Host) addTest(ctx context.Context, d *draft, model settings.Model, old hiddentest.State, testSettings hiddentest.Settings) error {
 	test, err := openTest(ctx, d.HiddenTest, model, d.Model.Card())
 	if err != nil {
 		return err
 	}
 	if !model.HandOut {
-		settings.Learns = ml.Names(d.Model.Card().Columns)
+		testSettings.Learns = ml.Names(d.Model.Card().Columns)
 		if !d.Here {
-			settings.Test = test
+			testSettings.Test = test
 		}
-		if d.HiddenTest, err = h.changeContest(old, settings, model); err != nil {
+		if d.HiddenTest, err = h.changeContest(old, testSettings, model); err != nil {
 			return err
 		}
 	}
@@ -244,11 +244,11 @@ func (h *Host) addTest(ctx context.Context, d *draft, model configs.Model, old h
 }
 
 // openWhole checks that --hand-out fits the other flags, and reads the full table, before any test rows are split off.
-func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Dataset, error) {
+func (h *Host) openWhole(config node.Config, model settings.Model) (*dataset.Dataset, error) {
 	switch {
 	case config.Here:
 		return nil, terminal.UsageError("a node cannot both hand out its table and keep all rows on this machine. %w", advice.HandOutOrHere)
-	case model.Data.File == "" || model.Data.File == configs.Flowers:
+	case model.Data.File == "" || model.Data.File == settings.Flowers:
 		return nil, terminal.UsageError("handing out needs a table of your own. %w", advice.NameHandOut)
 	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
 		return nil, terminal.UsageError("your model may have been trained on the rows that would be held out, so it needs unseen rows. %w", advice.ChooseTestFile)
@@ -258,11 +258,11 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Data
 }
 
 // handOut splits the table into the rows that members get and the hidden test.
-func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model configs.Model, old hiddentest.State, settings hiddentest.Settings) (_ hiddentest.Config, err error) {
-	if settings.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
+func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model settings.Model, old hiddentest.State, testSettings hiddentest.Settings) (_ hiddentest.Config, err error) {
+	if testSettings.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
 	}
-	settings.Dates = func() []float64 {
+	testSettings.Dates = func() []float64 {
 		if newest, _, _ := whole.Newest(); newest == nil {
 			return nil
 		}
@@ -273,19 +273,19 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 		dates, _ := whole.Dates()
 		return dates
 	}
-	return h.changeContest(old, settings, model)
+	return h.changeContest(old, testSettings, model)
 }
 
 // changeContest applies settings to the competition. If the user must confirm that first, it returns the question as an error.
-func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings, model configs.Model) (hiddentest.Config, error) {
-	outcome, err := hiddentest.Change(old, settings)
+func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Settings, model settings.Model) (hiddentest.Config, error) {
+	outcome, err := hiddentest.Change(old, testSettings)
 	if err != nil {
 		return hiddentest.Config{}, err
 	}
 	// A test file replaces the hidden rows, so these could be handed out. A command line does not stop to ask: they stay back.
 	if question := outcome.News.Question(); question != nil && model.Test != "" && !model.HasDialog && !isAgreed(question, model.Yes) {
-		settings.KeepsHidden = true
-		if outcome, err = hiddentest.Change(old, settings); err != nil {
+		testSettings.KeepsHidden = true
+		if outcome, err = hiddentest.Change(old, testSettings); err != nil {
 			return hiddentest.Config{}, err
 		}
 		if n := outcome.News.StillHidden; n > 0 && outcome.News.Question() == nil {
@@ -304,11 +304,11 @@ func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings,
 
 // isAgreed reports whether the value of --yes confirms the question.
 func isAgreed(q *hiddentest.Question, yes string) bool {
-	return q.Accepts(yes) || yes == configs.YesToAll
+	return q.Accepts(yes) || yes == settings.YesToAll
 }
 
 // openTest returns the prepared test of a node, or nil if it has none.
-func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own ml.Card) (test *hiddentest.Test, err error) {
+func openTest(ctx context.Context, c hiddentest.Config, model settings.Model, own ml.Card) (test *hiddentest.Test, err error) {
 	switch test = c.Test; {
 	case test != nil:
 		err = test.Prepare(own)

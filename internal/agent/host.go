@@ -2,7 +2,7 @@
 // simulated teams of package simulation all start nodes through it.
 //
 //	flags, environment, serve.yaml ──┐
-//	                                 ├─> configs ──> makePlan ──> node.Start ──> the screen
+//	                                 ├─> settings ─> makePlan ──> node.Start ──> the screen
 //	PATCH /settings ──> flags ───────┘               trains the model
 //
 // serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
@@ -16,7 +16,7 @@ import (
 	"runtime/debug"
 
 	"caucus/cluster/machine"
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/event"
 )
@@ -33,7 +33,7 @@ type Host struct {
 	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
 
 	// Serve sets these on its own copy of the Host; see service.go.
-	service      configs.Service
+	service      settings.Service
 	metricsToken string
 	serviceLog   *slog.Logger // nil without --log-format and --log-level
 	events       *event.Stream

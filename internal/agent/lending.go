@@ -9,14 +9,14 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/node"
 	"caucus/node/addon/lend"
 )
 
 // openMailed reads the teammates' model files that --with names.
-func (h *Host) openMailed(ctx context.Context, d *draft, settings configs.Model) error {
-	for _, path := range settings.With {
+func (h *Host) openMailed(ctx context.Context, d *draft, wanted settings.Model) error {
+	for _, path := range wanted.With {
 		file, err := ReadMail(path)
 		if err != nil {
 			return err

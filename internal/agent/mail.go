@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"caucus/configs"
 	"caucus/internal/advice"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
@@ -32,7 +32,7 @@ func ReadMail(path string) (mail Mail, err error) {
 	if err != nil {
 		return mail, fmt.Errorf("there is no file %s. %w", path, advice.RemoveModelFile)
 	}
-	if kind, _ := onnx.Kind(configs.StartOf(path, 100)); kind != "caucus" {
+	if kind, _ := onnx.Kind(settings.StartOf(path, 100)); kind != "caucus" {
 		return mail, fmt.Errorf(`%s is not a Caucus model file. Its owner can write one with "caucus export", or with node.save in Python`, mail.Name)
 	}
 	file, err := readModelFile(path)

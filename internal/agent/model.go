@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/advice"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -33,7 +33,7 @@ import (
 
 // openModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
 // model server may lack column and label names: it gets them from the team.
-func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
+func (h *Host) openModel(ctx context.Context, m settings.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	other := m.File != "" || m.Upstream != "" || m.LLM != ""
 	if m.Upstream == "" && m.StatesContract() {
 		h.Terminal.Say("Note: the --reply settings have no effect without --upstream")
@@ -69,7 +69,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 }
 
 // LoadModel reads a model file: the output of "caucus train", a whole team packed into one file, ONNX, or XGBoost JSON.
-func LoadModel(m configs.Model) (ml.Model, error) {
+func LoadModel(m settings.Model) (ml.Model, error) {
 	b, err := readModelFile(m.File)
 	if err != nil {
 		return nil, err
@@ -121,8 +121,8 @@ func readModelFile(path string) ([]byte, error) {
 }
 
 // OpenTable reads a table and prints the reader's notes about it. Pass notes that the user has already seen to skip them.
-func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, error) {
-	if d.File == "" || d.File == configs.Flowers {
+func (h *Host) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset, error) {
+	if d.File == "" || d.File == settings.Flowers {
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
 			h.Terminal.Say("Note: the model is trained on Iris, so the settings of a table (--drop, --label, --sheet) have no effect. %s", advice.ChooseData)
 		}
@@ -157,7 +157,7 @@ func (h *Host) OpenTable(d configs.Data, printed ...string) (*dataset.Dataset, e
 }
 
 // FitModel fits the model that f describes, with a progress bar. o supplies the other options, such as size limits.
-func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f configs.Fit, o train.Options) (*train.Model, error) {
+func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Fit, o train.Options) (*train.Model, error) {
 	defer h.lowerGCTarget()()
 	params := map[string]float64{}
 	for name, text := range f.Params {
@@ -178,7 +178,7 @@ func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f configs.Fit, 
 // StartFile starts a temporary node for a model file on the loopback interface, and returns the link to its page. It moves
 // h.Machine's home to a temporary folder, so that other commands do not see the node.
 func (h *Host) StartFile(ctx context.Context, path string) (link string, stop func(), err error) {
-	model, err := LoadModel(configs.Model{File: path})
+	model, err := LoadModel(settings.Model{File: path})
 	if err != nil {
 		return "", nil, err
 	}
@@ -188,7 +188,7 @@ func (h *Host) StartFile(ctx context.Context, path string) (link string, stop fu
 	}
 	h.Machine.Home, h.Machine.Owner = root, "file"
 	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), DrainTimeout: time.Millisecond}
-	n, err := node.Start(ctx, h.assemble(draft{Config: config}, configs.Model{}))
+	n, err := node.Start(ctx, h.assemble(draft{Config: config}, settings.Model{}))
 	if err != nil {
 		os.RemoveAll(root)
 		return "", nil, err

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/node/api"
 )
 
@@ -28,7 +28,7 @@ func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
 		if err := os.Truncate(path, 1001<<20); err != nil { // most file systems need no room for it
 			t.Fatal(err)
 		}
-		if _, err := LoadModel(configs.Model{File: path}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := LoadModel(settings.Model{File: path}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", start, err, want)
 		}
 		os.Remove(path)
@@ -43,7 +43,7 @@ func TestEachSettingOfThePageIsAFlag(t *testing.T) {
 		flag, kind := flags.Lookup(name), strings.TrimLeft(fmt.Sprintf("%T", field), "*")
 		isPlain := flag != nil && flag.Value.Type() == kind && (kind == "string" || kind == "bool")
 		if flag == nil || !isPlain && !slices.Contains(convertedBySetFlags, name) {
-			t.Errorf("%s in api.Settings needs a string or bool setting in configs/table.go, or code in setFlags", name)
+			t.Errorf("%s in api.Settings needs a string or bool setting in internal/settings/flags.go, or code in setFlags", name)
 		}
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/node/api"
@@ -43,7 +43,7 @@ func pageFields(s *api.Settings) map[string]any {
 
 // setFlags sets flags from a PATCH /settings body. File names refer to uploads, so the web UI cannot name other local files.
 func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
-	now, typed := h.shown.Load().Settings, configs.Settings{}
+	now, typed := h.shown.Load().Settings, settings.Settings{}
 	if to.Join != nil {
 		h.addInvitedPrivacy(typed, *to.Join)
 	}
@@ -81,7 +81,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	}
 	for name, text := range typed {
 		var err error
-		if configs.IsFile(name) && text != "" {
+		if settings.IsFile(name) && text != "" {
 			text, err = h.files.Path(text)
 		}
 		if err = cmp.Or(err, flags.Set(name, text)); err != nil {
@@ -93,7 +93,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 
 // clearAbsentPerson ends --person if a new table lacks that column, since the web UI has no control for it.
 func (h *runner) clearAbsentPerson(flags *pflag.FlagSet) error {
-	given, person := configs.Given(flags), h.plan.model.Person
+	given, person := settings.Given(flags), h.plan.model.Person
 	if person == "" || given["data"] == "" || ml.FindName(resume.ColumnsOf(given["data"], given["sheet"]), person) >= 0 {
 		return nil
 	}
@@ -109,7 +109,7 @@ var (
 )
 
 // addInvitedPrivacy copies privacy flags from a pasted join command into the settings, if they make this node share less.
-func (h *runner) addInvitedPrivacy(typed configs.Settings, line string) {
+func (h *runner) addInvitedPrivacy(typed settings.Settings, line string) {
 	minRows := h.plan.model.Groups
 	for _, name := range []string{"members-only", "here"} {
 		if strings.Contains(line, " --"+name) {
@@ -185,7 +185,7 @@ func (h *runner) setPlan(p *plan) {
 		value := p.flags.Lookup(name).Value.String()
 		if text, ok := field.(**string); ok && *text == nil && name != "join" {
 			*text = &value
-		} else if on, ok := field.(**bool); ok && *on == nil && !configs.IsForOneStart(name) {
+		} else if on, ok := field.(**bool); ok && *on == nil && !settings.IsForOneStart(name) {
 			*on = new(value == "true")
 		}
 	}

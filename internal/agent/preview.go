@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/configs"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/onnx"
 	"caucus/node/api"
@@ -23,20 +23,20 @@ import (
 // For a .caucus file, the report begins with what the file contains. A file of "caucus export" cannot be a node's own
 // model, so its report has only that part.
 func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (sheet api.Sheet, err error) {
-	if err := configs.Load(flags); err != nil {
+	if err := settings.Load(flags); err != nil {
 		return sheet, terminal.WithCode(terminal.ExitUsage, err)
 	}
 	if s.model.Upstream != "" || s.model.LLM != "" {
 		return sheet, terminal.UsageError(`the report needs details from the model server. Start the node, and then run "caucus privacy"`)
 	}
 	if !flags.Changed("model") {
-		s.model.Kind = configs.Given(flags).DefaultKind()
+		s.model.Kind = settings.Given(flags).DefaultKind()
 	}
 	config, err := h.configure(&s.node)
 	if err != nil {
 		return sheet, err
 	}
-	if kind, _ := onnx.Kind(configs.StartOf(s.model.File, 100)); kind == "caucus" {
+	if kind, _ := onnx.Kind(settings.StartOf(s.model.File, 100)); kind == "caucus" {
 		file, err := inspect(s.model.File, h.Version)
 		if err != nil {
 			return sheet, err
@@ -50,26 +50,26 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 		return sheet, err
 	}
 	defer os.RemoveAll(dir)
-	s.model.HandOutTyped, s.model.Yes = true, configs.YesToAll // report the most that could leave
+	s.model.HandOutTyped, s.model.Yes = true, settings.YesToAll // report the most that could leave
 	own, err := h.openModelAndTest(ctx, draft{Config: config}, s.model, history{dir: dir}, false)
 	if err != nil {
 		return sheet, err
 	}
-	typed := configs.Given(flags)
+	typed := settings.Given(flags)
 	delete(typed, "save")
 	delete(typed, "json")
 	own.RestartCommand = func(setting, value string) string {
-		settings := maps.Clone(typed)
-		settings[setting] = value
-		return resume.Command(settings)
+		changed := maps.Clone(typed)
+		changed[setting] = value
+		return resume.Command(changed)
 	}
 	facts := h.assemble(own, s.model).PrivacyFacts()
 	if s.model.HandOut {
 		facts.File = filepath.Base(s.model.Data.File) // name the user's file, not the training split made from it for students
 	}
 	ofNode := facts.Sheet()
-	request := configs.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
-	if last := configs.Choose(h.savedNodes(), request); last != nil && !request.OtherTask(last) {
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
+	if last := settings.Choose(h.savedNodes(), request); last != nil && !request.OtherTask(last) {
 		if more := last.SharesBeyond(typed); len(more) > 0 {
 			const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
 			ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, resume.AsTyped(more))})

@@ -3,7 +3,7 @@ package agent
 import (
 	"fmt"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -18,22 +18,22 @@ const idNeedsConsent = "rows are not matched by id, because of your privacy sett
 	"your prediction for it. To match them anyway, add --allow-guessing"
 
 // addRowIDs checks the setting --id, and sets d.RowIDs if it applies. The model and the table of d must be open.
-func (h *Host) addRowIDs(d *draft, settings configs.Model) error {
-	column, card := settings.ID, d.Model.Card()
+func (h *Host) addRowIDs(d *draft, wanted settings.Model) error {
+	column, card := wanted.ID, d.Model.Card()
 	switch {
 	case column == "":
 		return nil
 	case card.IsPictures():
 		return terminal.UsageError("images have no id column: omit --id")
 	}
-	dropped := privacy.DroppedFeatures([]ml.Column{{Name: column}}, settings.Drop, nil)
+	dropped := privacy.DroppedFeatures([]ml.Column{{Name: column}}, wanted.Drop, nil)
 	if err := dataset.CheckIDColumn(column, card.Target, dropped); err != nil {
 		return err
 	}
 	if _, isBuiltIn := d.Model.(*train.Model); isBuiltIn && card.Find(column) >= 0 {
 		return fmt.Errorf("the model uses %s as a feature, so it cannot be the id. Retrain the model without it (--ignore), or omit --id", column)
 	}
-	if export.CheckGuessing(d.Switches, settings.AllowGuessing) != nil {
+	if export.CheckGuessing(d.Switches, wanted.AllowGuessing) != nil {
 		h.note(d, idNeedsConsent)
 		return nil
 	}

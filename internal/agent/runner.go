@@ -14,9 +14,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/configs"
 	"caucus/internal/advice"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node"
@@ -53,13 +53,13 @@ type runner struct {
 // A plan is a node that is ready to start: its model is trained.
 type plan struct {
 	config node.Config
-	model  configs.Model
+	model  settings.Model
 	flags  *pflag.FlagSet
-	next   configs.Next     // the settings to save for the next start
-	typed  configs.Settings // the settings that the user changed in the web UI
-	label  string           // the column to predict, as its file spells it; may be empty
-	notes  []string         // the messages printed while the plan was made
-	advice []advice.Advice  // the advice in notes
+	next   settings.Next     // the settings to save for the next start
+	typed  settings.Settings // the settings that the user changed in the web UI
+	label  string            // the column to predict, as its file spells it; may be empty
+	notes  []string          // the messages printed while the plan was made
+	advice []advice.Advice   // the advice in notes
 
 	notLent error // see draft.notLent
 }
@@ -76,7 +76,7 @@ func (p *plan) files() []string {
 
 // makePlan loads or trains the model, and prepares the node's configuration. The given argument has only the settings that
 // the user passed this time, without those saved from the last run.
-func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
+func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next settings.Next, given settings.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
 	recording := *h.Host // a copy of the Host that also records its messages for the web UI
 	recording.Terminal = h.Terminal.With(terminal.Listener{

@@ -10,7 +10,7 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node"
@@ -26,7 +26,7 @@ type screen struct {
 	*node.Node
 	restartCommand func(setting, value string) string // returns the command to restart with a changed setting; nil with "caucus up"
 	links          []identity.Link                    // the links of --join
-	before         *configs.Last                      // the node's last start; nil with "caucus up"
+	before         *settings.Last                     // the node's last start; nil with "caucus up"
 	privacyNote    string                             // a note on what teammates learn; empty if the user has seen it
 	noData         bool                               // no table was given, so the model was trained on Iris
 	hasOwnTable    bool                               // a built-in model was trained on the user's file

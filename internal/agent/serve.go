@@ -12,9 +12,9 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/session"
 	"caucus/cluster/state"
-	"caucus/configs"
 	"caucus/internal/advice"
 	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/train"
 	"caucus/node"
@@ -26,8 +26,8 @@ import (
 
 // A Command has the settings of "caucus serve".
 type Command struct {
-	model configs.Model
-	node  configs.Node
+	model settings.Model
+	node  settings.Node
 	which string // the value of --node: which of the user's nodes to start
 	child bool
 	sends parentSends
@@ -36,7 +36,7 @@ type Command struct {
 }
 
 // SettingFlags declares the settings of a node and of its model.
-func (s *Command) SettingFlags(flags *pflag.FlagSet) { configs.Flags(flags, &s.model, &s.node) }
+func (s *Command) SettingFlags(flags *pflag.FlagSet) { settings.Flags(flags, &s.model, &s.node) }
 
 // Flags declares all flags of "caucus serve".
 func (s *Command) Flags(flags *pflag.FlagSet) {
@@ -58,14 +58,14 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 
 // Serve runs the node that a command line asks for, until ctx ends. flags were declared by s.Flags, and are parsed.
 func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) error {
-	typed := configs.Typed(flags)
-	request := configs.Request{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, OnlyPrivacy: configs.OnlyPrivacy(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
+	typed := settings.Typed(flags)
+	request := settings.Request{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, OnlyPrivacy: settings.OnlyPrivacy(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
 	request.Dropped = h.OpenPage != nil && flags.Changed("data")
 	var usage error
 	if request.Node != "" && flags.Changed("name") {
 		usage = errors.New("--node starts an existing node under its own name, so it cannot be combined with --name")
 	}
-	usage = cmp.Or(usage, configs.Load(flags))
+	usage = cmp.Or(usage, settings.Load(flags))
 	if s.child { // the parent process reads this one's output
 		s.node.Service.LogFormat, s.node.Service.LogLevel = "", ""
 	}
@@ -83,7 +83,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 }
 
 // serve chooses the node to start, and runs it. typed has the settings of the command line alone.
-func (h *Host) serve(ctx context.Context, s *Command, flags *pflag.FlagSet, request configs.Request, typed configs.Settings) error {
+func (h *Host) serve(ctx context.Context, s *Command, flags *pflag.FlagSet, request settings.Request, typed settings.Settings) error {
 	config, err := h.configure(&s.node)
 	if err != nil {
 		return err
@@ -103,7 +103,7 @@ func (h *Host) serve(ctx context.Context, s *Command, flags *pflag.FlagSet, requ
 		resume.KeepOldDefault(&config, flags)
 		return h.serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
-	request.Given, request.Links = configs.Given(flags), config.Join
+	request.Given, request.Links = settings.Given(flags), config.Join
 	done := h.lowerGCTarget() // save memory, since resume.Find may read large tables
 	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, request, typed)
 	done()
@@ -153,7 +153,7 @@ func (h *Host) checkLinks(ctx context.Context, s *Command, folder *state.Folder)
 func (h *Host) isBare(flags *pflag.FlagSet) bool {
 	bare := h.Terminal.Interactive
 	flags.Visit(func(f *pflag.Flag) {
-		bare = bare && (f.Name == "name" || f.Name == "nearby" || configs.IsForOneStart(f.Name))
+		bare = bare && (f.Name == "name" || f.Name == "nearby" || settings.IsForOneStart(f.Name))
 	})
 	return bare
 }
@@ -196,9 +196,9 @@ func firstTime(folder *state.Folder, file string) bool {
 }
 
 // configure returns the node's configuration, and gives any error its exit code.
-func (h *Host) configure(settings *configs.Node) (node.Config, error) {
-	config, err := settings.Config(h.Machine)
-	if _, ok := errors.AsType[configs.LinkError](err); ok {
+func (h *Host) configure(wanted *settings.Node) (node.Config, error) {
+	config, err := wanted.Config(h.Machine)
+	if _, ok := errors.AsType[settings.LinkError](err); ok {
 		return config, terminal.WithCode(terminal.ExitNotJoined, err)
 	}
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/event"
 )
@@ -17,7 +17,7 @@ import (
 //
 // With a log format, the console is muted, and not converted: its messages have the join link and the password, and can quote
 // cells of the table.
-func (h Host) asService(s configs.Service) (*Host, error) {
+func (h Host) asService(s settings.Service) (*Host, error) {
 	if err := s.CheckLog(); err != nil {
 		return nil, terminal.WithCode(terminal.ExitUsage, err)
 	}
@@ -32,7 +32,7 @@ func (h Host) asService(s configs.Service) (*Host, error) {
 		h.Terminal, out = h.Terminal.Muted()
 	}
 	options := &slog.HandlerOptions{Level: s.Level(), ReplaceAttr: redactSecrets}
-	if s.LogFormat == configs.LogJSON {
+	if s.LogFormat == settings.LogJSON {
 		h.Log = slog.New(slog.NewJSONHandler(out, options))
 	} else {
 		h.Log = slog.New(slog.NewTextHandler(out, options))

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -18,7 +18,7 @@ import (
 )
 
 // namesOfServer returns a model server's columns and labels. Names from flags override names from t, which may be nil.
-func namesOfServer(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
+func namesOfServer(m settings.Model, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
@@ -97,7 +97,7 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 }
 
 // ServerOptions describes a model server by the settings, and by its training table t, which may be nil.
-func (h *Host) ServerOptions(m configs.Model, t *dataset.Dataset) upstream.Options {
+func (h *Host) ServerOptions(m settings.Model, t *dataset.Dataset) upstream.Options {
 	o := namesOfServer(m, t)
 	o.Machine = h.Machine
 	o.Reply = m.Reply
@@ -110,7 +110,7 @@ func (h *Host) ServerOptions(m configs.Model, t *dataset.Dataset) upstream.Optio
 }
 
 // ShowGuesses prints what was assumed about a model server, apart from its lasting notes.
-func (h *Host) ShowGuesses(server *upstream.Server, m configs.Model) {
+func (h *Host) ShowGuesses(server *upstream.Server, m settings.Model) {
 	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
 		h.Terminal.Say("Note: %s", note)
 	}
@@ -126,7 +126,7 @@ func (h *Host) ShowGuesses(server *upstream.Server, m configs.Model) {
 }
 
 // openApp connects to the model of the parent process, or else to a model server.
-func (h *Host) openApp(ctx context.Context, m configs.Model, o upstream.Options) (upstream.Nameless, error) {
+func (h *Host) openApp(ctx context.Context, m settings.Model, o upstream.Options) (upstream.Nameless, error) {
 	if h.isChild && !m.StatesContract() {
 		if model := bridge.Open(ctx, h.Machine, m.Upstream); model != nil {
 			return model, nil
@@ -141,7 +141,7 @@ func (h *Host) openApp(ctx context.Context, m configs.Model, o upstream.Options)
 }
 
 // DefaultTask returns what a model without a table or a team predicts: the classes of --reply-values, or else Iris.
-func DefaultTask(m configs.Model) ml.Card {
+func DefaultTask(m settings.Model) ml.Card {
 	iris := dataset.Iris()
 	card := ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target}
 	stated, _ := m.Reply.Parse() // upstream.Open reports the error
@@ -152,7 +152,7 @@ func DefaultTask(m configs.Model) ml.Card {
 }
 
 // openServer connects to a model server or a language model. t is its training table, or nil.
-func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
+func (h *Host) openServer(ctx context.Context, m settings.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
 	var model upstream.Nameless
 	var err error
 	if m.LLM != "" && t != nil && t.Columns[0].Picture {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"caucus/cluster/state"
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 )
@@ -16,7 +16,7 @@ import (
 // environment variables save no setting. For those it goes by the folder's format, which --here has always raised, and
 // by whether this start suggests that it was on (isLikely).
 func WasHere(folder *state.Folder, isLikely bool) bool {
-	last := configs.ReadLast(folder.Path(""))
+	last := settings.ReadLast(folder.Path(""))
 	if saved, err := strconv.ParseBool(cmp.Or(last.Privacy["here"], last.Effective["here"])); err == nil {
 		return saved
 	}
@@ -35,7 +35,7 @@ var legacyName = regexp.MustCompile(`^([-+.,]*|column)\d`)
 
 // migrateTask renames the target and features that a release up to 0.7.0 has saved; see dataset.LegacyNames. Otherwise
 // the node would seem to predict something else from the same table.
-func migrateTask(l *configs.Last) {
+func migrateTask(l *settings.Last) {
 	hasOwnNames := l.Effective["model-file"] != "" || l.Effective["feature-names"] != ""
 	if hasOwnNames || !slices.ContainsFunc(l.Task.Columns, legacyName.MatchString) { // saves reading the table
 		return

@@ -13,7 +13,7 @@ import (
 
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/node/api"
@@ -34,18 +34,18 @@ type Selection struct {
 
 	root   string // the directory that holds all state directories
 	Folder *state.Folder
-	Last   *configs.Last
-	others []*configs.Last
+	Last   *settings.Last
+	others []*settings.Last
 	Name   string // the value of --node that selects this node; set by Again
 	isNew  bool
-	beside bool           // a node without --name was passed over because it is already running
-	script configs.Script // the non-interactive command lines that have started this node, including this one
+	beside bool            // a node without --name was passed over because it is already running
+	script settings.Script // the non-interactive command lines that have started this node, including this one
 }
 
 // Find opens the state directory of the requested node. Only trying a folder's lock tells whether its node is running. Find
 // tries as few locks as possible, since a script may be starting the other nodes at the same time.
-func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs.Request, typed configs.Settings) (*Selection, error) {
-	s := &Selection{machine: m, terminal: t, root: root, others: configs.ReadAll(root)}
+func Find(m *machine.Machine, t *terminal.Terminal, root string, request settings.Request, typed settings.Settings) (*Selection, error) {
+	s := &Selection{machine: m, terminal: t, root: root, others: settings.ReadAll(root)}
 	for _, l := range s.others {
 		migrateTask(l)
 	}
@@ -57,7 +57,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs
 	}
 	for s.Folder == nil {
 		var err error
-		switch l := configs.Choose(s.others, request); {
+		switch l := settings.Choose(s.others, request); {
 		case l != nil && !l.Running:
 			s.Folder, err = s.machine.Disk.OpenFree(root, l.Folder)
 			l.Running = s.Folder == nil
@@ -78,7 +78,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs
 			return nil, err
 		}
 	}
-	s.Last, s.isNew = configs.ReadLast(s.Folder.Path("")), !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
+	s.Last, s.isNew = settings.ReadLast(s.Folder.Path("")), !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
 	migrateTask(s.Last)
 	s.others = slices.DeleteFunc(s.others, inFolder(s.Folder.Name()))
 	if s.isNew && request.OnlyPrivacy && s.beside { // the user wants to change a node that is running, but has saved no settings yet
@@ -97,8 +97,8 @@ func (s *Selection) noSuchNode(name string) error {
 	return fmt.Errorf("--node %s: no such node. Your nodes: %s", name, cmp.Or(strings.Join(names, ", "), "none so far"))
 }
 
-func inFolder(name string) func(*configs.Last) bool {
-	return func(l *configs.Last) bool { return l.Folder == name }
+func inFolder(name string) func(*settings.Last) bool {
+	return func(l *settings.Last) bool { return l.Folder == name }
 }
 
 // openNew opens the first unused state directory: node, node-2, and so on.
@@ -115,7 +115,7 @@ func (s *Selection) openNew() (*state.Folder, error) {
 }
 
 // commands returns the start commands for up to three of the nodes, as one text.
-func commands(nodes, all []*configs.Last) string {
+func commands(nodes, all []*settings.Last) string {
 	var list []string
 	for _, l := range nodes[:min(3, len(nodes))] {
 		list = append(list, Command(l.CalledBy(all)))
@@ -124,7 +124,7 @@ func commands(nodes, all []*configs.Last) string {
 }
 
 // Repeat fills unset flags from the node's last start. It returns the settings to save, and notes for the user.
-func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request configs.Request) (configs.Next, []string) {
+func (s *Selection) Repeat(flags *pflag.FlagSet, typed settings.Settings, request settings.Request) (settings.Next, []string) {
 	otherTask := false
 	if !s.isNew {
 		_, otherTask = request.ChangesTask(s.Last)
@@ -153,35 +153,35 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 
 // Again sets s.Name from the node's name. It returns a function that builds a restart command with one setting changed.
 func (s *Selection) Again(name string) func(setting, value string) string {
-	node := (&configs.Last{Folder: s.Last.Folder, Name: name}).NameAmong(s.others)
+	node := (&settings.Last{Folder: s.Last.Folder, Name: name}).NameAmong(s.others)
 	s.Name = node
 	return func(setting, value string) string {
 		if setting == "" {
 			return Restart(node, nil)
 		}
-		return Restart(node, configs.Settings{setting: value})
+		return Restart(node, settings.Settings{setting: value})
 	}
 }
 
 // Save saves the node's settings, and prints what has changed since its last start. Call it after Again.
-func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
-	if err := next.Write(s.Folder, configs.TaskOf(card)); err != nil {
+func (s *Selection) Save(next settings.Next, card ml.Card, joins bool) {
+	if err := next.Write(s.Folder, settings.TaskOf(card)); err != nil {
 		s.terminal.Say("Note: saving the settings failed, so repeat them at the next start: %v", err)
 		return
 	}
-	now := configs.ReadLast(s.Folder.Path(""))
+	now := settings.ReadLast(s.Folder.Path(""))
 	if changed, back := s.Last.Changes(now); len(changed) > 0 {
 		s.terminal.Say("Your node has changed:%s. To undo this, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(s.Name, back))
 	}
 	s.warnOfUndropped(now, card)
 	s.warnOfSecondTest(now)
 	all := append(slices.Clone(s.others), now)
-	inTeam := slices.IndexFunc(s.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
+	inTeam := slices.IndexFunc(s.others, func(l *settings.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
 	switch called, stopped := now.CalledBy(all), s.stoppedOthers(); {
 	case len(s.others) == 0:
 	case s.isNew && now.Effective["name"] != "" && !joins && inTeam >= 0:
 		s.terminal.Say("A new name creates a new node, which is not in your team. To go back, press Ctrl-C and run:\n  %s\n"+
-			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Effective["name"]}))
+			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), nil), AsTyped(settings.Settings{"name": now.Effective["name"]}))
 	case len(stopped) == 0 && now.Effective["name"] != "": // the user has named this node, and cannot have meant another
 	case s.isNew:
 		s.terminal.Say("This is a new node. To restart it: %s", Command(called))
@@ -196,9 +196,9 @@ func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
 }
 
 // warnOfSecondTest warns if a new node hands out a file from which another node keeps a hidden test. Each splits it on its own.
-func (s *Selection) warnOfSecondTest(now *configs.Last) {
-	handsOutFile := func(l *configs.Last) bool {
-		return l.Effective["hand-out"] == "true" && configs.IsSameFile(l.Effective["data"], now.Effective["data"])
+func (s *Selection) warnOfSecondTest(now *settings.Last) {
+	handsOutFile := func(l *settings.Last) bool {
+		return l.Effective["hand-out"] == "true" && settings.IsSameFile(l.Effective["data"], now.Effective["data"])
 	}
 	if i := slices.IndexFunc(s.others, handsOutFile); s.isNew && i >= 0 && handsOutFile(now) {
 		name := s.others[i].NameAmong(s.others)
@@ -208,18 +208,18 @@ func (s *Selection) warnOfSecondTest(now *configs.Last) {
 }
 
 // stoppedOthers returns the user's other nodes that are not running.
-func (s *Selection) stoppedOthers() []*configs.Last {
+func (s *Selection) stoppedOthers() []*settings.Last {
 	running, _ := api.FindRunning(s.machine) // ignore the error: at worst, running nodes are listed too
-	return slices.DeleteFunc(slices.Clone(s.others), func(l *configs.Last) bool {
+	return slices.DeleteFunc(slices.Clone(s.others), func(l *settings.Last) bool {
 		return slices.ContainsFunc(running, func(r api.Running) bool { return r.Password == l.Password })
 	})
 }
 
 // Command returns the "caucus serve" command line with these settings.
-func Command(s configs.Settings) string { return terminal.Program() + " serve" + AsTyped(s) }
+func Command(s settings.Settings) string { return terminal.Program() + " serve" + AsTyped(s) }
 
 // AsTyped formats settings as command-line flags, with a leading space: " --data iris.csv --lend".
-func AsTyped(s configs.Settings) (text string) {
+func AsTyped(s settings.Settings) (text string) {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		switch value := s.Printable(name); {
 		case value == "true" && (name == "here" || name == "members-only" || name == "lend" || name == "hand-out"):

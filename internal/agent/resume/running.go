@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/api"
 	"caucus/node/api/shell"
@@ -15,7 +15,7 @@ import (
 
 // showRunning tells the user that the node is already running, and how to start another. It returns the URL of its web
 // page.
-func (s *Selection) showRunning(l *configs.Last) (page string) {
+func (s *Selection) showRunning(l *settings.Last) (page string) {
 	where := "It is still starting."
 	running, _ := api.FindRunning(s.machine) // ignore the error: only the web UI's link is missing then
 	for _, r := range running {
@@ -28,20 +28,20 @@ func (s *Selection) showRunning(l *configs.Last) (page string) {
 	if others := slices.DeleteFunc(slices.Clone(s.others), inFolder(l.Folder)); len(others) > 0 {
 		s.terminal.Say("To start another one: %s", commands(others, s.others))
 	}
-	s.terminal.Say("To create a new one: %s", Command(configs.Settings{"name": "NAME"}))
+	s.terminal.Say("To create a new one: %s", Command(settings.Settings{"name": "NAME"}))
 	return page
 }
 
 // checkNoneRuns returns an error if a running node may be the one that the user wants to restrict with a privacy flag, such
 // as --here. Otherwise the command would start a second node with that flag, and leave the running one unprotected.
-func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Settings) error {
+func (s *Selection) checkNoneRuns(request settings.Request, typed settings.Settings) error {
 	running, err := api.FindRunning(s.machine)
 	if err != nil {
 		return err
 	}
 	var advice []string
 	for _, r := range running {
-		i := slices.IndexFunc(s.others, func(l *configs.Last) bool { return l.Password == r.Password })
+		i := slices.IndexFunc(s.others, func(l *settings.Last) bool { return l.Password == r.Password })
 		switch name := request.Given["name"]; {
 		case name != "" && name != r.Name:
 		case i >= 0:
@@ -57,13 +57,13 @@ func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Setting
 }
 
 // stopFirst returns the advice to stop a running node, with the command that restarts it with the typed settings.
-func (s *Selection) stopFirst(l *configs.Last, typed configs.Settings) string {
-	settings := maps.Clone(typed)
-	delete(settings, "name")
-	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(s.others), settings))
+func (s *Selection) stopFirst(l *settings.Last, typed settings.Settings) string {
+	changed := maps.Clone(typed)
+	delete(changed, "name")
+	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(s.others), changed))
 }
 
 // Restart returns the command line that starts the named node with the settings s.
-func Restart(node string, s configs.Settings) string {
+func Restart(node string, s settings.Settings) string {
 	return terminal.Program() + " serve --node " + shell.Quote(node) + AsTyped(s)
 }

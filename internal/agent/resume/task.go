@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -20,9 +20,9 @@ import (
 
 // TaskReader returns a function that finds the target and feature columns that a node's settings lead to. It reads each
 // table only once, and ignores unreadable files, which are reported when the node starts. load opens a model file.
-func TaskReader(term *terminal.Terminal, load func(configs.Model) (ml.Model, error)) func(configs.Settings, []string) configs.Task {
-	known := map[[5]string]configs.Task{}
-	return func(s configs.Settings, teamLabels []string) configs.Task {
+func TaskReader(term *terminal.Terminal, load func(settings.Model) (ml.Model, error)) func(settings.Settings, []string) settings.Task {
+	known := map[[5]string]settings.Task{}
+	return func(s settings.Settings, teamLabels []string) settings.Task {
 		if s.HasFlowers() {
 			return taskOfTable(dataset.Iris())
 		}
@@ -38,9 +38,9 @@ func TaskReader(term *terminal.Terminal, load func(configs.Model) (ml.Model, err
 	}
 }
 
-func readTask(term *terminal.Terminal, s configs.Settings, teamLabels []string, load func(configs.Model) (ml.Model, error)) configs.Task {
+func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string, load func(settings.Model) (ml.Model, error)) settings.Task {
 	if picture.IsFolder(s["data"]) { // don't read the pictures: that is slow, and the task is always the same
-		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn()))}
+		return settings.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn()))}
 	}
 	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // skip pipes: reading one would leave nothing for the node
 		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: table.Layout{Sheet: s["sheet"], Progress: term.Progress("reading")}}
@@ -49,19 +49,19 @@ func readTask(term *terminal.Terminal, s configs.Settings, teamLabels []string, 
 			return taskOfTable(t)
 		}
 	}
-	if model, err := load(configs.Model{File: s["model-file"]}); err == nil {
-		return configs.Task{Target: model.Card().Target, Columns: ml.Names(model.Card().Columns)}
+	if model, err := load(settings.Model{File: s["model-file"]}); err == nil {
+		return settings.Task{Target: model.Card().Target, Columns: ml.Names(model.Card().Columns)}
 	}
-	return configs.Task{Target: s["label"]}
+	return settings.Task{Target: s["label"]}
 }
 
-func taskOfTable(t *dataset.Dataset) configs.Task {
-	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
+func taskOfTable(t *dataset.Dataset) settings.Task {
+	return settings.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
 }
 
 // AddNames records in s what the node may have adopted from teammates, so that it can later start without them: feature
 // names, label names, and the choice of classification or regression (--as).
-func AddNames(s configs.Settings, config node.Config, card ml.Card) {
+func AddNames(s settings.Settings, config node.Config, card ml.Card) {
 	names := strings.Join(ml.Names(card.Columns), ",")
 	labels := strings.Join(card.Labels, ",")
 	if card.Number != nil && s["data"] != "" { // record regression, since the node alone might choose classification

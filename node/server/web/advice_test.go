@@ -30,7 +30,7 @@ var (
 	// only a command line has.
 	terminalOnly = regexp.MustCompile(strings.Join([]string{
 		`^cmd/caucus/|^internal/(terminal/\w+\.go|agent/resume/|agent/(screen|upstream|demo|export)\w*\.go)`,
-		`^configs/(args|configs|flags|service|token)\.go`,
+		`^internal/settings/(args|load|flags|service|token)\.go`,
 		`^node/(addon/(batch|pack)/|model/(upstream|llm)/|names/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,
 		`^node/model/answers/`,
@@ -71,7 +71,7 @@ func (p *page) seeNoFlag() {
 // readSources returns the project's files with one of the endings, by path, without tests.
 func readSources(t *testing.T, endings string) map[string]string {
 	root, sources := os.DirFS("../../.."), map[string]string{}
-	wanted := regexp.MustCompile(`^(cluster|cmd|configs|internal|ml|node)/.*\.(` + endings + `)$`)
+	wanted := regexp.MustCompile(`^(cluster|cmd|internal|ml|node)/.*\.(` + endings + `)$`)
 	err := fs.WalkDir(root, ".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !wanted.MatchString(path) || strings.HasSuffix(path, "_test.go") {
 			return err

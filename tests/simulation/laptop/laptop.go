@@ -19,8 +19,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus"
-	"caucus/configs"
 	"caucus/internal/agent"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -114,7 +114,7 @@ func parse(declare func(*pflag.FlagSet), args []string) (*pflag.FlagSet, error) 
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
-	return flags, configs.ParseArgs(flags, flags.Args(), false)
+	return flags, settings.ParseArgs(flags, flags.Args(), false)
 }
 
 // Export runs "caucus export --save NAME.caucus" with args, and returns the content of the file.

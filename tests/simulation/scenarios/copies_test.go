@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/configs"
+	stored "caucus/internal/settings"
 	"caucus/node/api"
 	"caucus/node/vote"
 	"caucus/tests/simulation/laptop"
@@ -36,7 +36,7 @@ func (s *scenario) export(p *person, words []string) {
 // exportTable runs "caucus export", which must keep back what the person's node with that table does.
 func (s *scenario) exportTable(p *person) ([]byte, error) {
 	s.file(p, "own")
-	last := configs.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
+	last := stored.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
 	isServed := last["data"] == p.path("own")
 	args := []string{p.path("own"), "--label=result", "--model=tree"}
 	if !isServed || last["drop"] == "" {
@@ -74,7 +74,7 @@ var fileSettings = []string{"answers", "id", "allow-guessing", "with"}
 
 // addFileSettings adds the settings that a node has saved, and that the web UI does not show.
 func (p *person) addFileSettings(now settings) settings {
-	saved := configs.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
+	saved := stored.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
 	for _, name := range fileSettings {
 		now[name], _, _ = strings.Cut(filepath.Base(saved[name]), ".")
 		now[name], _, _ = strings.Cut(now[name], "-") // an upload has a number, as in cy-2.caucus

@@ -1,9 +1,9 @@
-// Package configs reads and saves the settings of a node. A setting comes from the first of these that has it: the command
+// Package settings reads and saves the settings of a node. A setting comes from the first of these that has it: the command
 // line, the environment (CAUCUS_PUBLIC_URL for --public-url), the --config file, the node's last start, the default.
 //
 // flags.go lists all settings. [Load] reads the environment and the file, [Choose] picks which of the user's nodes to
 // start, and [ReadLast] reads the settings that this node saved at its last start.
-package configs
+package settings
 
 import (
 	"cmp"

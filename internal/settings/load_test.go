@@ -1,4 +1,4 @@
-package configs_test
+package settings_test
 
 import (
 	"os"
@@ -10,21 +10,21 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
-	"caucus/configs"
+	"caucus/internal/settings"
 	"caucus/node"
 )
 
 // load reads the settings as "caucus serve" does.
-func load(t *testing.T, args ...string) (configs.Model, node.Config, error) {
+func load(t *testing.T, args ...string) (settings.Model, node.Config, error) {
 	t.Helper()
-	var m configs.Model
-	var n configs.Node
+	var m settings.Model
+	var n settings.Node
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	configs.Flags(fs, &m, &n)
+	settings.Flags(fs, &m, &n)
 	if err := fs.Parse(args); err != nil {
 		t.Fatal(err)
 	}
-	if err := configs.Load(fs); err != nil {
+	if err := settings.Load(fs); err != nil {
 		return m, node.Config{}, err
 	}
 	c, err := n.Config(machine.This())
@@ -123,7 +123,7 @@ func TestCompose(t *testing.T) {
 	ports := map[string]string{"randforest": "5000", "knn": "5001", "svm": "5002"}
 	t.Setenv("CAUCUS_TOKEN_FILE", filepath.Join(t.TempDir(), "token"))
 	for name, port := range ports {
-		m, c, err := load(t, "--config", name+".yaml")
+		m, c, err := load(t, "--config", "../../configs/"+name+".yaml")
 		if err != nil || m.Kind != name || c.Name != name || c.For != "anyone" || c.Listen != ":"+port || len(c.Join) != 2 {
 			t.Errorf("%s: %v %v %v", name, m, c, err)
 		}

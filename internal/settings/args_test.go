@@ -1,4 +1,4 @@
-package configs_test
+package settings_test
 
 import (
 	"path/filepath"
@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/configs"
+	"caucus/internal/settings"
 )
 
 func TestArgumentsMeanTheSameBesideALink(t *testing.T) {
@@ -23,12 +23,12 @@ func TestArgumentsMeanTheSameBesideALink(t *testing.T) {
 		{"join team", "", ""},
 	} {
 		fs, words := pflag.NewFlagSet("caucus", pflag.ContinueOnError), strings.Fields(c.line)
-		configs.Flags(fs, new(configs.Model), new(configs.Node))
+		settings.Flags(fs, new(settings.Model), new(settings.Node))
 		if err := fs.Parse(words[1:]); err != nil {
 			t.Fatal(err)
 		}
-		err := configs.ParseArgs(fs, fs.Args(), words[0] == "join")
-		if given := configs.Given(fs); err != nil || filepath.Base(given["data"]) != filepath.Base(c.data) || given["model"] != c.model || !fs.Changed("join") {
+		err := settings.ParseArgs(fs, fs.Args(), words[0] == "join")
+		if given := settings.Given(fs); err != nil || filepath.Base(given["data"]) != filepath.Base(c.data) || given["model"] != c.model || !fs.Changed("join") {
 			t.Errorf("%s: %v, %v", c.line, given, err)
 		}
 	}

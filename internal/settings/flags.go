@@ -1,4 +1,4 @@
-package configs
+package settings
 
 import (
 	"slices"
@@ -185,7 +185,7 @@ func (s setting) declare(fs *pflag.FlagSet) {
 	case *map[string]string:
 		fs.StringToStringVar(field, s.name, *field, s.help)
 	default:
-		panic("configs: unsupported type of --" + s.name)
+		panic("settings: unsupported type of --" + s.name)
 	}
 	// A few flags parse their values in a special way. An empty DefValue keeps pflag from adding a default to the help.
 	switch f := fs.Lookup(s.name); {

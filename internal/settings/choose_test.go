@@ -1,4 +1,4 @@
-package configs_test
+package settings_test
 
 import (
 	"cmp"
@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
-	"caucus/configs"
+	"caucus/internal/settings"
 )
 
 // settings reads "data=ship model=svm".
-func settings(text string) configs.Settings {
-	s := configs.Settings{}
+func parseSettings(text string) settings.Settings {
+	s := settings.Settings{}
 	for word := range strings.FieldsSeq(text) {
 		if name, value, ok := strings.Cut(word, "="); ok {
 			s[name] = value
@@ -21,8 +21,8 @@ func settings(text string) configs.Settings {
 	return s
 }
 
-func taskOf(s configs.Settings, _ []string) configs.Task {
-	task := map[string]configs.Task{
+func taskOf(s settings.Settings, _ []string) settings.Task {
+	task := map[string]settings.Task{
 		"iris":  {Target: "species", Columns: []string{"petal"}},
 		"ship":  {Target: "Survived", Columns: []string{"Age"}},
 		"ship2": {Target: "survived", Columns: []string{"age", "fare"}},
@@ -89,24 +89,24 @@ func TestWhichNodeStarts(t *testing.T) {
 		{"a new line that joins the node", "line", "script model=svm localhost:5001", aNewOne},
 		{"or another program", "line", "script model=svm localhost:5002", 0},
 	} {
-		var nodes []*configs.Last
+		var nodes []*settings.Last
 		for text := range strings.FieldsFuncSeq(c.nodes, func(r rune) bool { return r == ',' }) {
-			s := settings(text)
-			l := &configs.Last{Folder: s["name"], Effective: s, Task: taskOf(s, nil), Running: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
-			var team []configs.Task
-			if l.TeamTasks = func() []configs.Task { return team }; s["team"] != "" {
-				l.Teammates, team = []configs.Teammate{{Name: "ben"}}, []configs.Task{taskOf(configs.Settings{"data": s["team"]}, nil)}
+			s := parseSettings(text)
+			l := &settings.Last{Folder: s["name"], Effective: s, Task: taskOf(s, nil), Running: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
+			var team []settings.Task
+			if l.TeamTasks = func() []settings.Task { return team }; s["team"] != "" {
+				l.Teammates, team = []settings.Teammate{{Name: "ben"}}, []settings.Task{taskOf(settings.Settings{"data": s["team"]}, nil)}
 			}
 			if strings.Contains(text, "invited") {
 				l.Token = token
 			}
 			if strings.Contains(text, "line") {
 				l.Port = "5001"
-				l.Script = l.Script.After(configs.Request{Given: s, InScript: true}, strings.Contains(text, "beside"))
+				l.Script = l.Script.After(settings.Request{Given: s, InScript: true}, strings.Contains(text, "beside"))
 			}
 			nodes = append(nodes, l)
 		}
-		r := configs.Request{Given: settings(c.typed), Bare: strings.Contains(c.typed, "bare"), TaskOf: taskOf}
+		r := settings.Request{Given: parseSettings(c.typed), Bare: strings.Contains(c.typed, "bare"), TaskOf: taskOf}
 		if strings.Contains(c.typed, "link") {
 			r.Links = []identity.Link{{Token: &token}}
 		}
@@ -114,7 +114,7 @@ func TestWhichNodeStarts(t *testing.T) {
 			r.Links = []identity.Link{{URL: "http://localhost:" + port}}
 		}
 		r.InScript = strings.Contains(c.typed, "script")
-		if got := slices.Index(nodes, configs.Choose(nodes, r)); got != c.want {
+		if got := slices.Index(nodes, settings.Choose(nodes, r)); got != c.want {
 			t.Errorf("%s: of %q, %q starts number %d, want %d", c.why, c.nodes, c.typed, got, c.want)
 		}
 	}

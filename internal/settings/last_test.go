@@ -1,4 +1,4 @@
-package configs_test
+package settings_test
 
 import (
 	"cmp"
@@ -13,31 +13,31 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/state"
-	"caucus/configs"
+	"caucus/internal/settings"
 )
 
 // start starts a node as "caucus serve" does, in a folder that remembers it. It returns all settings that count.
 func start(t *testing.T, folder, command string) (all string, notes []string) {
 	t.Helper()
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	configs.Flags(fs, new(configs.Model), new(configs.Node))
+	settings.Flags(fs, new(settings.Model), new(settings.Node))
 	if err := fs.Parse(strings.Fields(command)); err != nil {
 		t.Fatal(err)
 	}
-	typed := configs.Typed(fs)
-	if err := configs.Load(fs); err != nil {
+	typed := settings.Typed(fs)
+	if err := settings.Load(fs); err != nil {
 		t.Fatal(err)
 	}
-	again, notes := configs.ReadLast(filepath.Join(folder, "node")).Repeat(fs, typed, false)
+	again, notes := settings.ReadLast(filepath.Join(folder, "node")).Repeat(fs, typed, false)
 	state, err := state.OpenFolder(folder, "node")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer state.Close()
-	if err := again.Write(state, configs.Task{}); err != nil {
+	if err := again.Write(state, settings.Task{}); err != nil {
 		t.Fatal(err)
 	}
-	given := configs.Given(fs)
+	given := settings.Given(fs)
 	delete(given, "config")
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		value := filepath.ToSlash(given[name])
@@ -195,7 +195,7 @@ func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
 func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
 	t.Chdir(t.TempDir())
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	configs.Flags(fs, new(configs.Model), new(configs.Node))
+	settings.Flags(fs, new(settings.Model), new(settings.Node))
 	values := map[string]string{"bool": "true", "int": "7", "duration": "7s", "stringToString": "C=3"}
 	fs.VisitAll(func(f *pflag.Flag) {
 		putFile(t, "c.yaml", f.Name+": "+cmp.Or(values[f.Value.Type()], "x"))
@@ -214,7 +214,7 @@ func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
 // What 0.1.0 wrote counts, and what cannot be used stops no start.
 func TestSettingsOfOtherVersions(t *testing.T) {
 	root := t.TempDir()
-	if err := os.CopyFS(root, os.DirFS("../tests/testdata/0.1.0/state/nodes")); err != nil {
+	if err := os.CopyFS(root, os.DirFS("../../tests/testdata/0.1.0/state/nodes")); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Rename(filepath.Join(root, "ana"), filepath.Join(root, "node")); err != nil {
@@ -265,26 +265,26 @@ func TestKindThatNobodyNames(t *testing.T) {
 }
 
 func TestAStudentGetsBackToTheTableThatWasHandedOut(t *testing.T) {
-	credit := configs.Task{Target: "Status", Columns: []string{"Income"}}
-	started := func(next configs.Settings, task configs.Task) *configs.Last {
+	credit := settings.Task{Target: "Status", Columns: []string{"Income"}}
+	started := func(next settings.Settings, task settings.Task) *settings.Last {
 		folder, err := state.OpenFolder(t.TempDir(), "ana")
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer folder.Close()
-		if err := (configs.Next{Settings: next}).Write(folder, task); err != nil {
+		if err := (settings.Next{Settings: next}).Write(folder, task); err != nil {
 			t.Fatal(err)
 		}
-		return configs.ReadLast(folder.Path(""))
+		return settings.ReadLast(folder.Path(""))
 	}
-	student := started(configs.Settings{"name": "ana"}, credit)
+	student := started(settings.Settings{"name": "ana"}, credit)
 	for _, c := range []struct {
-		now  *configs.Last
-		back configs.Settings
+		now  *settings.Last
+		back settings.Settings
 	}{
 		{student, nil},
-		{started(configs.Settings{"name": "ana", "model": "tree"}, credit), configs.Settings{"model": "auto"}},
-		{started(configs.Settings{"name": "ana", "model": "auto", "data": "/photos"}, configs.Task{Target: "label"}), configs.Settings{"data": ""}},
+		{started(settings.Settings{"name": "ana", "model": "tree"}, credit), settings.Settings{"model": "auto"}},
+		{started(settings.Settings{"name": "ana", "model": "auto", "data": "/photos"}, settings.Task{Target: "label"}), settings.Settings{"data": ""}},
 	} {
 		if _, back := student.Changes(c.now); !maps.Equal(back, c.back) {
 			t.Errorf("back from %v: got %v, want %v", c.now.Effective, back, c.back)
