@@ -29,6 +29,7 @@ var layers = [][]string{
 	{"internal/settings"},
 	{"internal/terminal"},
 	{"internal/agent"},
+	{"internal/cli"},
 	{"cmd"},
 	{"bench", "tests"},
 }

@@ -22,7 +22,7 @@ var mayWrite = map[string]string{
 	"internal/settings/token.go":       "a new --token-file, never over another file",
 	"cluster/state/replace.go":         "the atomic write itself",
 	"cluster/machine/machine.go":       "state",
-	"cmd/caucus/probe.go":              "state",
+	"internal/cli/probe.go":            "state",
 	"internal/settings/next.go":        "state",
 	"node/addon/output/checksums.go":   "state",
 	"node/api/running.go":              "state",

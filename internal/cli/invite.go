@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"caucus/internal/terminal/describe"
+	"caucus/node/api"
+)
+
+func inviteCommand(a *asker) *cobra.Command {
+	var password, page, metricsToken, rotate bool
+	cmd := &cobra.Command{
+		Use:   "invite",
+		Short: "Print the command that teammates run to join",
+		Example: `  caucus invite
+  curl -H "Authorization: Bearer $(caucus invite --password --node localhost:5001)" localhost:5001/members`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case rotate:
+				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.RotatePassword(ctx) }, showRotated)
+			case metricsToken:
+				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.Credentials(ctx) },
+					func(c api.Credentials) { fmt.Println(clean(c.MetricsToken)) })
+			case password || page:
+				return printPassword(a, page)
+			}
+			return ask(cmd, a, getMembers, func(m api.Members) {
+				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
+					say("Note: %s", m.InvitationNote)
+				}
+				showTunnelProblem(m)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&password, "password", false, "Print the node's API password instead")
+	cmd.Flags().BoolVar(&page, "page", false, "Print your own link to the web UI instead; it contains the password")
+	cmd.Flags().BoolVar(&metricsToken, "metrics-token", false, "Print the read-only token for /metrics instead")
+	cmd.Flags().BoolVar(&rotate, "rotate-password", false, "Replace the password and print the new one; the node keeps its identity and team")
+	cmd.MarkFlagsMutuallyExclusive("metrics-token", "rotate-password")
+	cmd.MarkFlagsMutuallyExclusive("metrics-token", "password")
+	cmd.MarkFlagsMutuallyExclusive("metrics-token", "page")
+	cmd.MarkFlagsMutuallyExclusive("rotate-password", "page")
+	return cmd
+}
+
+func printPassword(a *asker, asLink bool) error {
+	c, err := a.client()
+	switch {
+	case err != nil:
+		return err
+	case asLink:
+		fmt.Println(c.URL + "/#password=" + c.Password)
+	case c.Password == "":
+		return fmt.Errorf("no node of yours runs at %s. Run this on its machine, as the user who started it", c.URL)
+	default:
+		fmt.Println(c.Password)
+	}
+	return nil
+}
+
+// findNodeCommand gives an unpickled Python estimator the current address and password of its node.
+func findNodeCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "find-node FINGERPRINT",
+		Short:  "Print the link to the web UI of a node on this machine",
+		Hidden: true,
+		Args:   cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			running, err := api.FindRunning(thisHost.Machine)
+			if err != nil {
+				return err
+			}
+			for _, r := range running {
+				if api.Fingerprint(r.Password) == args[0] || slices.Contains(r.OldFingerprints, args[0]) {
+					fmt.Println(r.URL + "/#password=" + r.Password)
+					return nil
+				}
+			}
+			return fmt.Errorf("no node with the fingerprint %s is running on this machine: start it", args[0])
+		},
+	}
+}
+
+func showRotated(c api.Credentials) {
+	fmt.Println(clean(c.Password))
+	say("The old password and its metrics token are no longer valid. To reopen the web UI: %s invite --page", programName())
+}

@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus/internal/agent"
+	"caucus/internal/settings"
+	"caucus/node/addon/output"
+	"caucus/node/api"
+	"caucus/node/api/plain"
+	"caucus/node/privacy"
+)
+
+func privacyCommand() *cobra.Command {
+	var a asker
+	var s agent.Command
+	var save string
+	cmd := &cobra.Command{
+		Use:   "privacy [FILE]",
+		Short: "Report what data leaves your machine, and how to stop it",
+		Long: `Print the privacy report: what data leaves your machine, with the actual values, how much has left so far,
+and how to stop it.
+
+Given a table or a model file, report what would leave, without starting a node. This takes the
+flags of "caucus serve". Given a .caucus file, report what the file contains.`,
+		Example: `  caucus privacy
+  caucus privacy north.caucus
+  caucus privacy lab.csv --label diagnosis --groups 20 --save privacy.html`,
+		Args: parseArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
+				return usageError("--save %s: the privacy report is HTML. Use a file name such as privacy.html", save)
+			}
+			get, given := a.privacyReport, settings.Given(cmd.Flags())
+			delete(given, "json")
+			delete(given, "save")
+			if given["data"]+given["model-file"]+given["config"] != "" {
+				get = func(ctx context.Context) (api.Sheet, error) { return thisHost.Preview(ctx, &s, cmd.Flags()) }
+			} else if len(given) > 0 {
+				return usageError(`these flags need a table, such as lab.csv. To change your node, pass them to "caucus serve"`)
+			}
+			report, err := get(cmd.Context())
+			switch {
+			case err != nil:
+				return err
+			case save != "":
+				return savePrivacyReport(report, outputFile(save, output.PrivacyReport, settings.Files(cmd.Flags())...))
+			case a.json:
+				return printJSON(report)
+			}
+			showPrivacyReport(report)
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&save, "save", "", "Write a printable report to this `FILE.html`")
+	a.flags(cmd)
+	s.SettingFlags(cmd.Flags())
+	return cmd
+}
+
+func (a *asker) privacyReport(ctx context.Context) (api.Sheet, error) {
+	c, err := a.client()
+	if err != nil {
+		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, pass your table: caucus privacy lab.csv", err)
+	}
+	return c.Privacy(ctx)
+}
+
+func savePrivacyReport(report api.Sheet, out output.File) error {
+	var page bytes.Buffer
+	if err := privacy.Page.Execute(&page, report); err != nil {
+		return err
+	}
+	if err := out.SaveBytes([]byte(plain.Text(page.String()))); err != nil {
+		return err
+	}
+	say("Saved %s. Open it in a browser to print it.", out.Path)
+	return nil
+}
+
+func showPrivacyReport(report api.Sheet) {
+	const shown = 4 // how many rows of a long table are printed, including the header
+	fmt.Println(clean(report.Title))
+	for _, section := range report.Sections {
+		fmt.Printf("\n%s\n", paint(os.Stdout, cyan, clean(section.Title)))
+		for _, line := range section.Lines {
+			fmt.Println("-", clean(line.Text))
+			if more := len(line.Table) - shown; line.Long && more > 0 {
+				line.Table = append(line.Table[:shown], []string{"...", fmt.Sprint(more, " more with --save privacy.html")})
+			}
+			printTable(os.Stdout, line.Table)
+			if line.Stop != "" {
+				fmt.Println("  To stop it:", clean(line.Stop))
+			}
+		}
+	}
+}

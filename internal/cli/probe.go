@@ -1,0 +1,168 @@
+package cli
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"caucus/cluster/state"
+	"caucus/internal/agent"
+	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
+	"caucus/node/api/shell"
+	"caucus/node/model/upstream"
+)
+
+func probeCommand() *cobra.Command {
+	var wanted settings.Model
+	cmd := &cobra.Command{
+		Use:   "probe URL",
+		Short: "Test a model server, and print the command that serves it",
+		Long: `Send test rows to a model server, such as a Flask app, without a node. It shows
+one request and its reply, how Caucus reads them, and the command that starts
+a node. If it finds no prediction, as in a web page, it proposes a --reply.
+
+URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
+		Example: `  caucus probe localhost:5000 --data heart.csv --label target
+  caucus probe @request.txt --data heart.csv --reply 'Result: (\w+)'`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 1 || (len(args) == 1) == (wanted.Upstream != "") {
+				return errors.New("give one URL, curl command or @FILE. " +
+					"Put a command between quotes, and name a table with --data")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 1 {
+				wanted.Upstream = args[0]
+			}
+			if info, err := os.Stat(wanted.Upstream); err == nil && !info.IsDir() {
+				return usageError("%s is a file. If it has the request, write @%[1]s. For a table, add --data", wanted.Upstream)
+			}
+			return probe(cmd.Context(), wanted, cmd.Flags())
+		},
+	}
+	cmd.Flags().StringVar(&wanted.Upstream, "upstream", "", "The `URL`, in place of the argument")
+	wanted.ProbeFlags(cmd.Flags())
+	return cmd
+}
+
+// appOptions describes a model server by the flags of "caucus probe" or "caucus aggregate".
+func appOptions(m settings.Model) (upstream.Options, error) {
+	if m.Data.File == "" {
+		return thisHost.ServerOptions(m, nil), nil
+	}
+	m.IsQuiet = m.Label != "" // apart from the choice of the target, the notes are about training
+	t, err := thisHost.OpenTable(m.Data)
+	if err != nil {
+		return upstream.Options{}, err
+	}
+	return thisHost.ServerOptions(m, t), nil
+}
+
+// inspect opens a model server as a node would, and tests it.
+func inspect(ctx context.Context, m settings.Model, o upstream.Options) (*upstream.Server, upstream.Report, error) {
+	o.Reply = m.Reply
+	server, err := upstream.Open(ctx, m.Upstream, o)
+	if err != nil {
+		return nil, upstream.Report{}, err
+	}
+	if !server.Card().Predicts() {
+		server = server.Named(agent.DefaultTask(m)).(*upstream.Server)
+	}
+	return server, server.Inspect(ctx), ctx.Err()
+}
+
+func probe(ctx context.Context, m settings.Model, flags *pflag.FlagSet) error {
+	options, err := appOptions(m)
+	if err != nil {
+		return err
+	}
+	say("Sending test rows ...")
+	server, report, err := inspect(ctx, m, options)
+	if err != nil {
+		return err
+	}
+	proposals, toDo := report.Suggestions, ""
+	if len(proposals) > 0 {
+		m.Reply = proposals[0].Settings
+		toDo = proposals[0].ToDo
+	}
+	if len(proposals) > 0 && toDo == "" {
+		if server, report, err = inspect(ctx, m, options); err != nil {
+			return err
+		}
+	}
+	printExchange(report)
+	printProposals(proposals, server.Card())
+	if report.Err != nil && toDo == "" {
+		return probeError(report, server.Card(), m)
+	}
+	if toDo == "" {
+		printReading(server, report)
+		thisHost.ShowGuesses(server, m)
+	}
+	if !server.Card().Predicts() {
+		return errors.New("the task is unknown. " + nameTheTask)
+	}
+	given := settings.Given(flags)
+	if addBetterOrders(given, server) {
+		toDo = strings.TrimSpace(toDo + " The command has the proposed order, so check it.")
+	}
+	command, err := serveLine(m, given)
+	if err != nil {
+		return err
+	}
+	showLine(strings.TrimSpace(toDo+" To start its node:"), command)
+	return nil
+}
+
+// addBetterOrders adds the flags that the server's warnings propose to given, and reports whether there are any.
+func addBetterOrders(given settings.Settings, server *upstream.Server) bool {
+	features, classes := server.BetterOrders()
+	if features != nil {
+		given["feature-names"] = shell.Columns(features)
+	}
+	if classes != nil {
+		given["label-names"] = strings.Join(classes, ",")
+	}
+	return features != nil || classes != nil
+}
+
+// serveLine returns the command that starts a node with the probed settings. A request with credentials is saved in a
+// file, to which the command refers.
+func serveLine(m settings.Model, given settings.Settings) (string, error) {
+	maps.DeleteFunc(given, func(name, _ string) bool { return strings.HasPrefix(name, "reply") })
+	if m.Data.File != "" {
+		given["data"] = m.Data.File // as it was typed
+	}
+	given["upstream"] = m.Upstream
+	if given.HasSecrets("upstream") || clean(m.Upstream) != m.Upstream {
+		path, err := saveRequest(m.Upstream)
+		if err != nil {
+			return "", err
+		}
+		given["upstream"] = "@" + path
+	}
+	return strings.TrimSpace(resume.Command(given) + " " + m.Reply.Flags()), nil
+}
+
+// saveRequest writes a request into the state directory, where only the user can read it.
+func saveRequest(request string) (path string, err error) {
+	folder, err := thisHost.Machine.Folder("requests")
+	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return "", state.CannotWrite(folder, err)
+	}
+	path = filepath.Join(folder, strings.ToLower(rand.Text()[:8])+".curl")
+	return path, state.Replace(path, []byte(request+"\n"))
+}

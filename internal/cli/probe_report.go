@@ -1,0 +1,131 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/internal/settings"
+	"caucus/ml"
+	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/sniff"
+)
+
+// probeError adds the likely cause to the reason why an app does not vote.
+func probeError(r upstream.Report, card ml.Card, m settings.Model) error {
+	fmt.Println()
+	showNotes(r.Warnings)
+	needsSelector := r.IsPage && r.Status == http.StatusOK && m.Reply.Prediction == ""
+	if needsSelector { // the node's error would refer to this command
+		r.Err = errors.New("no text of the page looks like a prediction")
+	}
+	switch {
+	case r.IsConstant && r.Redirect != "":
+		return errors.New("every test row is redirected to the same page. " +
+			"If that is a login page, log in, and copy the request again")
+	case r.IsConstant && m.Data.File == "":
+		const text = "%w\nAll made-up rows get the same reply. Add the app's training table with --data, or state --reply"
+		return fmt.Errorf(text, r.Err)
+	case r.IsConstant:
+		return fmt.Errorf("%w\nAll test rows get the same reply, so check the names and values that are sent. "+
+			"If the result needs a second request, use a function in caucus.share", r.Err)
+	case needsSelector:
+		return fmt.Errorf(`%w. Select it with a regular expression, as in --reply 'Result: (\w+)'`, r.Err)
+	case r.Status != 0 && m.Data.File == "" && card.IsIris():
+		const text = "%w\nThe test rows were Iris flowers. For another task, add its training table with --data"
+		return fmt.Errorf(text, r.Err)
+	}
+	return r.Err
+}
+
+// printSection prints a title, and the start of some untrusted lines.
+func printSection(title string, lines ...string) {
+	const maxLines, maxLength = 14, 600
+	fmt.Printf("\n%s\n", clean(title))
+	for _, line := range lines[:min(len(lines), maxLines)] {
+		if short := fmt.Sprintf("%.*s", maxLength, line); short != line {
+			line = short + " ..."
+		}
+		if strings.TrimSpace(line) != "" {
+			fmt.Println("  " + clean(strings.TrimRight(line, "\r")))
+		}
+	}
+	if len(lines) > maxLines {
+		fmt.Println("  ...")
+	}
+}
+
+func printExchange(r upstream.Report) {
+	if r.Status == 0 {
+		return
+	}
+	printSection("Request", strings.Split(r.Request.Method+" "+r.Request.URL+"\n"+r.Request.Body, "\n")...)
+	title := fmt.Sprintf("Reply: %d %s", r.Status, http.StatusText(r.Status))
+	if r.Redirect != "" {
+		title += fmt.Sprintf(", after a redirect to %.100s", r.Redirect)
+	}
+	if r.IsPage {
+		title += " (text from a web page)"
+	}
+	printSection(title, r.Reply...)
+}
+
+func printProposals(proposals []sniff.Suggestion, card ml.Card) {
+	const maxShown = 4
+	var lines []string
+	for _, p := range proposals[:min(len(proposals), maxShown)] {
+		details := "    selects " + strings.Join(p.Examples, " | ")
+		if p.Rows > 0 && len(proposals) > 1 {
+			details += "; " + lossText(p.Loss, card)
+		}
+		lines = append(lines, p.Settings.Flags(), details)
+	}
+	switch {
+	case len(proposals) == 1:
+		printSection("Proposed from what differs between replies. Check it:", lines...)
+	case len(proposals) > 1:
+		printSection("Proposed from what differs between replies. The first is used below, so check it:", lines...)
+	}
+}
+
+func lossText(loss float64, card ml.Card) string {
+	if card.Number != nil {
+		return "MAE " + errorText(loss)
+	}
+	return "accuracy " + percent(1-loss)
+}
+
+func printReading(server *upstream.Server, r upstream.Report) {
+	card, prediction := server.Card(), r.Answer.Label
+	if card.Number != nil {
+		prediction = ml.Number(r.Vote.Number).String()
+	} else if card.Predicts() {
+		prediction = card.Labels[r.Vote.Label]
+	}
+	if r.Vote.Probabilities != nil {
+		prediction += ", with probability " + percent(r.Vote.Probabilities[r.Vote.Label])
+	}
+	lines := []string{cmp.Or(card.Target, "prediction") + ": " + prediction}
+	if r.Losses != nil {
+		rows := "class-balanced rows"
+		if card.Number != nil {
+			rows = "rows"
+		}
+		lines = append(lines, fmt.Sprintf("On %d %s of your table: %s", len(r.Losses), rows, lossText(stat.Mean(r.Losses, nil), card)))
+	}
+	printSection("Caucus reads "+cmp.Or(server.Reads(), "its vote"), lines...)
+	showNotes(server.Notes())
+	if n := len(r.Refused); n > 0 {
+		say("Note: %d of %d test rows were refused. For example, %s", n, n+r.Tried, r.Refused[0])
+	}
+	if r.Unread != nil {
+		say("Note: %d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0])
+	}
+	if r.IsConstant && !card.TakesFile() && server.Notes() == nil {
+		say("Note: all test rows get the same prediction. Check the names and values that are sent")
+	}
+}

@@ -1,0 +1,253 @@
+package cli
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"caucus/internal/settings"
+	"caucus/internal/terminal"
+)
+
+var update = flag.Bool("update", false, "rewrite the generated pages in docs/reference")
+
+const generated = "<!-- Generated from the code by \"make docs\". Do not edit. -->\n\n"
+
+func TestReferenceIsCurrent(t *testing.T) {
+	for name, want := range map[string]string{"cli.md": cliReference(), "settings.md": settingsReference()} {
+		path := filepath.Join("..", "..", "docs", "reference", name)
+		if *update {
+			must(0, os.MkdirAll(filepath.Dir(path), 0o755))
+			must(0, os.WriteFile(path, []byte(want), 0o644))
+		}
+		got, _ := os.ReadFile(path) // a missing page is out of date, too
+		if strings.ReplaceAll(string(got), "\r\n", "\n") != want {
+			t.Errorf("docs/reference/%s is out of date. To renew it, run: make docs", name)
+		}
+	}
+}
+
+func cliReference() string {
+	root := newRoot()
+	root.InitDefaultCompletionCmd()
+	commands := slices.DeleteFunc(slices.Clone(root.Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
+	page := generated + "# CLI reference\n\nData goes to standard output, and messages to standard error. " +
+		"Each flag is described once; `caucus COMMAND --help` prints all of a command's flags." +
+		"\n\n| Command | Description |\n| --- | --- |\n"
+	for _, c := range commands {
+		page += fmt.Sprintf("| [`%s`](#caucus-%[1]s) | %s |\n", c.Name(), inline(c.Short))
+	}
+	described := flagIndex{}
+	for _, f := range visibleFlags(serveCommand().Flags()) {
+		if settingFlags().Lookup(f.Name) != nil {
+			described[flagItem(f)] = settingsLink
+		}
+	}
+	page += "\n## Common flags\n\nMost commands that query a running node take these flags:\n\n"
+	members, _, _ := root.Find([]string{"members"}) // it has no others
+	page += described.list(members, "[Common flags](#common-flags)")
+	for _, c := range commands {
+		page += strings.TrimSpace(commandReference(c, described)) + "\n\n"
+	}
+	return page + fmt.Sprintf(exitCodes, terminal.ExitUsage, terminal.ExitNoQuorum, terminal.ExitNotJoined, terminal.ExitInterrupted)
+}
+
+const exitCodes = `## Exit codes
+
+| Code | Meaning |
+| --- | --- |
+| 0 | Success |
+| 1 | Any other failure |
+| %d | Usage error: an invalid flag, argument or setting |
+| %d | No votes, or fewer than the quorum |
+| %d | Not joined: the join link or its token is invalid |
+| %d | Interrupted |
+`
+
+func commandReference(c *cobra.Command, described flagIndex) string {
+	usage, about := c.UseLine(), cmp.Or(c.Long, c.Short+".")
+	if c.HasSubCommands() { // completion, whose own help only points to that of each shell
+		var names []string
+		for _, sub := range c.Commands() {
+			names = append(names, sub.Name())
+		}
+		usage, about = c.CommandPath()+" "+strings.Join(names, "|"), c.Short+"."
+	}
+	text := "## " + c.CommandPath() + "\n\n" + markdown(about) + textBlock(usage)
+	if len(c.Aliases) > 0 {
+		text += "Aliases: `" + strings.Join(c.Aliases, "`, `") + "`\n\n"
+	}
+	if c.Example != "" {
+		text += "Examples:\n\n" + textBlock(regexp.MustCompile(`(?m)^  `).ReplaceAllString(c.Example, ""))
+	}
+	if c.Name() == "join" { // its description refers to the flags of serve
+		return text
+	}
+	return text + described.list(c, fmt.Sprintf("As for [`%s`](#caucus-%[1]s)", c.Name()))
+}
+
+const settingsLink = "[Settings](settings.md)"
+
+// A flagIndex maps the list item of a flag to a link to the place that describes it.
+type flagIndex map[string]string
+
+// list returns the flags of c in Markdown. It describes the new ones, which it indexes under link, and only names the
+// others. A flag is new unless its syntax, description and default all equal those of an indexed one.
+func (index flagIndex) list(c *cobra.Command, link string) string {
+	var text string
+	var places []string
+	names := map[string][]string{}
+	for _, group := range flagGroups(c) {
+		for _, f := range visibleFlags(group.flags) {
+			item := flagItem(f)
+			place, isDescribed := index[item]
+			if !isDescribed {
+				index[item] = link
+				text += item
+				continue
+			}
+			if names[place] == nil {
+				places = append(places, place)
+			}
+			names[place] = append(names[place], "`--"+f.Name+"`")
+		}
+	}
+	for _, place := range places {
+		listed := strings.Join(names[place], ", ")
+		if place == settingsLink && len(names[place]) == len(visibleFlags(settingFlags())) {
+			listed = "all of them"
+		}
+		text += "- " + place + ": " + listed + "\n"
+	}
+	return text + "\n"
+}
+
+func flagItem(f *pflag.Flag) string {
+	syntax, description := describeFlag(f)
+	return fmt.Sprintf("- `%s`: %s\n", syntax, description)
+}
+
+const settingsIntro = `# Settings reference
+
+These are the settings of "caucus serve". Each is a flag, an environment variable, and a key in the YAML file of --config.
+The key is the flag's name, such as "public-url"; --config itself has none.
+
+## Precedence
+
+A setting comes from the first of these that has it:
+
+1. The command line.
+2. The environment. An empty variable counts as unset.
+3. The --config file.
+4. The node's last start, which is saved in its state directory.
+5. The default, which is empty or false unless stated.
+
+An empty flag, as in --tunnel=, clears a saved value. These settings are never saved: %s.
+
+Changing --data resets the saved values of %s.
+In an interactive terminal, dropped columns that the new table also has stay dropped.
+
+## Formats
+
+A list is comma-separated, or a sequence in YAML. Turn a Boolean off with "--lend=false", "CAUCUS_LEND=false" or "lend: false".
+An unknown YAML key is an error. A relative path in the file is looked up in the working directory, and then next to the file.
+On the command line, --target is an alias of --label, and --port of --listen.
+`
+
+const otherVariables = `
+## Other environment variables
+
+| Variable | Description |
+| --- | --- |
+| "CAUCUS_STATE_DIR" | Directory for the nodes' keys, settings and data (default: "caucus" in the user's configuration directory) |
+| "OPENAI_API_KEY" | API key for --llm |
+| "NO_COLOR" | If set, the output has no colours |
+`
+
+func settingFlags() *pflag.FlagSet {
+	serveFlags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	settings.Flags(serveFlags, new(settings.Model), new(settings.Node))
+	return serveFlags
+}
+
+func settingsReference() string {
+	serveFlags := settingFlags()
+	unsaved, perTable := []string{"--join"}, []string{}
+	for _, f := range visibleFlags(serveFlags) {
+		if settings.IsForOneStart(f.Name) {
+			unsaved = append(unsaved, "--"+f.Name)
+		}
+		if settings.IsPerTable(f.Name) {
+			perTable = append(perTable, "--"+f.Name)
+		}
+	}
+	page := generated + withCode(fmt.Sprintf(settingsIntro, strings.Join(unsaved, ", "), strings.Join(perTable, ", ")))
+	for _, group := range flagGroups(serveCommand()) {
+		page += "\n## " + group.title + "\n\n| Flag | Environment variable | Description |\n| --- | --- | --- |\n"
+		for _, f := range visibleFlags(group.flags) {
+			if serveFlags.Lookup(f.Name) == nil {
+				continue
+			}
+			syntax, description := describeFlag(f)
+			page += fmt.Sprintf("| `%s` | `%s` | %s |\n", syntax, settings.EnvName(f.Name), description)
+		}
+	}
+	return page + withCode(otherVariables)
+}
+
+func visibleFlags(set *pflag.FlagSet) (flags []*pflag.Flag) {
+	set.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			flags = append(flags, f)
+		}
+	})
+	return flags
+}
+
+// describeFlag returns how a flag is typed, and its description in Markdown, which ends with any default.
+func describeFlag(f *pflag.Flag) (syntax, description string) {
+	value, description := pflag.UnquoteUsage(f)
+	isZero := slices.Contains([]string{"", "false", "0", "0s", "[]"}, f.DefValue)
+	if !isZero && !strings.Contains(description, "(default: ") {
+		description += " (default: " + f.DefValue + ")"
+	}
+	syntax = strings.TrimSpace("--" + f.Name + " " + value)
+	if f.Shorthand != "" {
+		syntax = "-" + f.Shorthand + ", " + syntax
+	}
+	return syntax, inline(description)
+}
+
+// markdown converts a help text. A paragraph with an indented line keeps its layout.
+func markdown(help string) (text string) {
+	isIndented := regexp.MustCompile(`(?m)^\s`)
+	for paragraph := range strings.SplitSeq(strings.TrimSpace(help), "\n\n") {
+		if isIndented.MatchString(paragraph) {
+			text += textBlock(paragraph)
+		} else {
+			text += inline(strings.ReplaceAll(paragraph, "\n", " ")) + "\n\n"
+		}
+	}
+	return strings.ReplaceAll(text, "```\n\n```text\n", "\n") // merge neighbouring blocks
+}
+
+func textBlock(text string) string { return "```text\n" + text + "\n```\n\n" }
+
+var quotedOrFlag = regexp.MustCompile(`"([^"\n]+)"|(\B--[a-z][a-z-]*=?)|(https?://[\w./]*\w)`)
+
+// withCode sets quoted words, flags and URLs as code.
+func withCode(text string) string { return quotedOrFlag.ReplaceAllString(text, "`$1$2$3`") }
+
+// inline converts one line of help to Markdown.
+func inline(text string) string {
+	return strings.NewReplacer("|", `\|`, " * ", " `*` ").Replace(withCode(text))
+}

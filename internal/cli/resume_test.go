@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+
+	"caucus/cluster/state"
+	"caucus/node/api"
+)
+
+func TestResumeKeepsEdits(t *testing.T) {
+	const (
+		header = "id,x,probability_no,probability_yes,prediction,agreement,ana\n"
+		first  = header + "1,a,0.25,0.75,yes,1,yes\n"
+		second = "2,b,0.25,0.75,yes,1,yes\n"
+		third  = "3,\"c\nd\",0.25,0.75,yes,1,yes\n"
+		whole  = first + second + third
+		edited = "2,b,0.25,0.75,no,1,yes\n"
+	)
+	for name, c := range map[string]struct{ old, want, refusal string }{
+		"an edited last row":             {old: first + edited, want: first + edited + third},
+		"an edit before a truncated row": {old: first + edited + "3,", want: first + edited + third},
+		"a finished run":                 {old: whole + "\n", want: whole + "\n"},
+		"truncated in a quoted cell":     {old: first + second + "3,\"c\n", want: whole},
+		"truncated, with other votes":    {old: first + "2,b,0.4,0.", want: whole},
+		"an extra cell":                  {old: first + "2,b,0.25,0.75,yes,1,yes,ok\n" + third, refusal: "line 3"},
+		"a bare quote":                   {old: first + "2,b,0.25,0.75,5\" no,1,yes\n" + third, refusal: "line 3"},
+		"an unclosed quote":              {old: header + "1,a,0.25,0.75,\"no,1,yes\n" + second, refusal: "edited"},
+		"a shortened last row":           {old: first + "2,b,no\n", refusal: "line 3"},
+		"an edit without a line break":   {old: first + strings.TrimSpace(edited), refusal: "edited"},
+		"a note in a truncated row":      {old: first + "2,b,check", refusal: "edited"},
+		"a comment":                      {old: first + "checked", refusal: "edited"},
+		"a comment after the last row":   {old: whole + "checked", refusal: "edited"},
+		"old Macintosh line ends":        {old: strings.ReplaceAll(first+edited, "\n", "\r"), refusal: "CR alone"},
+		"an added row":                   {old: whole + "4,e,0,1,yes,1,yes\n", refusal: "at line 6"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const command = "consensus new.csv --save out.csv --resume"
+			caucus := playNode(t, "", sayYesToQuotedCells)
+			putFile(t, "new.csv", "id,x\n1,a\n2,b\n3,\"c\nd\"\n")
+			putFile(t, "out.csv", c.old)
+			if c.refusal == "" {
+				caucus(0, command)
+				wantFile(t, "out.csv", c.want)
+				return
+			}
+			if out := caucus(1, command); !strings.Contains(out, c.refusal) {
+				t.Errorf("want %q in: %s", c.refusal, out)
+			}
+			wantFile(t, "out.csv", c.old)
+		})
+	}
+}
+
+// sayYesToQuotedCells is sayYes for a table with the cell "c\nd".
+func sayYesToQuotedCells(q api.Table) any {
+	q.CSV = strings.ReplaceAll(q.CSV, "c\nd", "c-d")
+	scored := sayYes(q).(api.ScoredTable)
+	scored.Rows = strings.ReplaceAll(scored.Rows, "c-d", "c\nd")
+	return scored
+}
+
+func TestResumeKeepsAFinishedSubmission(t *testing.T) {
+	const edited = "id,sold\n7,yes\n8,no\n"
+	caucus := playNode(t, "", sayYes)
+	putFile(t, "new.csv", "id,x\n7,1\n8,2\n")
+	putFile(t, "sample.csv", "id,sold\n7,no\n8,no\n")
+	putFile(t, "out.csv", edited)
+	putFile(t, "out.xlsx.part", edited)
+	caucus(0, "consensus new.csv --like sample.csv --resume --save out.csv")
+	wantFile(t, "out.csv", edited)
+	caucus(0, "consensus new.csv --like sample.csv --resume --save out.xlsx")
+	book := must(excelize.OpenFile("out.xlsx"))
+	defer book.Close()
+	if got := must(book.GetCellValue("Sheet1", "B3")); got != "no" {
+		t.Errorf("the edited cell is %q", got)
+	}
+}
+
+// pandas wrote the inputs, and release 0.7.0 the predictions, of which the first rows are kept.
+func TestResumeRecomputesWhat070ReadFromParquet(t *testing.T) {
+	dir := must(filepath.Abs("testdata/resume-0.7.0"))
+	for _, name := range []string{"zone", "index"} {
+		t.Run(name, func(t *testing.T) {
+			caucus := playNode(t, "", sayYes)
+			old := string(must(os.ReadFile(filepath.Join(dir, name+".csv"))))
+			putFile(t, "new.parquet", string(must(os.ReadFile(filepath.Join(dir, name+".parquet")))))
+			putFile(t, "out.csv", strings.Replace(old, "\n", "\n9", 1))
+			caucus(1, "consensus new.parquet --save out.csv --resume")
+			if state.Exists("out.csv.old") {
+				t.Error("the predictions for other rows were set aside")
+			}
+			putFile(t, "out.csv", old)
+			out := caucus(0, "consensus new.parquet --save out.csv --resume")
+			if !strings.Contains(out, "before 0.8.0") {
+				t.Errorf("there is no note: %s", out)
+			}
+			caucus(0, "consensus new.parquet --save fresh.csv")
+			wantFile(t, "out.csv", string(must(os.ReadFile("fresh.csv"))))
+			wantFile(t, "out.csv.old", old)
+		})
+	}
+}

@@ -1,0 +1,127 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus/internal/agent"
+	"caucus/internal/settings"
+	"caucus/internal/terminal"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/output"
+	"caucus/node/api"
+)
+
+// outputFile returns the output at path, for a command that reads the given inputs.
+func outputFile(path string, kind output.Kind, inputs ...string) output.File {
+	return output.File{Path: path, Kind: kind, Protected: protectedFiles(inputs)}
+}
+
+// protectedFiles returns the inputs, and the tables and teammates' files of the user's nodes, running or not. It leaves
+// out the nodes' own model files, so that a model can be trained again.
+func protectedFiles(inputs []string) (files []output.Protected) {
+	for _, path := range inputs {
+		files = append(files, output.Protected{Path: path, Role: "an input"})
+	}
+	root, err := thisHost.Machine.Folder("nodes")
+	if err != nil {
+		return files // without a home folder, there are no nodes
+	}
+	for _, node := range settings.ReadAll(root) {
+		role := "a table of your node " + cmp.Or(node.Name, node.Folder)
+		for _, setting := range []string{"data", "test", "answers"} {
+			files = append(files, output.Protected{Path: node.Effective[setting], Role: role})
+		}
+		with, _ := csv.NewReader(strings.NewReader(node.Effective["with"])).Read() // fails if there are none
+		files = append(files, teammateFiles(cmp.Or(node.Name, node.Folder), with)...)
+	}
+	running, _ := api.SavedRunning(thisHost.Machine) // fails only without a home folder
+	for _, node := range running {                   // settings from a notebook or the environment are not saved
+		files = append(files, teammateFiles(node.Name, node.With)...)
+	}
+	return files
+}
+
+func teammateFiles(node string, paths []string) (files []output.Protected) {
+	for _, path := range paths {
+		files = append(files, output.Protected{Path: path, Role: "an input of your node " + node + " (--with)"})
+	}
+	return files
+}
+
+func checksums() output.Checksums {
+	folder, _ := thisHost.Machine.Folder("checksums") // without a home folder, none are kept
+	return output.Checksums(folder)
+}
+
+func saveScores(out output.File, scores []byte) error {
+	backup, err := out.SaveScores(scores, checksums())
+	if backup != "" {
+		say("Note: the earlier %s may have your edits. It is kept as %s.", out.Path, backup)
+	}
+	return err
+}
+
+// refusalAsUsageError gives a refusal to replace a file the exit code of a usage error.
+func refusalAsUsageError(err error) error {
+	if errors.Is(err, fs.ErrExist) {
+		return terminal.WithCode(terminal.ExitUsage, err)
+	}
+	return err
+}
+
+// saveExportCommand writes the file of Python's node.save, so that the rules for saving exist only once.
+func saveExportCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "save-export FILE [INPUT...]",
+		Short:  "Save the exported model on standard input",
+		Hidden: true,
+		Args:   cobra.MinimumNArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			exported, err := io.ReadAll(os.Stdin)
+			if err != nil {
+				return err
+			}
+			path, inputs := args[0], args[1:]
+			out := outputFile(path, output.Export, inputs...)
+			out.Kind.Perm = 0o666 // like any file of a notebook: teammates may read it in a shared folder
+			return refusalAsUsageError(saveExport(out, exported))
+		},
+	}
+}
+
+// saveExport saves an exported model. A node's --with *.caucus includes the user's own earlier export, so it may replace
+// such an input if that has the same owner. If only the member's name is the same, it keeps a copy.
+func saveExport(out output.File, exported []byte) error {
+	refusal := out.Check()
+	if refusal == nil {
+		return out.SaveBytes(exported)
+	}
+	out.Protected = nil
+	old, err := agent.ReadMail(out.Path)
+	if err != nil || out.Check() != nil {
+		return refusal
+	}
+	switch parcel, err := lend.ReadFile(exported); {
+	case err != nil:
+		return err
+	case parcel.Owner() == old.Members[0].Owner():
+	case parcel.Name != old.Members[0].Name:
+		return refusal
+	default:
+		backup, err := out.KeepCopy()
+		if err != nil {
+			return fmt.Errorf("%s may be a teammate's, and no copy can be kept: %w", out.Path, err)
+		}
+		say("Note: your node uses %s (--with). In case the earlier one was a teammate's, it is kept as %s.", out.Path, backup)
+	}
+	return out.SaveBytes(exported)
+}

@@ -1,0 +1,95 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus/cluster/identity"
+	"caucus/internal/settings"
+	"caucus/internal/terminal"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/output"
+)
+
+func tableCommand() *cobra.Command {
+	var save string
+	var plain, child bool
+	cmd := &cobra.Command{
+		Use:   "table LINK",
+		Short: "Download the training table that a teammate hands out",
+		Long: `Download the training table that a teammate hands out, as CSV. Paste the join link, or the whole line that they sent.
+
+This needs no node. A node that joins without its own table downloads it automatically.`,
+		Example: `  caucus table "https://ab12.ngrok-free.app/#join=..." --save credit.csv`,
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			links, err := identity.FindLinks(strings.Join(words, " "))
+			if err != nil {
+				return terminal.WithCode(terminal.ExitUsage, err)
+			}
+			if save != "" && !strings.EqualFold(filepath.Ext(save), ".csv") {
+				return usageError("--save %s: the table is CSV. Use a file name such as table.csv", save)
+			}
+			link, _, err := thisHost.AskTeam(cmd.Context(), links)
+			if link == nil {
+				return cmp.Or(err, usageError("the arguments contain no join link"))
+			}
+			t, err := hiddentest.Take(cmd.Context(), thisHost.Machine, *link)
+			if err == nil && plain {
+				err = makePlain(t, child)
+			}
+			if err != nil {
+				return err
+			}
+			if save == "" {
+				_, err = terminal.Data(os.Stdout).Write(t.CSV)
+			} else if err = saveTable(t, save, plain); err == nil {
+				say("Saved %s.", save)
+			}
+			if err == nil {
+				say("This is the table of %s. The target is %s.", t.KeeperName, t.Target)
+			}
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&save, "save", "", "Write it to this `FILE.csv`, which must be new (default: print it)")
+	cmd.Flags().BoolVar(&plain, "plain", false, "Write numbers without units, and missing values as empty cells")
+	cmd.Flags().BoolVar(&child, "child", false, "With --plain, for programs: a first line has the indices of the text columns, as JSON")
+	_ = cmd.Flags().MarkHidden("child") // cannot fail: the flag is declared above
+	return cmd
+}
+
+// makePlain rewrites t.CSV for --plain: numbers without units, and unknown values as empty cells. With --child, it also
+// prints the indexes of the text columns as JSON.
+func makePlain(t *hiddentest.HandOut, child bool) error {
+	rows, textColumns, err := t.Plain()
+	t.CSV = rows
+	if err != nil || !child {
+		return err
+	}
+	return printJSON(textColumns)
+}
+
+// saveTable writes the table for a spreadsheet, but without a byte order mark if plain is set. It refuses to overwrite a
+// file with different content.
+func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
+	text, escaped, err := t.ForSpreadsheet()
+	if err != nil {
+		return err
+	}
+	if escaped != "" {
+		say("Note: a spreadsheet would execute cells such as %.40q, so this file escapes them with '. Caucus ignores that. For unescaped CSV, omit --save", escaped)
+	}
+	if plain {
+		text = bytes.TrimPrefix(text, []byte("\ufeff"))
+	}
+	if bytes.Equal(settings.StartOf(path, int64(len(text))+1), text) {
+		return nil // nothing changes, so this succeeds even if the file has become a node's table
+	}
+	return outputFile(path, output.Table(text)).SaveBytes(text)
+}

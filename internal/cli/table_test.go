@@ -1,0 +1,31 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"caucus/node/addon/hiddentest"
+)
+
+func TestASavedTableHasTheMarkOnlyForExcel(t *testing.T) {
+	for _, c := range []struct {
+		csv   string
+		plain bool
+		want  string
+	}{
+		{"x,y\n1,=a\n", false, "x,y\n1,'=a\n"},
+		{"größe,y\n1,a\n", false, "\ufeffgröße,y\n1,a\n"},
+		{"größe,y\n1,a\n", true, "größe,y\n1,a\n"},
+	} {
+		path := filepath.Join(t.TempDir(), "table.csv")
+		for _, plain := range []bool{!c.plain, c.plain} { // saving identical rows twice is allowed
+			if err := saveTable(&hiddentest.HandOut{CSV: []byte(c.csv)}, path, plain); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, _ := os.ReadFile(path); string(got) != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
