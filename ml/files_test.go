@@ -10,6 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 func open(t *testing.T, file string) *dataset.Dataset {
@@ -115,7 +116,7 @@ func TestOneFileDecidesForItself(t *testing.T) {
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		t.Fatal(err)
 	}
-	reader, err := table.Open(file, table.Layout{})
+	reader, err := tablefile.Open(file, tablefile.Layout{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,11 +138,11 @@ func TestOneFileDecidesForItself(t *testing.T) {
 
 func look(t *testing.T, r io.Reader) []table.Form {
 	t.Helper()
-	reader, err := table.Open(r, table.Layout{})
+	reader, err := tablefile.Open(r, tablefile.Layout{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	forms, err := table.ScanForms(reader)
+	forms, err := tablefile.ScanForms(reader)
 	if err != nil {
 		t.Fatal(err)
 	}

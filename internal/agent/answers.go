@@ -15,7 +15,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/settings"
 	"caucus/ml"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/model/answers"
 	"caucus/node/question"
 )
@@ -86,7 +86,7 @@ func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]by
 		return nil, err
 	}
 	defer file.Close()
-	reader, err := table.Open(file, table.Layout{Names: ml.Names(card.Columns)})
+	reader, err := tablefile.Open(file, tablefile.Layout{Names: ml.Names(card.Columns)})
 	if err != nil {
 		return nil, err
 	}

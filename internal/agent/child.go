@@ -22,6 +22,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node"
 	"caucus/node/addon/export"
 	"caucus/node/api"
@@ -77,7 +78,7 @@ func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error)
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d target values", len(p.rows), len(p.answers))
 	}
-	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Drop: drop, Layout: table.Layout{Clean: true}}
+	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Drop: drop, Layout: tablefile.Layout{Clean: true}}
 	if card.Number != nil {
 		o.As = dataset.AsNumber
 	}

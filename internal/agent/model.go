@@ -22,7 +22,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/lend"
@@ -132,7 +132,7 @@ func (h *Host) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset, 
 		return dataset.Iris(), nil
 	}
 	defer h.lowerGCTarget()()
-	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
+	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: tablefile.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
 	o.Person = d.Person
 	t, err := dataset.Open(d.File, o)

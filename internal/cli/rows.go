@@ -12,7 +12,7 @@ import (
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/ml/picture"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
 )
@@ -25,7 +25,7 @@ func isTableFile(arg string) bool {
 	case ".txt", ".tab", ".dat", ".data", ".test", ".arff", ".gz", ".zip", ".xls", ".ods", ".json", ".jsonl", ".ndjson", ".parquet":
 		return state.Exists(arg)
 	}
-	return table.Parts(arg) != nil
+	return tablefile.Parts(arg) != nil
 }
 
 // readRow reads one row from the command line: 5.1 3.5 1.4 0.2, or Sex=female Age=29.

@@ -15,6 +15,7 @@ import (
 	"caucus/ml/internal/phrase"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // A Dataset is training data: feature columns and one target.
@@ -44,7 +45,7 @@ type Dataset struct {
 
 	// Where the target and the rows are in the source file. Both fields are empty for images.
 	AnswerName string // the file's spelling of Target
-	InFile     []int  // for each row, its index in the table.Reader
+	InFile     []int  // for each row, its index in the tablefile.Reader
 
 	cells  []*table.Column // the values of each entry of Columns
 	form   table.Form      // the format of a numeric target in the file
@@ -98,7 +99,7 @@ func (t *Dataset) Keys() []uint64 {
 
 // A file is a parsed table whose target and features have not been chosen yet.
 type file struct {
-	*table.Table
+	*tablefile.Table
 	options  Options
 	id       *table.Column   // the column options.ID, which is never a feature; may be nil
 	unwanted []string        // the names of the columns of options.Drop
@@ -121,7 +122,7 @@ func (f *file) names() (names []string) {
 }
 
 // choose finds out which column to predict, and which of the others are useful.
-func choose(rows *table.Table, o Options) (*Dataset, error) {
+func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	f, all := &file{Table: rows, options: o}, slices.Clone(rows.Columns)
 	ignored, err := f.findIgnored()
 	if err != nil {

@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // LegacyNames maps the column names that releases up to 0.7.0 read from a file to the present ones, such as "5.1" to
 // "column1". Those releases took the first row of some headerless numeric tables for the header. It returns nil if the
 // names have not changed, or if path is not a regular file with a table.
-func LegacyNames(path string, layout table.Layout) map[string]string {
+func LegacyNames(path string, layout tablefile.Layout) map[string]string {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 		return nil
 	}
@@ -21,7 +21,7 @@ func LegacyNames(path string, layout table.Layout) map[string]string {
 		return nil
 	}
 	defer file.Close()
-	reader, err := table.Open(file, layout)
+	reader, err := tablefile.Open(file, layout)
 	if err != nil {
 		return nil
 	}

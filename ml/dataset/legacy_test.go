@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"caucus/ml/dataset"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 func TestLegacyNames(t *testing.T) {
@@ -30,7 +30,7 @@ func TestLegacyNames(t *testing.T) {
 			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if got := dataset.LegacyNames(path, table.Layout{}); !maps.Equal(got, c.want) {
+			if got := dataset.LegacyNames(path, tablefile.Layout{}); !maps.Equal(got, c.want) {
 				t.Errorf("got %v, want %v", got, c.want)
 			}
 		})

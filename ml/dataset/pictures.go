@@ -15,6 +15,7 @@ import (
 	"caucus/ml/internal/phrase"
 	"caucus/ml/picture"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // openPictures reads a folder with one subfolder per label, or a table whose only feature is the file name of an image.
@@ -72,7 +73,7 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	files, unlabelled := picture.WithLabel(files)
 	notes = append(notes, unlabelled...)
 	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
-	f := &file{Table: &table.Table{Notes: append(notes, leftOut...)}, options: o}
+	f := &file{Table: &tablefile.Table{Notes: append(notes, leftOut...)}, options: o}
 	t := &Dataset{Target: ml.PictureTarget, Columns: picture.EmbeddingColumns()}
 	t.Columns[0].Averaged = true
 	var answers []string

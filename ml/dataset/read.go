@@ -9,19 +9,19 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // Options say how to read a table. The zero value is good for most files.
 type Options struct {
-	Label  string       // the column to predict; by default a sensible guess
-	As     string       // AsNumber or AsLabels, for a numeric target; by default, labels if it has few distinct values
-	Drop   []string     // columns to leave out
-	Ignore []string     // columns that the model does not use; unlike those in Drop, they still count for Dataset.Keys
-	ID     string       // the column that identifies rows; see Dataset.IDs
-	Person string       // the column that identifies persons, even if it is dropped; by default a guess
-	Layout table.Layout // where the table is in its file
-	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
+	Label  string           // the column to predict; by default a sensible guess
+	As     string           // AsNumber or AsLabels, for a numeric target; by default, labels if it has few distinct values
+	Drop   []string         // columns to leave out
+	Ignore []string         // columns that the model does not use; unlike those in Drop, they still count for Dataset.Keys
+	ID     string           // the column that identifies rows; see Dataset.IDs
+	Person string           // the column that identifies persons, even if it is dropped; by default a guess
+	Layout tablefile.Layout // where the table is in its file
+	InTeam bool             // teammates have tables too, so don't warn if this one has a single label
 
 	IsForeign  bool     // the file came from a teammate, so never open local images that its cells name
 	TeamLabels []string // the team's target columns; if Label is empty, the first one found in the table is used
@@ -38,7 +38,7 @@ func Open(path string, o Options) (*Dataset, error) {
 	if err != nil {
 		return nil, err
 	}
-	if table.Parts(path) == nil && !o.IsForeign {
+	if tablefile.Parts(path) == nil && !o.IsForeign {
 		if t, err := openPictures(path, info, o); t != nil || err != nil {
 			return t, err
 		}
@@ -56,7 +56,7 @@ func Open(path string, o Options) (*Dataset, error) {
 
 // Read builds a dataset from a file in any format of package table. The error lists the file's problems, one per line.
 func Read(r io.Reader, o Options) (*Dataset, error) {
-	reader, err := table.Open(r, o.Layout)
+	reader, err := tablefile.Open(r, o.Layout)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func Read(r io.Reader, o Options) (*Dataset, error) {
 		err := fmt.Errorf("there is only one column, %.60q: a table needs a target and at least one feature, separated by commas", names[0])
 		return nil, withNotes(err, reader.Notes(), reader.Advice()...)
 	}
-	file, err := table.Read(reader)
+	file, err := tablefile.Read(reader)
 	if err != nil {
 		return nil, withNotes(err, reader.Notes(), reader.Advice()...)
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // A list is a table with image file names in one column, as is common in competitions.
@@ -32,7 +32,7 @@ func readList(path string) (*list, error) {
 		return nil, err
 	}
 	defer file.Close()
-	rows, err := table.Open(file, table.Layout{Clean: true})
+	rows, err := tablefile.Open(file, tablefile.Layout{Clean: true})
 	if err != nil {
 		return nil, err
 	}

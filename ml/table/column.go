@@ -14,7 +14,7 @@ type Column struct {
 	Unnamed bool // the file has no name for it
 	Form    Form
 
-	IsRangeIndex bool // see Reader.IsRangeIndex
+	IsRangeIndex bool // see tablefile.Reader.IsRangeIndex
 
 	Numbers []float64 // value of each row, NaN if missing; nil for a text column
 	Texts   []int32   // for each row, 1 + the index of its text in Words, or 0 if missing; nil for a numeric column
@@ -23,11 +23,16 @@ type Column struct {
 
 	evidence evidence
 	rows     int
-	unsure   bool            // Form is a guess: the decimal mark or the order of day and month is ambiguous
+	unsure   bool            // see IsAmbiguous
 	pages    []string        // the raw cells, each terminated by a zero byte
 	raw      strings.Builder // the raw cells not yet moved to pages
 
 	originals originals
+}
+
+// NewColumn returns an empty column. hasTimestamps says that its cells will be results of Timestamp.
+func NewColumn(name string, hasTimestamps bool) *Column {
+	return &Column{Name: name, originals: originals{areTimestamps: hasTimestamps}}
 }
 
 // Known returns how many cells have a value.
@@ -78,10 +83,19 @@ func (c *Column) Count(limit int) map[string]int {
 	return texts
 }
 
-// add appends a raw cell, and counts it as evidence.
-func (c *Column) add(cell string) {
+// Scan counts a raw cell as evidence for the column's Form, without storing it.
+func (c *Column) Scan(cell string) { c.evidence.see(strings.TrimSpace(cell)) }
+
+// Added returns the number of stored cells, also before Read.
+func (c *Column) Added() int { return c.rows }
+
+// IsAmbiguous reports whether Form is a guess, because the decimal mark or the order of day and month is ambiguous.
+func (c *Column) IsAmbiguous() bool { return c.unsure }
+
+// Add appends a raw cell, and counts it as evidence.
+func (c *Column) Add(cell string) {
 	const page = 64 << 10
-	normal := normalize(cell, c.originals.areTimestamps)
+	normal := Normalize(cell, c.originals.areTimestamps)
 	c.evidence.see(normal)
 	c.originals.differ = c.originals.differ || len(normal) != len(cell)
 	if c.raw.Len() > page {
@@ -97,7 +111,7 @@ func (c *Column) add(cell string) {
 	c.rows++
 }
 
-// RawCells returns the cells unparsed, as Reader.Normalize spells them. Call it before Read.
+// RawCells returns the cells unparsed, as Normalize spells them. Call it before Read.
 func (c *Column) RawCells() iter.Seq[string] { return c.cells(c.originals.differ) }
 
 func (c *Column) originalCells() iter.Seq[string] { return c.cells(false) }
@@ -109,7 +123,7 @@ func (c *Column) cells(normalized bool) iter.Seq[string] {
 				end := strings.IndexByte(page, 0)
 				cell := page[:end]
 				if normalized {
-					cell = normalize(cell, c.originals.areTimestamps)
+					cell = Normalize(cell, c.originals.areTimestamps)
 				}
 				if !yield(cell) {
 					return

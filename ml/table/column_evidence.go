@@ -165,6 +165,7 @@ func (e *evidence) seeOdd(cell string) {
 }
 
 func (e *evidence) seeNotation(cell string) {
+	const firstRows = 1000
 	for i, n := range notations {
 		if e.notations[i] == 0 && e.known() > firstRows { // save time: this notation matched none of the first rows
 			continue

@@ -12,13 +12,9 @@ type originals struct {
 	differ        bool // normalize changes some cell
 }
 
-// Normalize returns a cell of the given column in the spelling that row hashes are made from: without spaces around it, and
-// a Parquet timestamp in UTC.
-func (t *Reader) Normalize(column int, cell string) string {
-	return normalize(cell, t.isTimestamp(column))
-}
-
-func normalize(cell string, isTimestamp bool) string {
+// Normalize returns the spelling of a cell that is parsed and hashed: trimmed or, for a result of Timestamp, in UTC and
+// whole seconds.
+func Normalize(cell string, isTimestamp bool) string {
 	if isTimestamp {
 		return utcSeconds(cell)
 	}

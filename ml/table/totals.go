@@ -6,49 +6,49 @@ import (
 	"strings"
 )
 
-// dropTotals removes rows whose numbers are sums of other rows. It returns the first removed row and their count.
-func (t *Table) dropTotals() (first []string, n int) {
-	rows := t.amounts()
-	isTotal := findTotals(rows)
+// DropTotals replaces the columns by ones without the rows whose numbers are sums of other rows. It marks those rows, and
+// returns the first of them. Both results are nil if there are none. Call it before InferForms.
+func DropTotals(columns []*Column) (isTotal []bool, first []string) {
+	rows := amounts(columns)
+	isTotal = findTotals(rows)
 	if isTotal == nil { // totals may also come above the rows that they sum
 		slices.Reverse(rows)
 		isTotal = findTotals(rows)
 		slices.Reverse(isTotal)
 	}
 	if isTotal == nil {
-		return nil, 0
+		return nil, nil
 	}
-	for j, old := range t.Columns {
+	for j, old := range columns {
 		c, row := &Column{Name: old.Name, Unnamed: old.Unnamed}, 0
 		c.originals = old.originals
 		for cell := range old.originalCells() {
 			if !isTotal[row] {
-				c.add(cell)
+				c.Add(cell)
 			} else if len(first) == j {
 				first = append(first, strings.Clone(strings.TrimSpace(cell)))
 			}
 			row++
 		}
-		t.Columns[j] = c
+		columns[j] = c
 	}
-	n, t.Rows, t.Totals = t.Rows-t.Columns[0].rows, t.Columns[0].rows, isTotal
-	return first, n
+	return isTotal, first
 }
 
 // amounts returns each row's values in the first numeric columns, with 0 for missing ones. It returns nil for a large
 // table, which is assumed to be machine-written and free of totals.
-func (t *Table) amounts() [][]float64 {
+func amounts(columns []*Column) [][]float64 {
 	const rowLimit, columnLimit = 50_000, 20
-	if t.Rows > rowLimit {
+	if len(columns) == 0 || columns[0].rows > rowLimit {
 		return nil
 	}
-	rows := make([][]float64, t.Rows)
-	for _, c := range t.Columns {
+	rows := make([][]float64, columns[0].rows)
+	for _, c := range columns {
 		form, sure := c.evidence.form()
 		if !sure { // 3.546 could be a decimal or 3546; totals are large, so assume a thousands separator
 			form.Comma = strings.Contains(c.evidence.anAmbiguous, ".")
 		}
-		if form.Text || form.Date != "" || t.Rows > 0 && len(rows[0]) == columnLimit {
+		if form.Text || form.Date != "" || len(rows) > 0 && len(rows[0]) == columnLimit {
 			continue
 		}
 		i := 0

@@ -51,8 +51,8 @@ func HasOffset(timestamp string) bool {
 	return sign > 0 && strings.Contains(timestamp[:sign], ":") && strings.Trim(timestamp[sign+1:], "0:") != ""
 }
 
-// isoDate writes a date as in 2006-01-02, with its time if it has one.
-func isoDate(t time.Time, onlyTime bool) string {
+// ISODate writes a date as in 2006-01-02, with its time if it has one.
+func ISODate(t time.Time, onlyTime bool) string {
 	switch {
 	case onlyTime:
 		return t.Format(time.TimeOnly)
@@ -107,9 +107,9 @@ func (f Form) days(s string) (days float64, ok bool) {
 	return days, ok
 }
 
-// isDay reports whether s is a date or a time, however it is written.
-func isDay(s string) bool {
-	if _, _, plain := isPlain(s, '.'); plain || !isNumber(s) {
+// IsDate reports whether s is a date or a time, however it is written.
+func IsDate(s string) bool {
+	if _, _, plain := isPlain(s, '.'); plain || !StartsWithNumber(s) {
 		return false
 	}
 	_, ok := Form{Date: layouts[0]}.days(s)

@@ -66,7 +66,7 @@ func split(s string) (n numberParts, ok bool) {
 	if len(s) > 60 {
 		return n, false
 	}
-	if !isASCII(s) {
+	if !IsASCII(s) {
 		s = simplify.Replace(norm.NFKC.String(s)) // NFKC maps Unicode spaces and digit variants to ASCII
 	}
 	if !hasDigit(s) {
@@ -189,4 +189,23 @@ func areGroups(groups []string) bool {
 func Shift(x float64, places int) float64 {
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x*math.Pow10(places), 'g', 15, 64), 64)
 	return x
+}
+
+// StartsWithNumber reports whether a cell begins like a number or a date.
+func StartsWithNumber(s string) bool {
+	if s != "" && s[0] > '9' && s[0] < 0x80 { // fast path: an ASCII letter cannot start a number
+		return false
+	}
+	s = strings.TrimLeft(s, " \u00a0+-\u2212(<>=~.,'$€£₹¥")
+	return s != "" && '0' <= s[0] && s[0] <= '9'
+}
+
+// IsASCII reports whether s has only ASCII characters.
+func IsASCII(s string) bool {
+	for i := range len(s) {
+		if s[i] >= utf8.RuneSelf {
+			return false
+		}
+	}
+	return true
 }

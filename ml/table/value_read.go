@@ -32,7 +32,7 @@ func (f Form) Read(cell string) Value {
 		x, ok := f.Number(cell)
 		switch {
 		case ok && f.Date != "":
-			return Text(isoDate(Date(x), IsClock(f.Date)))
+			return Text(ISODate(Date(x), IsClock(f.Date)))
 		case ok:
 			return Number(x)
 		case IsUnknown(cell) && !IsInfinite(cell): // infinity stays a text, so that the user can be warned

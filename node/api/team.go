@@ -6,7 +6,6 @@ import (
 
 	"caucus/internal/advice"
 	"caucus/ml"
-	"caucus/ml/train"
 )
 
 // States of a member.
@@ -147,7 +146,7 @@ type Phone struct {
 
 // NewKind suggests a model type for a new member: of four good types, the one that the team uses least.
 func NewKind(members []Member) string {
-	good := []string{"randforest", "boost", train.Auto, "linear"} // ties go to the first two, which older releases support
+	good := []string{"randforest", "boost", "auto", "linear"} // ties go to the first two, which older releases support
 	uses := map[string]int{}
 	for _, m := range members {
 		uses[m.Model]++

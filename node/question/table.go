@@ -11,6 +11,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
 
@@ -22,7 +23,7 @@ const (
 
 // A TableReader reads a CSV file in chunks of rows.
 type TableReader struct {
-	*table.Reader
+	*tablefile.Reader
 	Notes    []string // warnings about the file; Next may add more
 	Pictures []string // one image for each row not yet read, if the team predicts from images
 
@@ -110,7 +111,7 @@ func ReadFile(r io.Reader) (*api.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows, forms, notes, err := detectFormats(string(file), table.Layout{})
+	rows, forms, notes, err := detectFormats(string(file), tablefile.Layout{})
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +126,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		return nil, errNoLabels
 	}
 	ownNames := NamesOf(own.Columns)
-	reader, err := table.Open(strings.NewReader(text), table.Layout{Clean: true})
+	reader, err := tablefile.Open(strings.NewReader(text), tablefile.Layout{Clean: true})
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +141,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	var notes []string
 	if forms == nil {
 		clean := NewNames(reader.Names()).Overlaps(named) // trust line 1 as the header only if it names a column of the model
-		if reader, forms, notes, err = detectFormats(text, table.Layout{Clean: clean}); err != nil {
+		if reader, forms, notes, err = detectFormats(text, tablefile.Layout{Clean: clean}); err != nil {
 			return nil, err
 		}
 	}
@@ -173,15 +174,15 @@ func parsesRawCells(c ml.Column, file table.Form) bool {
 }
 
 // detectFormats scans a whole file for its column formats, and returns a new reader at the first row.
-func detectFormats(text string, layout table.Layout) (again *table.Reader, forms []table.Form, notes []string, err error) {
-	whole, err := table.Open(strings.NewReader(text), layout)
+func detectFormats(text string, layout tablefile.Layout) (again *tablefile.Reader, forms []table.Form, notes []string, err error) {
+	whole, err := tablefile.Open(strings.NewReader(text), layout)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if forms, err = table.ScanForms(whole); err != nil {
+	if forms, err = tablefile.ScanForms(whole); err != nil {
 		return nil, nil, nil, err
 	}
-	again, err = table.Open(strings.NewReader(text), layout)
+	again, err = tablefile.Open(strings.NewReader(text), layout)
 	return again, forms, whole.Notes(), err
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/ml"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"
@@ -70,7 +70,7 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	if len(body) == 0 {
 		q.Features, err = fromQuery(given, v.Self.Card.Card)
 	} else {
-		q, bare, err = api.ParseQuestion(table.StrictJSON(body))
+		q, bare, err = api.ParseQuestion(tablefile.StrictJSON(body))
 	}
 	switch {
 	case err != nil || !bare:
@@ -164,7 +164,7 @@ func DecodeJSON(c *gin.Context, into any) error {
 	if err != nil {
 		return err
 	}
-	return api.ParseJSON(table.StrictJSON(body), into)
+	return api.ParseJSON(tablefile.StrictJSON(body), into)
 }
 
 // fromQuery reads one row: ?Sex=female&Age=29, or ?features=5.1,3.5,1.4,0.2. It deletes named values from query.

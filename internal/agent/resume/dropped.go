@@ -9,7 +9,7 @@ import (
 
 	"caucus/internal/settings"
 	"caucus/ml"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api/shell"
 )
 
@@ -60,7 +60,7 @@ func ColumnsOf(path, sheet string) []string {
 		return nil
 	}
 	defer file.Close()
-	reader, err := table.Open(file, table.Layout{Sheet: sheet})
+	reader, err := tablefile.Open(file, tablefile.Layout{Sheet: sheet})
 	if err != nil {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/settings"
 	"caucus/ml/dataset"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // WasHere reports whether a node last ran with --here. Call it before this start's settings are saved. Notebooks and
@@ -40,7 +40,7 @@ func migrateTask(l *settings.Last) {
 	if hasOwnNames || !slices.ContainsFunc(l.Task.Columns, legacyName.MatchString) { // saves reading the table
 		return
 	}
-	names := dataset.LegacyNames(l.Effective["data"], table.Layout{Sheet: l.Effective["sheet"]})
+	names := dataset.LegacyNames(l.Effective["data"], tablefile.Layout{Sheet: l.Effective["sheet"]})
 	l.Task.Target = cmp.Or(names[l.Task.Target], l.Task.Target)
 	for i, name := range l.Task.Columns {
 		l.Task.Columns[i] = cmp.Or(names[name], name)

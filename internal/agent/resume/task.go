@@ -12,7 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/picture"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
@@ -43,7 +43,7 @@ func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string,
 		return settings.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn()))}
 	}
 	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // skip pipes: reading one would leave nothing for the node
-		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: table.Layout{Sheet: s["sheet"], Progress: term.Progress("reading")}}
+		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: tablefile.Layout{Sheet: s["sheet"], Progress: term.Progress("reading")}}
 		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
 		if t, err := dataset.Open(s["data"], o); err == nil {
 			return taskOfTable(t)

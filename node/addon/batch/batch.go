@@ -18,6 +18,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/addon/output"
 	"caucus/node/api"
 )
@@ -31,7 +32,7 @@ type File struct {
 	Probabilities bool   // add a probability column for each label
 	Sure          bool   // add a column with each prediction's confidence
 	Like          string // path of a sample submission whose format the output should follow
-	Layout        table.Layout
+	Layout        tablefile.Layout
 	Protected     []output.Protected // files that no output may replace
 	Screen
 }
@@ -49,7 +50,7 @@ type job struct {
 	card    api.Card
 	client  *api.Client
 	options api.Options
-	in      *table.Reader
+	in      *tablefile.Reader
 	forms   []table.Form // each input column's number or date format; nil if the input is a pipe
 	bom     string       // UTF-8 byte order mark to start the output with, or ""
 	out     *os.File     // the output; nil until there is something to write
@@ -146,7 +147,7 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 	if j.card.IsPictures() {
 		return j.openPictures(ctx, file)
 	}
-	if picture.IsFolder(j.Data) && table.Parts(j.Data) == nil || picture.HasExtension(j.Data) {
+	if picture.IsFolder(j.Data) && tablefile.Parts(j.Data) == nil || picture.HasExtension(j.Data) {
 		return ErrNoPictures
 	}
 	info, err := file.Stat()
@@ -161,11 +162,11 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 			j.sample.input, _ = openExcerpt(j.Data, j.Layout) // the full scan below reports any error
 		}
 		j.Layout.Progress = j.Progress("scanning the file")
-		whole, err := table.Open(file, j.Layout)
+		whole, err := tablefile.Open(file, j.Layout)
 		if err != nil {
 			return err
 		}
-		if j.forms, err = table.ScanForms(whole); err != nil {
+		if j.forms, err = tablefile.ScanForms(whole); err != nil {
 			return err
 		}
 		if j.summary.notes = whole.Notes(); whole.NeedsBOM() {
@@ -178,7 +179,7 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 	} else if j.sample != nil {
 		j.sample.input, rows = peekExcerpt(file, j.Layout)
 	}
-	j.in, err = table.Open(rows, j.Layout)
+	j.in, err = tablefile.Open(rows, j.Layout)
 	return err
 }
 
@@ -292,7 +293,7 @@ func (j *job) writeReply(result reply) (err error) {
 	if result.err != nil {
 		return result.err
 	}
-	answered, err := table.Open(strings.NewReader(result.Header+result.Rows), table.Layout{Clean: true})
+	answered, err := tablefile.Open(strings.NewReader(result.Header+result.Rows), tablefile.Layout{Clean: true})
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
 
@@ -23,7 +24,7 @@ const (
 
 // A chunker divides the input into requests.
 type chunker struct {
-	in       *table.Reader
+	in       *tablefile.Reader
 	isImages bool
 	rows     int // of the next chunk
 
@@ -31,7 +32,7 @@ type chunker struct {
 	aheadRows int
 }
 
-func newChunker(in *table.Reader, card api.Card, forms []table.Form) *chunker {
+func newChunker(in *tablefile.Reader, card api.Card, forms []table.Form) *chunker {
 	c := &chunker{in: in, isImages: card.IsPictures(), rows: chunkRows}
 	switch {
 	case hasPercentages(card, forms): // their scale is chosen for each request, and the top of a sorted file misleads

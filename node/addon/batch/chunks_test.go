@@ -8,6 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
 
@@ -43,7 +44,7 @@ func checkChunks(t *testing.T, card api.Card, total int, want []int, forms ...ta
 	for id := range total {
 		fmt.Fprintf(&lines, "%d,x\n", id)
 	}
-	in, err := table.Open(strings.NewReader(header+lines.String()), table.Layout{Clean: true})
+	in, err := tablefile.Open(strings.NewReader(header+lines.String()), tablefile.Layout{Clean: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // outputStats records enough about the written rows to compare them with the sample submission at the end.
@@ -137,7 +138,7 @@ func (s *sample) compareIDs() (c rowComparison, ok bool) {
 		return c, false
 	}
 	defer file.Close()
-	rows, err := table.Open(file, table.Layout{})
+	rows, err := tablefile.Open(file, tablefile.Layout{})
 	if err != nil || len(rows.Header()) != len(s.names) {
 		return c, false
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // answerLike writes the answers for a piped file as a sample wants them, and returns them behind all that is said.
@@ -26,7 +26,7 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	var out strings.Builder
 	s.Say = func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
 	s.card = ml.Card{Target: "y", Columns: []ml.Column{{Name: "x"}}}
-	s.input, _ = peekExcerpt(strings.NewReader(lines.Replace(fileText)), table.Layout{})
+	s.input, _ = peekExcerpt(strings.NewReader(lines.Replace(fileText)), tablefile.Layout{})
 	answer := []string{"52.5"}
 	if labels != nil {
 		answer = append([]string{"0.1", "0.2", "0.7"}[:len(labels)], labels[0])

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"caucus/ml/picture"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
@@ -76,7 +76,7 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		if err := os.WriteFile(path, []byte(strings.Join(file, "\n")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s.input, _ = openExcerpt(path, table.Layout{})
+		s.input, _ = openExcerpt(path, tablefile.Layout{})
 		var got strings.Builder
 		if err := s.makePlan(strings.Split(file[0], ","), nil); err != nil {
 			got.WriteString(err.Error())

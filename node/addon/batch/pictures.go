@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml/picture"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
 
@@ -87,7 +88,7 @@ func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 	if j.pictures == nil || err != nil {
 		return cmp.Or(err, errors.New("it contains no image"))
 	}
-	if j.in, err = table.Open(rows, table.Layout{Clean: true}); err == nil {
+	if j.in, err = tablefile.Open(rows, tablefile.Layout{Clean: true}); err == nil {
 		j.forms, j.progress = slices.Repeat([]table.Form{{Text: true}}, len(j.in.Header())), j.Progress("asking")
 	}
 	return err

@@ -9,7 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/picture"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
 
@@ -24,7 +24,7 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 	if card.IsPictures() {
 		return testPictures(ctx, c, t.Path, t.Column, t.Persisted)
 	}
-	if picture.IsFolder(t.Path) && table.Parts(t.Path) == nil {
+	if picture.IsFolder(t.Path) && tablefile.Parts(t.Path) == nil {
 		return test, nil, ErrNoPictures
 	}
 	file, err := os.Open(t.Path)
@@ -33,8 +33,8 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 	}
 	defer file.Close()
 	test.Label = t.Column
-	layout := table.Layout{Sheet: t.Sheet, Names: ml.Names(card.Columns), SkipRangeIndex: t.Persisted && card.ID == ""}
-	rows, err := table.Open(file, layout)
+	layout := tablefile.Layout{Sheet: t.Sheet, Names: ml.Names(card.Columns), SkipRangeIndex: t.Persisted && card.ID == ""}
+	rows, err := tablefile.Open(file, layout)
 	if err == nil {
 		test.CSV, _, err = rows.Part(math.MaxInt, math.MaxInt) // read all rows
 	}

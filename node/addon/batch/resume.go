@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/addon/output"
 	"caucus/node/api"
 )
@@ -228,7 +229,7 @@ func (j *job) readOutput(file *os.File) (r *csv.Reader, start int64, err error) 
 		r.Comma = j.sample.separator
 		return r, start, nil
 	}
-	layout, err := table.Open(io.NewSectionReader(file, 0, all), table.Layout{Clean: true})
+	layout, err := tablefile.Open(io.NewSectionReader(file, 0, all), tablefile.Layout{Clean: true})
 	if err != nil {
 		return nil, 0, fmt.Errorf("%s: %w", file.Name(), err)
 	}

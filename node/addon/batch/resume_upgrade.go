@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/addon/output"
 )
 
@@ -29,7 +29,7 @@ func (j *job) matchesLegacyReading() bool {
 	legacy := job{File: j.File, card: j.card, sample: j.sample}
 	legacy.summary = summary{File: &File{}, silent: map[string]int{}}
 	legacy.Layout.SkipRangeIndex = true
-	if legacy.in, err = table.Open(file, legacy.Layout); err != nil {
+	if legacy.in, err = tablefile.Open(file, legacy.Layout); err != nil {
 		return false
 	}
 	_, err = legacy.skipFinished(legacy.in.NextInUTC)

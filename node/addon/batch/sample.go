@@ -16,6 +16,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/picture"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // An excerpt summarizes the first rows of a table.
@@ -51,14 +52,14 @@ const (
 )
 
 func readSample(path string) (*sample, error) {
-	e, err := openExcerpt(path, table.Layout{})
+	e, err := openExcerpt(path, tablefile.Layout{})
 	if err != nil {
 		return nil, err
 	}
 	return &sample{file: path, excerpt: *e}, nil
 }
 
-func openExcerpt(path string, layout table.Layout) (*excerpt, error) {
+func openExcerpt(path string, layout tablefile.Layout) (*excerpt, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -73,7 +74,7 @@ func openExcerpt(path string, layout table.Layout) (*excerpt, error) {
 
 // peekExcerpt reads an excerpt from the first megabyte of a pipe. It also returns a reader that starts again at the pipe's
 // first byte. The excerpt is nil if that megabyte cannot be parsed on its own.
-func peekExcerpt(pipe io.Reader, layout table.Layout) (*excerpt, io.Reader) {
+func peekExcerpt(pipe io.Reader, layout tablefile.Layout) (*excerpt, io.Reader) {
 	buffered := bufio.NewReaderSize(pipe, 1<<20)
 	start, err := buffered.Peek(buffered.Size())
 	if isCut := err == nil; isCut {
@@ -83,8 +84,8 @@ func peekExcerpt(pipe io.Reader, layout table.Layout) (*excerpt, io.Reader) {
 	return e, buffered
 }
 
-func readExcerpt(file io.Reader, layout table.Layout) (*excerpt, error) {
-	rows, err := table.Open(file, layout)
+func readExcerpt(file io.Reader, layout tablefile.Layout) (*excerpt, error) {
+	rows, err := tablefile.Open(file, layout)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // This file summarises what has changed between two versions of a table.
@@ -163,7 +163,7 @@ func (t *HandOut) EditsSince(old *HandOut) string {
 
 // hashed returns the hashes of the table's cells, or nil if it cannot be parsed.
 func (t *HandOut) hashed() *record {
-	r, err := table.Open(bytes.NewReader(t.CSV), table.Layout{})
+	r, err := tablefile.Open(bytes.NewReader(t.CSV), tablefile.Layout{})
 	if err != nil {
 		return nil
 	}

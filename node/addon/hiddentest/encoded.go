@@ -9,7 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // This file finds hidden rows in training data that was prepared for scikit-learn: one-hot encoded, cast to float32, partly
@@ -109,7 +109,7 @@ func rereadTextTable(path, sheetName string) *textTable {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
-	s, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
+	s, err := readTextTable(path, tablefile.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return nil
 	}

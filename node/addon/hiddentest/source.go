@@ -9,7 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // A Source is the data that a hidden test is made from: its owner's table, and the separate test file if there is one.
@@ -33,7 +33,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	if whole.InFile == nil {
 		return nil, fmt.Errorf("only tables can be handed out. Members can train on their own images, and be scored on yours. %w", advice.ChooseTestFolder)
 	}
-	file, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
+	file, err := readTextTable(path, tablefile.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // the file may leave the target column unnamed
 	s.cells = recordOf(s.all, file.counters())
 	s.sheetName = sheetName
-	s.legacy = newLegacyReading(dataset.LegacyNames(path, table.Layout{Sheet: sheetName}), file)
+	s.legacy = newLegacyReading(dataset.LegacyNames(path, tablefile.Layout{Sheet: sheetName}), file)
 	s.absPath, _ = filepath.Abs(path) // fails only without a working directory
 	if testPath == "" {
 		return s, nil

@@ -14,6 +14,7 @@ import (
 	"caucus/ml/picture"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 	"caucus/node/question"
 )
@@ -71,7 +72,7 @@ type questions struct {
 func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *HandOut) (t *Test, err error) {
 	t = &Test{path: path}
 	t.setOffered(offered)
-	switch isFolder := picture.IsFolder(path) && table.Parts(path) == nil; {
+	switch isFolder := picture.IsFolder(path) && tablefile.Parts(path) == nil; {
 	case isFolder && !own.IsPictures():
 		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Use a file such as test.csv", path)
 	case own.IsPictures():

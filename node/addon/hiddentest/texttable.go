@@ -15,6 +15,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // maxBytes limits the size of the training table given to students, and of a test file.
@@ -34,7 +35,7 @@ type column struct {
 	text strings.Builder
 	ends []uint32
 
-	originals *column // the cells before table.Reader.Normalize; only in a test file
+	originals *column // the cells before tablefile.Reader.Normalize; only in a test file
 }
 
 func (c *column) add(cell string) {
@@ -86,14 +87,14 @@ func (s *textTable) rewrite(j int, replace func(row int, cell string) string) {
 
 // readTextTable reads a table file, and rewrites decimal commas: 1,5 becomes 1.5. pandas cannot read them, and a member that
 // gets only some of the rows might mistake them for thousands separators.
-func readTextTable(path string, layout table.Layout, keepOriginals bool) (*textTable, error) {
+func readTextTable(path string, layout tablefile.Layout, keepOriginals bool) (*textTable, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
 	layout.SkipRangeIndex = !keepOriginals // row numbers are not handed out, but a test file's ids find lent predictions
-	r, err := table.Open(file, layout)
+	r, err := tablefile.Open(file, layout)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -125,10 +126,10 @@ func readTextTable(path string, layout table.Layout, keepOriginals bool) (*textT
 
 // readTest reads a test file. In an Excel workbook it prefers the sheet named "test".
 func readTest(path string) (*textTable, error) {
-	if s, err := readTextTable(path, table.Layout{Sheet: "test"}, true); err == nil {
+	if s, err := readTextTable(path, tablefile.Layout{Sheet: "test"}, true); err == nil {
 		return s, nil
 	}
-	return readTextTable(path, table.Layout{}, true)
+	return readTextTable(path, tablefile.Layout{}, true)
 }
 
 // withPoint rewrites a number with a decimal point instead of a comma, and keeps its unit.
@@ -145,11 +146,11 @@ func withPoint(form table.Form, cell string) string {
 
 // forms detects the format of each column. The file's separator is a hint for that.
 func (s *textTable) forms(separator rune) ([]table.Form, error) {
-	r, err := table.Open(bytes.NewReader(s.text(separator)), table.Layout{Clean: true})
+	r, err := tablefile.Open(bytes.NewReader(s.text(separator)), tablefile.Layout{Clean: true})
 	if err != nil {
 		return nil, err
 	}
-	return table.GuessForms(r)
+	return tablefile.GuessForms(r)
 }
 
 // Plain returns the rows as CSV that other programs parse to the same values as a node: numbers have no units, and missing

@@ -9,7 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/question"
 )
 
@@ -38,7 +38,7 @@ func NewTrainingRows(names []string, n int, row func(int) ml.Row) TrainingRows {
 
 // ReadTrainingRows hashes all rows of a table file.
 func ReadTrainingRows(path, sheetName string) (TrainingRows, error) {
-	s, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
+	s, err := readTextTable(path, tablefile.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return TrainingRows{}, err
 	}
@@ -47,7 +47,7 @@ func ReadTrainingRows(path, sheetName string) (TrainingRows, error) {
 
 // FindTrainingRows hashes those rows of a table file that the model recognises as its training rows.
 func FindTrainingRows(ctx context.Context, m ml.Model, path, sheetName string) (TrainingRows, error) {
-	s, err := readTextTable(path, table.Layout{Sheet: sheetName}, false)
+	s, err := readTextTable(path, tablefile.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return TrainingRows{}, err
 	}

@@ -8,7 +8,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
 
@@ -44,13 +44,13 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 }
 
 // firstRows sets the column names, the first rows and the row count of p.
-func firstRows(p *api.Preview, path string, layout table.Layout) error {
+func firstRows(p *api.Preview, path string, layout tablefile.Layout) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	rows, err := table.Open(file, layout)
+	rows, err := tablefile.Open(file, layout)
 	if err != nil {
 		return err
 	}

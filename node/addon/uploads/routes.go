@@ -12,7 +12,7 @@ import (
 
 	"caucus/internal/advice"
 	"caucus/ml/dataset"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/server"
@@ -56,7 +56,7 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := dataset.Options{Label: c.Query("label"), As: c.Query("as"), Layout: table.Layout{Sheet: c.Query("sheet")}}
+	o := dataset.Options{Label: c.Query("label"), As: c.Query("as"), Layout: tablefile.Layout{Sheet: c.Query("sheet")}}
 	names := csv.NewReader(strings.NewReader(c.Query("drop")))
 	names.LazyQuotes = true
 	o.Drop, _ = names.Read() // ignore io.EOF: drop is optional

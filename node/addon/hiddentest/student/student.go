@@ -12,7 +12,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/ml/dataset"
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/node/server"
@@ -48,7 +48,7 @@ func (c Config) firstRows(request *gin.Context) (any, error) {
 	if c.Taken == nil {
 		return nil, noTable()
 	}
-	rows, err := table.Open(bytes.NewReader(c.Taken.CSV), table.Layout{})
+	rows, err := tablefile.Open(bytes.NewReader(c.Taken.CSV), tablefile.Layout{})
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package table_test
+package tablefile_test
 
 import (
 	"bytes"
@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // read returns the names and the rows of a file, one a line, with | between the cells.
-func read(r io.Reader, o table.Layout) (lines []string, notes string, err error) {
-	t, err := table.Open(r, o)
+func read(r io.Reader, o tablefile.Layout) (lines []string, notes string, err error) {
+	t, err := tablefile.Open(r, o)
 	if err != nil {
 		return nil, "", err
 	}
@@ -53,7 +53,7 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		lines, notes, err := read(file, table.Layout{})
+		lines, notes, err := read(file, tablefile.Layout{})
 		file.Close()
 		if err != nil || len(lines) != 1+test.rows || lines[0] != test.names || lines[1] != test.first || lines[test.rows] != test.last {
 			t.Errorf("%s: %v, %q", test.file, err, lines)
@@ -106,7 +106,7 @@ func TestWhatIsNoRow(t *testing.T) {
 		{"Weka", strings.Repeat("% it's long\n", 1000) + "@relation r\n@attribute a{x}\n@attribute 'b c' string\n@data\n%\nx, 'it\\'s \"so\", yes'\n% end\n", `a|b c x|it's "so", yes`},
 		{"accents in two parts", "a,b\n1,Cafe\u0301\n", "a|b 1|Café"},
 	} {
-		lines, _, err := read(strings.NewReader(test.file), table.Layout{})
+		lines, _, err := read(strings.NewReader(test.file), tablefile.Layout{})
 		if got := strings.Join(lines, " "); err != nil || got != test.want {
 			t.Errorf("%s: got %q, %v, want %q", test.name, got, err, test.want)
 		}
@@ -114,7 +114,7 @@ func TestWhatIsNoRow(t *testing.T) {
 }
 
 func TestAFileToPredict(t *testing.T) {
-	layout := table.Layout{Names: []string{"920", "900"}, KeepEmptyRows: true}
+	layout := tablefile.Layout{Names: []string{"920", "900"}, KeepEmptyRows: true}
 	for file, want := range map[string]string{
 		"900,920\n1,2\n,\n,\n\n3,4\n,\n": "900|920 1|2 | | 3|4",
 		"a,b\n,\n1,2\n3,4\n5,6\n":        "a|b | 1|2 3|4 5|6",
@@ -131,14 +131,14 @@ func TestAFirstTextOfClass1IsNoHeader(t *testing.T) {
 	for i := range 30 {
 		fmt.Fprintf(&file, "review no. %d,%d\n", i, 1-i%2)
 	}
-	if lines, _, err := read(strings.NewReader(file.String()), table.Layout{}); err != nil || len(lines) != 1+30 {
+	if lines, _, err := read(strings.NewReader(file.String()), tablefile.Layout{}); err != nil || len(lines) != 1+30 {
 		t.Errorf("got %q, %v", lines, err)
 	}
 }
 
 // A file is answered in parts, and the later ones have other first rows.
 func TestCleanPart(t *testing.T) {
-	lines, _, err := read(strings.NewReader("a,b,c\n,,\nSource,,\na,b,c\n"), table.Layout{Clean: true})
+	lines, _, err := read(strings.NewReader("a,b,c\n,,\nSource,,\na,b,c\n"), tablefile.Layout{Clean: true})
 	if want := "a|b|c || Source|| a|b|c"; err != nil || strings.Join(lines, " ") != want {
 		t.Errorf("got %q, %v", lines, err)
 	}
@@ -146,14 +146,14 @@ func TestCleanPart(t *testing.T) {
 
 func TestManyEmptyRowsAboveTheTable(t *testing.T) {
 	file := strings.Repeat(",,,,\n", 60_000) + "a,b,c,d,label\n1,2,3,4,x\n"
-	lines, _, err := read(strings.NewReader(file), table.Layout{})
+	lines, _, err := read(strings.NewReader(file), tablefile.Layout{})
 	if want := "a|b|c|d|label 1|2|3|4|x"; err != nil || strings.Join(lines, " ") != want {
 		t.Errorf("got %q, %v", lines, err)
 	}
 }
 
 func TestErrorsNameTheLine(t *testing.T) {
-	r, err := table.Open(strings.NewReader("title\n\na,b,label\n1\n3,4,y\n5,\"6,\"x\"\n7,8,y\n"), table.Layout{})
+	r, err := tablefile.Open(strings.NewReader("title\n\na,b,label\n1\n3,4,y\n5,\"6,\"x\"\n7,8,y\n"), tablefile.Layout{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +163,7 @@ func TestErrorsNameTheLine(t *testing.T) {
 		if err == io.EOF {
 			break
 		}
-		if err != nil && !errors.As(err, new(table.RowError)) {
+		if err != nil && !errors.As(err, new(tablefile.RowError)) {
 			t.Fatal(err)
 		}
 		got = append(got, fmt.Sprint(cells, err))
@@ -182,17 +182,17 @@ func TestNoFileFillsTheMemory(t *testing.T) {
 		"a line of commas":             "a,b\n1," + strings.Repeat(",", 4_300_000),
 		"empty lines":                  strings.Repeat("\n", 4_300_000),
 	} {
-		if _, _, err := read(strings.NewReader(file), table.Layout{}); err == nil || !strings.Contains(err.Error(), "longer than 4 MB") {
+		if _, _, err := read(strings.NewReader(file), tablefile.Layout{}); err == nil || !strings.Contains(err.Error(), "longer than 4 MB") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if _, err := table.Open(bytes.NewReader([]byte("PK\x03\x04")), table.Layout{}); err == nil || !strings.Contains(err.Error(), "unpack it") {
+	if _, err := tablefile.Open(bytes.NewReader([]byte("PK\x03\x04")), tablefile.Layout{}); err == nil || !strings.Contains(err.Error(), "unpack it") {
 		t.Errorf("a zip file: %v", err)
 	}
 }
 
 func TestTheCellsOfOneCleanColumnMayHaveAnySign(t *testing.T) {
-	lines, _, err := read(strings.NewReader("picture\na;b.jpg\nc|d.jpg\ne;f.jpg\n"), table.Layout{Clean: true})
+	lines, _, err := read(strings.NewReader("picture\na;b.jpg\nc|d.jpg\ne;f.jpg\n"), tablefile.Layout{Clean: true})
 	if err != nil || len(lines) != 4 || lines[1] != "a;b.jpg" {
 		t.Errorf("got %q, %v", lines, err)
 	}

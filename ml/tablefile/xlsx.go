@@ -1,4 +1,4 @@
-package table
+package tablefile
 
 import (
 	"bytes"
@@ -14,6 +14,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"caucus/internal/advice"
+	"caucus/ml/table"
 )
 
 // sheetRows reads the rows of one sheet.
@@ -30,7 +31,7 @@ type sheetRows struct {
 }
 
 // openSheet opens an .xlsx file, and returns the rows of the sheet that holds the table.
-func (t *Reader) openSheet(packed []byte) (_ *sheetRows, err error) {
+func openSheet(t *Reader, packed []byte) (_ *sheetRows, err error) {
 	defer func() {
 		if problem := recover(); problem != nil { // excelize panics if a part of the workbook is missing
 			err = fmt.Errorf("this .xlsx file lacks a part (%v): open it in a spreadsheet and save it again, or as CSV", problem)
@@ -114,7 +115,7 @@ func (s *sheetRows) firstRows() (wide, data int) {
 		for _, cell := range cells {
 			seen[cell] = true
 		}
-		if wide++; len(seen) == before || slices.ContainsFunc(cells, isNumber) {
+		if wide++; len(seen) == before || slices.ContainsFunc(cells, table.StartsWithNumber) {
 			data++
 		}
 	}
@@ -137,9 +138,9 @@ func (s *sheetRows) next() row {
 		if number, ok := strings.CutSuffix(cell, dateMark); ok {
 			cells[i] = s.date(number)
 		} else if number, ok := strings.CutSuffix(cell, percentMark); ok {
-			if cells[i] = number; isNumber(number) {
+			if cells[i] = number; table.StartsWithNumber(number) {
 				x, _ := strconv.ParseFloat(number, 64)
-				cells[i], s.fractions[i] = Number(Shift(x, 2)).String()+"%", true
+				cells[i], s.fractions[i] = table.Number(table.Shift(x, 2)).String()+"%", true
 			}
 		}
 	}
@@ -218,13 +219,13 @@ func (s *sheetRows) date(cell string) string {
 		if s.from1904 {
 			epoch = -24107
 		}
-		if t := Date(epoch + max(x, -1e6)); t.Year() > 0 {
-			return isoDate(t, false)
+		if t := table.Date(epoch + max(x, -1e6)); t.Year() > 0 {
+			return table.ISODate(t, false)
 		}
 	}
 	t, err := excelize.ExcelDateToTime(x, s.from1904)
 	if err != nil {
 		return cell
 	}
-	return isoDate(t.Round(time.Second), x < 1)
+	return table.ISODate(t.Round(time.Second), x < 1)
 }

@@ -1,4 +1,4 @@
-package table_test
+package tablefile_test
 
 import (
 	"archive/zip"
@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parquet-go/parquet-go"
+	"caucus/ml/tablefile"
 
-	"caucus/ml/table"
+	"github.com/parquet-go/parquet-go"
 )
 
 // zipped takes the name and the content of each file.
@@ -61,7 +61,7 @@ func pathAsCSV(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	reader, err := table.Open(file, table.Layout{})
+	reader, err := tablefile.Open(file, tablefile.Layout{})
 	if err != nil {
 		return err.Error()
 	}
@@ -106,7 +106,7 @@ func TestOtherFormats(t *testing.T) {
 			t.Errorf("%s: got %.300q, want %q", name, got, test.want)
 		}
 	}
-	if _, err := table.Open(strings.NewReader(columns), table.Layout{}); err == nil {
+	if _, err := tablefile.Open(strings.NewReader(columns), tablefile.Layout{}); err == nil {
 		t.Error("Parquet from the network is read")
 	}
 }
@@ -121,9 +121,9 @@ func TestGzipHasTheLimitsOfZip(t *testing.T) {
 		"JSON Lines":  gzipped(strings.Repeat(`{"a":1,"b":"`+strings.Repeat("a", 2200)+"\"}\n", 1<<14)),
 		"zip in gzip": gzipped(zipped("a.csv", "a,b\n"+rows.String())),
 	} {
-		reader, err := table.Open(strings.NewReader(file), table.Layout{})
+		reader, err := tablefile.Open(strings.NewReader(file), tablefile.Layout{})
 		if err == nil {
-			_, err = table.ScanForms(reader)
+			_, err = tablefile.ScanForms(reader)
 		}
 		if err == nil || !strings.Contains(err.Error(), "too large to read from a") {
 			t.Errorf("%s of %d bytes: %v", name, len(file), err)

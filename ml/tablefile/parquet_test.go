@@ -1,4 +1,4 @@
-package table_test
+package tablefile_test
 
 import (
 	"bytes"
@@ -10,9 +10,9 @@ import (
 	"testing"
 	_ "time/tzdata"
 
-	"github.com/parquet-go/parquet-go"
+	"caucus/ml/tablefile"
 
-	"caucus/ml/table"
+	"github.com/parquet-go/parquet-go"
 )
 
 // oneCell returns a file with one value, in a dictionary as pyarrow writes it.
@@ -134,7 +134,7 @@ func TestARangeIndexCanBeSkipped(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	rows, err := table.Open(file, table.Layout{SkipRangeIndex: true})
+	rows, err := tablefile.Open(file, tablefile.Layout{SkipRangeIndex: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,7 +164,7 @@ func TestAFolderOfParts(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := pathAsCSV(t, folder); (table.Parts(folder) == nil) != (c.want == "") || !strings.HasPrefix(got, c.want) {
+		if got := pathAsCSV(t, folder); (tablefile.Parts(folder) == nil) != (c.want == "") || !strings.HasPrefix(got, c.want) {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
@@ -183,11 +183,11 @@ func TestParquetKeepsTimeZonesAndRowHashes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	reader, err := table.Open(file, table.Layout{})
+	reader, err := tablefile.Open(file, tablefile.Layout{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	whole, err := table.Read(reader)
+	whole, err := tablefile.Read(reader)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,8 +1,10 @@
-package table
+package tablefile
 
 import (
 	"slices"
 	"strings"
+
+	"caucus/ml/table"
 )
 
 // findSeparator returns the separator that occurs equally often in the most lines. The result ' ' stands for any run of spaces
@@ -41,10 +43,10 @@ func areSpaceSeparated(lines []string, tabLines int) bool {
 		return false
 	}
 	last := lines[len(lines)-1]
-	if isDay(last) {
+	if table.IsDate(last) {
 		return false
 	}
-	return slices.ContainsFunc(strings.Fields(last), isNumber) && (n > tabLines || strings.Contains(last, "  "))
+	return slices.ContainsFunc(strings.Fields(last), table.StartsWithNumber) && (n > tabLines || strings.Contains(last, "  "))
 }
 
 func bestSeparator(lines []string) (best rune, consistent int) {

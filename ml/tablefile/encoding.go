@@ -1,4 +1,4 @@
-package table
+package tablefile
 
 import (
 	"bufio"
@@ -95,13 +95,4 @@ func toUTF8(s string) (text string, wasUTF8 bool) {
 		return s, false
 	}
 	return norm.NFC.String(s), true
-}
-
-func isASCII(s string) bool {
-	for i := range len(s) {
-		if s[i] >= utf8.RuneSelf {
-			return false
-		}
-	}
-	return true
 }

@@ -1,4 +1,4 @@
-package table_test
+package tablefile_test
 
 import (
 	"encoding/csv"
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // A way to write numbers or dates, as people, Windows and spreadsheets do.
@@ -160,13 +161,13 @@ func TestSpellingsAreJoinedOnce(t *testing.T) {
 	}
 }
 
-func readColumns(t *testing.T, name, file string) *table.Table {
+func readColumns(t *testing.T, name, file string) *tablefile.Table {
 	t.Helper()
-	reader, err := table.Open(strings.NewReader(file), table.Layout{})
+	reader, err := tablefile.Open(strings.NewReader(file), tablefile.Layout{})
 	if err != nil {
 		t.Fatal(name, err)
 	}
-	read, err := table.Read(reader)
+	read, err := tablefile.Read(reader)
 	if err != nil {
 		t.Fatal(name, err)
 	}
@@ -175,11 +176,11 @@ func readColumns(t *testing.T, name, file string) *table.Table {
 
 func lookAt(t *testing.T, file string) []table.Form {
 	t.Helper()
-	reader, err := table.Open(strings.NewReader(file), table.Layout{})
+	reader, err := tablefile.Open(strings.NewReader(file), tablefile.Layout{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	forms, err := table.ScanForms(reader)
+	forms, err := tablefile.ScanForms(reader)
 	if err != nil && err != io.EOF {
 		t.Fatal(err)
 	}

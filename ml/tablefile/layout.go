@@ -1,4 +1,4 @@
-package table
+package tablefile
 
 import (
 	"bufio"
@@ -11,6 +11,7 @@ import (
 
 	"caucus/internal/advice"
 	"caucus/ml/internal/phrase"
+	"caucus/ml/table"
 )
 
 // Limits that keep a file from exhausting memory.
@@ -93,7 +94,7 @@ func (t *Reader) open(file io.Reader) error {
 		}
 		if file == nil || inZip {
 			t.needsBOM = true
-			t.source, err = t.openSheet(packed)
+			t.source, err = openSheet(t, packed)
 			return err
 		}
 		in = bufio.NewReaderSize(file, 64<<10)
@@ -234,7 +235,7 @@ func (t *Reader) read() row {
 		t.layout.Progress(min(1, part))
 	}
 	for i, cell := range r.cells {
-		if isASCII(cell) {
+		if table.IsASCII(cell) {
 			continue
 		}
 		text, wasUTF8 := toUTF8(cell)
@@ -278,7 +279,7 @@ func (t *Reader) fit(cells []string, line int) ([]string, error) {
 // a numeric column, the cells have shifted and an earlier one is missing.
 func (t *Reader) endsEarly(cells []string, line int) bool {
 	last := len(cells) - 1
-	if cell := strings.TrimSpace(cells[last]); last == 0 || last < len(t.columns) && t.columns[last].areNumbers() && !isNumber(cell) && !IsUnknown(cell) {
+	if cell := strings.TrimSpace(cells[last]); last == 0 || last < len(t.columns) && t.columns[last].areNumbers() && !table.StartsWithNumber(cell) && !table.IsUnknown(cell) {
 		return false
 	}
 	if !t.short {

@@ -1,4 +1,4 @@
-package table
+package tablefile
 
 import (
 	"cmp"
@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"caucus/ml/table"
 )
 
 // Layout detection looks at no more than this many rows and bytes.
@@ -123,9 +125,9 @@ func isTitle(cells, next []string, width int) bool {
 	switch {
 	case len(texts) == 0:
 		return true
-	case width < 2 || isNumber(texts[0]):
+	case width < 2 || table.StartsWithNumber(texts[0]):
 		return false
-	case texts[0][0] == '#' && !slices.ContainsFunc(next, isNumber):
+	case texts[0][0] == '#' && !slices.ContainsFunc(next, table.StartsWithNumber):
 		return true
 	}
 	return 2*len(texts) <= width && (width > 2 || cells[0] != "")
@@ -193,11 +195,11 @@ func sampleColumns(rows []row, except []string) []columnSample {
 			if i == len(columns) {
 				columns = append(columns, columnSample{words: map[string]int{}})
 			}
-			if cell = strings.TrimSpace(cell); isNumber(cell) {
+			if cell = strings.TrimSpace(cell); table.StartsWithNumber(cell) {
 				columns[i].known++
 				columns[i].numbers++
 				columns[i].aNumber = cell
-			} else if !IsUnknown(cell) {
+			} else if !table.IsUnknown(cell) {
 				columns[i].known++
 				columns[i].words[cell]++
 			}
@@ -213,10 +215,10 @@ func areAboveNumbers(cells []string, columns []columnSample) bool {
 	above := !slices.ContainsFunc(cells, func(s string) bool { return strings.Trim(s, "- ") != "" })
 	for i, cell := range cells[:min(len(cells), len(columns))] {
 		cell = strings.TrimSpace(cell)
-		if isNumber(cell) || columns[i].words[cell] > 0 {
+		if table.StartsWithNumber(cell) || columns[i].words[cell] > 0 {
 			return false
 		}
-		above = above || columns[i].areNumbers() && !IsUnknown(cell)
+		above = above || columns[i].areNumbers() && !table.IsUnknown(cell)
 	}
 	return above
 }
@@ -224,13 +226,13 @@ func areAboveNumbers(cells []string, columns []columnSample) bool {
 // isSurveySubheader reports whether cells are the second header line of a survey export. Such a line has no number, and
 // either says Response or has only words that never occur in the data.
 func isSurveySubheader(cells []string, columns []columnSample) bool {
-	if len(cells) > len(columns) || slices.ContainsFunc(cells, isNumber) {
+	if len(cells) > len(columns) || slices.ContainsFunc(cells, table.StartsWithNumber) {
 		return false
 	}
 	unseen := 0
 	for i, cell := range cells {
 		switch c := columns[i]; {
-		case IsUnknown(cell) || c.words[strings.TrimSpace(cell)] > 0:
+		case table.IsUnknown(cell) || c.words[strings.TrimSpace(cell)] > 0:
 		case cell == "Response" || cell == "Open-Ended Response":
 			return true
 		case c.numbers == 0 && c.known > 10*len(c.words):
@@ -250,10 +252,10 @@ func areNames(names []string, columns []columnSample, numericRule func(names []s
 	for i, name := range names[:min(len(names), len(columns))] {
 		name = strings.TrimSpace(name)
 		switch c := columns[i]; {
-		case IsUnknown(name):
-		case c.areNumbers() && isDay(name) && !isDay(c.aNumber):
+		case table.IsUnknown(name):
+		case c.areNumbers() && table.IsDate(name) && !table.IsDate(c.aNumber):
 			return true
-		case isNumber(name):
+		case table.StartsWithNumber(name):
 			numbers += min(c.numbers, 1)
 		case c.words[name] > 0:
 			words++
@@ -298,7 +300,7 @@ func areCounting(names []string) bool {
 		name = strings.TrimSpace(name)
 		n, err := strconv.Atoi(name)
 		if err != nil {
-			if isDecimal(name) || isDay(name) {
+			if isDecimal(name) || table.IsDate(name) {
 				return false
 			}
 			continue
@@ -314,7 +316,7 @@ func areCounting(names []string) bool {
 // isDecimal reports whether s is a number such as 1.5, 1,5 or 1e-3.
 func isDecimal(s string) bool {
 	_, err := strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64)
-	return err == nil && isNumber(s)
+	return err == nil && table.StartsWithNumber(s)
 }
 
 // hasRowNames reports whether each row starts with a unique row name that has no header cell, as R writes them.

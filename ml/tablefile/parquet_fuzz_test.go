@@ -1,4 +1,4 @@
-package table_test
+package tablefile_test
 
 import (
 	"math"
@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // A damaged Parquet file causes no panic. dataset.FuzzTableBytes cannot test that, since only local files are read.
@@ -28,7 +28,7 @@ func FuzzParquet(f *testing.F) {
 			t.Fatal(err)
 		}
 		defer file.Close()
-		reader, err := table.Open(file, table.Layout{})
+		reader, err := tablefile.Open(file, tablefile.Layout{})
 		if err != nil {
 			return
 		}

@@ -1,7 +1,6 @@
-package table
+package tablefile
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +9,7 @@ import (
 
 	"caucus/internal/advice"
 	"caucus/ml/internal/phrase"
+	"caucus/ml/table"
 )
 
 // Limits that keep a table from exhausting memory.
@@ -21,7 +21,7 @@ const (
 
 // A Table is the rows of a file, in columns.
 type Table struct {
-	Columns []*Column
+	Columns []*table.Column
 	Rows    int
 	Notes   []string        // messages for the user about how the file was read
 	Advice  []advice.Advice // the advice in Notes
@@ -37,7 +37,7 @@ type Table struct {
 // Releases up to 0.7.0 took some such first rows for the header, so their settings name columns that way.
 func (t *Table) FormerName(name string) string {
 	i := slices.Index(t.firstRow, name)
-	if i < 0 || !isNumber(name) || slices.Contains(t.firstRow[i+1:], name) {
+	if i < 0 || !table.StartsWithNumber(name) || slices.Contains(t.firstRow[i+1:], name) {
 		return ""
 	}
 	return fmt.Sprintf("column%d", i+1)
@@ -65,10 +65,13 @@ func Read(r *Reader) (*Table, error) {
 	if t.Rows == 0 {
 		return nil, errors.New("the file has no rows below its header")
 	}
-	if first, n := t.dropTotals(); n > 0 {
+	if isTotal, first := table.DropTotals(t.Columns); isTotal != nil {
+		n := t.Rows - t.Columns[0].Added()
+		t.Rows -= n
+		t.Totals = isTotal
 		t.note("Skipped (totals of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(filled(first), " "))
 	}
-	t.decide(r.Separator())
+	t.Notes = append(t.Notes, table.InferForms(t.Columns, r.Separator())...)
 	if sheet, ok := r.source.(*sheetRows); ok {
 		for i, c := range t.Columns {
 			c.Form.Fractions = c.Form.Percent && sheet.fractions[i]
@@ -80,12 +83,12 @@ func Read(r *Reader) (*Table, error) {
 
 // ScanForms scans a whole file and returns the format of each column, so that all chunks of the file are parsed alike. A
 // column with an ambiguous decimal mark or date order is reported as text, so each model parses it in its own format.
-func ScanForms(r *Reader) ([]Form, error) { return scanForms(r, false) }
+func ScanForms(r *Reader) ([]table.Form, error) { return scanForms(r, false) }
 
 // GuessForms is like ScanForms, but resolves ambiguous columns in the same way as training does.
-func GuessForms(r *Reader) ([]Form, error) { return scanForms(r, true) }
+func GuessForms(r *Reader) ([]table.Form, error) { return scanForms(r, true) }
 
-func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
+func scanForms(r *Reader, guesses bool) (forms []table.Form, err error) {
 	t := &Table{}
 	problems, err := t.read(r, false)
 	if err != nil {
@@ -94,10 +97,10 @@ func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0])
 	}
-	t.decide(r.Separator())
+	table.InferForms(t.Columns, r.Separator())
 	for _, c := range t.Columns {
-		if c.unsure && !guesses {
-			c.Form = Form{Text: true}
+		if c.IsAmbiguous() && !guesses {
+			c.Form = table.Form{Text: true}
 		}
 		forms = append(forms, c.Form)
 	}
@@ -107,8 +110,10 @@ func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
 // read scans all rows for clues to each column's type and format. If keep is set, it also stores the cells.
 func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 	for i, name := range r.Names() {
-		t.Columns = append(t.Columns, &Column{Name: name, Unnamed: r.Header()[i] == "", IsRangeIndex: r.IsRangeIndex(i)})
-		t.Columns[i].originals.areTimestamps = r.isTimestamp(i)
+		c := table.NewColumn(name, r.isTimestamp(i))
+		c.Unnamed = r.Header()[i] == ""
+		c.IsRangeIndex = r.IsRangeIndex(i)
+		t.Columns = append(t.Columns, c)
 	}
 	bytes := 0
 	for len(problems) < maxProblems {
@@ -128,10 +133,10 @@ func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 		t.Rows++
 		for i, c := range t.Columns {
 			if keep {
-				c.add(cells[i])
+				c.Add(cells[i])
 				bytes += len(cells[i])
 			} else {
-				c.evidence.see(strings.TrimSpace(cells[i]))
+				c.Scan(cells[i])
 			}
 		}
 	}
@@ -139,37 +144,3 @@ func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 }
 
 func (t *Table) note(format string, a ...any) { t.Notes = append(t.Notes, fmt.Sprintf(format, a...)) }
-
-// decide sets each column's Form. An ambiguous decimal mark or date order follows the majority of the other columns.
-func (t *Table) decide(separator rune) {
-	commas, dayFirst := 0, 0 // each unambiguous column votes: +1 for decimal commas or day-first dates, -1 for the opposite
-	for _, c := range t.Columns {
-		form, sure := c.evidence.form()
-		c.Form, c.unsure = form, !sure
-		switch {
-		case !sure:
-		case form.Comma:
-			commas++
-		case isDayFirst(form.Date):
-			dayFirst++
-		case isMonthFirst(form.Date):
-			dayFirst--
-		case c.evidence.points > 0:
-			commas--
-		}
-	}
-	if commas == 0 && separator != ';' { // files with decimal commas normally use ; as the separator
-		commas = -1
-	}
-	var notes phrase.ColumnNotes
-	for _, c := range t.Columns {
-		if c.unsure && c.Form.Date == "" && commas != 0 {
-			c.Form.Comma, c.unsure = commas > 0, false
-		}
-		if order := cmp.Or(dayFirst, max(0, commas)); c.unsure && c.Form.Date != "" && order != 0 {
-			c.Form.Date, c.unsure = c.evidence.dateLayout(order > 0), false
-		}
-		c.notes(&notes)
-	}
-	t.Notes = append(t.Notes, notes.Texts()...)
-}

@@ -1,4 +1,4 @@
-package table_test
+package tablefile_test
 
 import (
 	"bytes"
@@ -14,7 +14,7 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/unicode"
 
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // randomTable returns names and rows. The first column has numbers, and some others too.
@@ -112,7 +112,7 @@ func TestAnyFormGivesTheSameTable(t *testing.T) {
 		for _, row := range rows {
 			want = append(want, strings.Join(row, "|"))
 		}
-		if got, _, err := read(bytes.NewReader(file), table.Layout{}); err != nil || !slices.Equal(got, want) {
+		if got, _, err := read(bytes.NewReader(file), tablefile.Layout{}); err != nil || !slices.Equal(got, want) {
 			t.Errorf("seed %d (%s): %v\ngot  %q\nwant %q", seed, how, err, got, want)
 		}
 	}
@@ -142,12 +142,12 @@ func TestSpreadsheet(t *testing.T) {
 	if err := f.Write(&b); err != nil {
 		t.Fatal(err)
 	}
-	got, notes, err := read(bytes.NewReader(b.Bytes()), table.Layout{})
+	got, notes, err := read(bytes.NewReader(b.Bytes()), tablefile.Layout{})
 	want := "column1|day|moment|price|sold|kind\n|2024-03-02|2024-03-02 08:30:00|1234.5|TRUE|x\n|2024-03-03|2024-03-03 08:30:00|1234.5|TRUE|x"
 	if err != nil || strings.Join(got, "\n") != want || !strings.Contains(notes, "the sheet Data") {
 		t.Errorf("got %q, %v, notes %q", got, err, notes)
 	}
-	if _, _, err := read(bytes.NewReader(b.Bytes()), table.Layout{Sheet: "Date"}); err == nil || !strings.Contains(err.Error(), "Sheet1, Data") {
+	if _, _, err := read(bytes.NewReader(b.Bytes()), tablefile.Layout{Sheet: "Date"}); err == nil || !strings.Contains(err.Error(), "Sheet1, Data") {
 		t.Errorf("a sheet that is not there: %v", err)
 	}
 }
@@ -173,7 +173,7 @@ func TestSpreadsheetDatesBefore1900(t *testing.T) {
 		_ = f.SetSheetCol("Sheet1", "A1", &[]any{"born", c.serial})
 		_ = f.SetCellStyle("Sheet1", "A2", "A2", day)
 		file, _ := f.WriteToBuffer()
-		if got, _, err := read(file, table.Layout{}); err != nil || !slices.Equal(got, []string{"born", c.want}) {
+		if got, _, err := read(file, tablefile.Layout{}); err != nil || !slices.Equal(got, []string{"born", c.want}) {
 			t.Errorf("%v: got %q, %v, want %s", c.serial, got, err, c.want)
 		}
 	}
@@ -200,7 +200,7 @@ func TestSpreadsheetAsPeopleSeeIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, _, err := read(b, table.Layout{})
+	got, _, err := read(b, tablefile.Layout{})
 	if want := "shop|rebate Lund|7% Lund|-12.5% Lund|100% Data|#CALC! Data|0%"; err != nil || strings.Join(got, " ") != want {
 		t.Errorf("got %q, %v", got, err)
 	}
@@ -216,7 +216,7 @@ func TestQuotesAndBackslashesComeBack(t *testing.T) {
 		}
 		b := bytes.NewBufferString("a,b,c\n")
 		_ = csv.NewWriter(b).WriteAll([][]string{cells})
-		if got, _, err := read(b, table.Layout{Clean: true}); err != nil || len(got) != 2 || got[1] != strings.Join(cells, "|") {
+		if got, _, err := read(b, tablefile.Layout{Clean: true}); err != nil || len(got) != 2 || got[1] != strings.Join(cells, "|") {
 			t.Fatalf("%q is read as %q, %v", cells, got, err)
 		}
 	}
@@ -236,7 +236,7 @@ func TestASmallSheetOfWordsIsATable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, notes, err := read(b, table.Layout{}); err != nil || got[0] != "outlook|play" {
+	if got, notes, err := read(b, tablefile.Layout{}); err != nil || got[0] != "outlook|play" {
 		t.Errorf("got %q, %v", notes, err)
 	}
 }

@@ -1,4 +1,4 @@
-package table_test
+package tablefile_test
 
 import (
 	"encoding/csv"
@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // FuzzValidCSV reads what encoding/csv has written. Being lenient with other files must not change such a one.
@@ -30,7 +30,7 @@ func FuzzValidCSV(f *testing.F) {
 		if err := w.WriteAll(rows); err != nil {
 			t.Fatal(err)
 		}
-		got, _, err := read(strings.NewReader(file.String()), table.Layout{Clean: true})
+		got, _, err := read(strings.NewReader(file.String()), tablefile.Layout{Clean: true})
 		same := func(line string, row []string) bool {
 			return strings.ReplaceAll(line, " ", "") == strings.ReplaceAll(strings.Join(row, "|"), " ", "")
 		}

@@ -1,10 +1,12 @@
-package table
+package tablefile
 
 import (
 	"io"
 	"regexp"
 	"slices"
 	"strings"
+
+	"caucus/ml/table"
 )
 
 const maxFootnotes = 100 // maximum number of footnote rows below a table
@@ -14,7 +16,7 @@ var totals = []string{"total", "totals", "grand total", "sum", "summe", "gesamt"
 // mayBeNote reports whether a row looks like a note or a total below the table.
 func (t *Reader) mayBeNote(cells []string) bool {
 	i := slices.IndexFunc(cells, isFilled)
-	if i < 0 || len(t.names) == 1 || isNumber(cells[i]) {
+	if i < 0 || len(t.names) == 1 || table.StartsWithNumber(cells[i]) {
 		return false
 	}
 	n := 0
@@ -83,7 +85,7 @@ func isPrinted(cells []string) bool {
 // isSparse reports whether the file is in LIBSVM's sparse format: a label, then index:value pairs, as in 1 3:0.5 7:1.
 func (t *Reader) isSparse() bool {
 	cells := t.ahead[0].cells
-	return sparse.MatchString(strings.Join(cells, " ")) && !isDay(cells[len(cells)-1])
+	return sparse.MatchString(strings.Join(cells, " ")) && !table.IsDate(cells[len(cells)-1])
 }
 
 // leftOut tells the user that a line was skipped, unless it is a Markdown code fence or Excel's "sep=" line.
@@ -91,15 +93,6 @@ func (t *Reader) leftOut(where string, cells []string) {
 	if text := strings.Join(filled(cells), " "); text != "" && !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "sep=") {
 		t.note("Skipped (%s): %.100q.", where, text)
 	}
-}
-
-// isNumber reports whether a cell begins like a number or a date.
-func isNumber(s string) bool {
-	if s != "" && s[0] > '9' && s[0] < 0x80 { // fast path: an ASCII letter cannot start a number
-		return false
-	}
-	s = strings.TrimLeft(s, " \u00a0+-\u2212(<>=~.,'$€£₹¥")
-	return s != "" && '0' <= s[0] && s[0] <= '9'
 }
 
 func isEmpty(cells []string) bool {

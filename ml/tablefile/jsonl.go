@@ -1,4 +1,4 @@
-package table
+package tablefile
 
 import (
 	"bytes"
@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"caucus/ml/table"
 )
 
 // jsonRows reads JSON Lines: one object in each line. The keys of the first lines are the columns.
@@ -95,7 +97,7 @@ func (r *jsonRows) read() row {
 
 // jsonCell writes a value as pandas writes it into a CSV file. Numbers, lists and objects stay as they are.
 func jsonCell(value json.RawMessage) string {
-	var v Value
+	var v table.Value
 	if strings.ContainsRune(`"tfn`, rune(value[0])) && v.UnmarshalJSON(value) == nil {
 		return v.String()
 	}

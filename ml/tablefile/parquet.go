@@ -1,4 +1,4 @@
-package table
+package tablefile
 
 import (
 	"bytes"
@@ -19,6 +19,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"caucus/ml/table"
 
 	flatbuffers "github.com/google/flatbuffers/go"
 	"github.com/google/uuid"
@@ -96,7 +98,7 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 		return fmt.Errorf("this Parquet file is damaged (%w): download it again, or save it as CSV", err)
 	}
 	if t.source == nil {
-		t.takeParquetColumns(f)
+		takeParquetColumns(t, f)
 	}
 	rows := t.source.(*parquetRows)
 	rows.parts = append(rows.parts, parquetPart{parquet.NewGenericReader[any](f), namedRange(f)})
@@ -113,7 +115,7 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 	return nil
 }
 
-func (t *Reader) takeParquetColumns(f *parquet.File) {
+func takeParquetColumns(t *Reader, f *parquet.File) {
 	rows, names := &parquetRows{columns: map[int]parquetColumn{}, timestamps: map[int]bool{}}, []string{}
 	types := arrowTypes(f)
 	if index := namedRange(f); index != nil && !t.layout.SkipRangeIndex {
@@ -231,35 +233,35 @@ func (c parquetColumn) cell(v parquet.Value) string {
 	case v.Kind() == parquet.Int96: // Spark's time: nanoseconds, and the Julian day
 		const day1970 = 2_440_588
 		t := v.Int96()
-		return isoDate(time.Unix((int64(t[2])-day1970)*secondsOfDay, int64(t[1])<<32|int64(t[0])).UTC(), false)
+		return table.ISODate(time.Unix((int64(t[2])-day1970)*24*60*60, int64(t[1])<<32|int64(t[0])).UTC(), false)
 	case v.Kind() == parquet.Float || v.Kind() == parquet.Double:
 		x, _ := strconv.ParseFloat(v.String(), 64)
-		return Decimal(x)
+		return table.Decimal(x)
 	case c.duration != 0:
-		return Decimal(float64(v.Int64())*float64(c.duration)/float64(time.Minute)) + " minutes"
+		return table.Decimal(float64(v.Int64())*float64(c.duration)/float64(time.Minute)) + " minutes"
 	case older != nil && *older == deprecated.Interval:
 		part := func(i int) float64 { return float64(binary.LittleEndian.Uint32(v.ByteArray()[4*i:])) }
 		months, days, milliseconds := part(0), part(1), part(2)
-		return Decimal((30*months+days)*24*60+milliseconds/60_000) + " minutes"
+		return table.Decimal((30*months+days)*24*60+milliseconds/60_000) + " minutes"
 	case logical == nil:
 		return textOrHex(v)
 	}
 	switch kind := logical.Value.(type) {
 	case *format.DateType:
-		return isoDate(Date(float64(v.Int32())), false)
+		return table.ISODate(table.Date(float64(v.Int32())), false)
 	case *format.TimestampType:
 		if !kind.IsAdjustedToUTC {
-			return timestamp(v.Int64(), kind.Unit.Value.Duration(), nil)
+			return table.Timestamp(v.Int64(), kind.Unit.Value.Duration(), nil)
 		}
-		return timestamp(v.Int64(), kind.Unit.Value.Duration(), cmp.Or(c.zone, time.UTC))
+		return table.Timestamp(v.Int64(), kind.Unit.Value.Duration(), cmp.Or(c.zone, time.UTC))
 	case *format.TimeType:
-		return isoDate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), true)
+		return table.ISODate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), true)
 	case *format.DecimalType:
 		if kind.Scale == 0 { // avoid float64, so that a long id keeps all its digits
 			return wholeNumber(v).String()
 		}
 		x, _ := wholeNumber(v).Float64()
-		return Decimal(Shift(x, -int(kind.Scale)))
+		return table.Decimal(table.Shift(x, -int(kind.Scale)))
 	case *format.IntType:
 		if !kind.IsSigned && v.Kind() == parquet.Int32 {
 			return fmt.Sprint(v.Uint32())
@@ -267,7 +269,7 @@ func (c parquetColumn) cell(v parquet.Value) string {
 			return fmt.Sprint(v.Uint64())
 		}
 	case *format.Float16Type:
-		return Decimal(float64(float16.Frombits(binary.LittleEndian.Uint16(v.ByteArray())).Float32()))
+		return table.Decimal(float64(float16.Frombits(binary.LittleEndian.Uint16(v.ByteArray())).Float32()))
 	case *format.UUIDType:
 		return uuid.UUID(v.ByteArray()).String()
 	}
