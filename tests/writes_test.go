@@ -17,14 +17,14 @@ var directWrites = map[string]*regexp.Regexp{
 
 // mayWrite lists the source files with such calls, and what they write.
 var mayWrite = map[string]string{
-	"node/addon/output/output.go":      "all files that users name",
+	"internal/output/output.go":        "all files that users name",
 	"node/addon/batch/journal.go":      "a journal beside the predictions, never over another file",
 	"internal/settings/token.go":       "a new --token-file, never over another file",
 	"cluster/state/replace.go":         "the atomic write itself",
 	"cluster/machine/machine.go":       "state",
 	"internal/cli/probe.go":            "state",
 	"internal/settings/next.go":        "state",
-	"node/addon/output/checksums.go":   "state",
+	"internal/output/checksums.go":     "state",
 	"node/api/running.go":              "state",
 	"node/addon/hiddentest/handout.go": "state",
 	"node/addon/hiddentest/measure.go": "state",

@@ -9,8 +9,8 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/advice"
 	"caucus/internal/settings"
-	"caucus/node/addon/export"
 	"caucus/node/addon/lend"
+	"caucus/node/export"
 )
 
 // applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentCopy). Every copy of the user's

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"caucus/node/addon/export"
+	"caucus/node/export"
 )
 
 // mailed returns the absolute paths of teammates' model files (--with), and a unique name for each in the web UI.

@@ -9,7 +9,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/ml/train"
-	"caucus/node/addon/export"
+	"caucus/node/export"
 	"caucus/node/privacy"
 	"caucus/node/team"
 )

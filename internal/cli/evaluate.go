@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/output"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
-	"caucus/node/addon/output"
 	"caucus/node/api"
 	"caucus/node/scoring/report"
 )

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/internal/agent"
+	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/ml"
-	"caucus/node/addon/output"
 )
 
 func exportCommand() *cobra.Command {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/output"
 	"caucus/ml"
-	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/internal/agent"
+	"caucus/internal/output"
 	"caucus/internal/settings"
-	"caucus/node/addon/output"
 	"caucus/node/api"
 	"caucus/node/api/plain"
 	"caucus/node/privacy"

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/internal/agent"
+	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/addon/lend"
-	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/addon/hiddentest"
-	"caucus/node/addon/output"
 )
 
 func tableCommand() *cobra.Command {

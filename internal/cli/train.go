@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml/train"
-	"caucus/node/addon/output"
 )
 
 func trainCommand() *cobra.Command {

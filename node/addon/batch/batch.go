@@ -15,11 +15,11 @@ import (
 	"strings"
 	"time"
 
+	"caucus/internal/output"
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
-	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 

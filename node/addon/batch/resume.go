@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/output"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
-	"caucus/node/addon/output"
 	"caucus/node/api"
 )
 

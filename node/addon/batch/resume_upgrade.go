@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"os"
 
+	"caucus/internal/output"
 	"caucus/ml/tablefile"
-	"caucus/node/addon/output"
 )
 
 // A mismatchError says that an existing output does not have the rows of the input.

@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/export"
+	"caucus/node/export"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
 	"caucus/node/team"

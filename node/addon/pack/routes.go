@@ -5,8 +5,8 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"caucus/node/addon/export"
 	"caucus/node/api"
+	"caucus/node/export"
 	"caucus/node/server"
 )
 

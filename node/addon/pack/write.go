@@ -21,9 +21,9 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
-	"caucus/node/addon/export"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/export"
 	"caucus/node/team"
 )
 

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"caucus/node/addon/output"
+	"caucus/internal/output"
 )
 
 func TestABindMountedFileIsWrittenInPlace(t *testing.T) {

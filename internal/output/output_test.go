@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/node/addon/output"
+	"caucus/internal/output"
 )
 
 const scores = "\ufeffrank,name,model,accuracy,tries,note\n"
@@ -42,9 +42,9 @@ func wantKind(t *testing.T, path, want string) {
 
 func TestModelFilesOfEarlierReleasesKeepTheirKind(t *testing.T) {
 	for kind, pattern := range map[string]string{
-		"model":  "../../../tests/testdata/*/models/*.caucus",
-		"pack":   "../../../tests/testdata/*/team.caucus",
-		"export": "../lend/testdata/*.caucus",
+		"model":  "../../tests/testdata/*/models/*.caucus",
+		"pack":   "../../tests/testdata/*/team.caucus",
+		"export": "../../node/addon/lend/testdata/*.caucus",
 	} {
 		paths, _ := filepath.Glob(pattern)
 		if paths == nil {

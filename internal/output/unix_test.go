@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"caucus/node/addon/output"
+	"caucus/internal/output"
 )
 
 func wantMode(t *testing.T, path string, want fs.FileMode) {
