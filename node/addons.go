@@ -17,7 +17,6 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
-	"caucus/node/model/upstream"
 	"caucus/node/names"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
@@ -102,10 +101,9 @@ func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
 }
 
 func (c Config) evaluationConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
-	_, isNotebook := c.Model.(upstream.Monitored)
 	return evaluate.Config{
 		Table: c.Table, HeldOut: heldOut,
-		File: c.File, Labelled: labelled.TrainingRows, Test: test, Credits: c.lendsModel() && !isNotebook, For: c.For, Here: c.Here,
+		File: c.File, Labelled: labelled.TrainingRows, Test: test, Credits: c.lendsModel() && ml.PropertiesOf(c.Model).InProcess, For: c.For, Here: c.Here,
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/node/api"
-	"caucus/node/model/llm"
 )
 
 // The questions that doctor answers.
@@ -114,8 +113,8 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	}
 	if err == nil { // if Predict failed, the model's notes would only repeat that error
 		for _, note := range members[0].Notes {
-			if m, ok := model.(*llm.Model); ok && slices.Contains(m.Notes(), note) {
-				continue // a language model's note only reports its token usage, which is no problem
+			if m, ok := model.(ml.External); ok && ml.PropertiesOf(m).NotesAreUsage && slices.Contains(m.Notes(), note) {
+				continue
 			}
 			wrong("Perhaps: "+note, "Compare your features with a teammate's.")
 		}

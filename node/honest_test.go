@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"strings"
@@ -121,7 +122,8 @@ func testAModelFileOfFewWordsIsMeasured(t *simulation.T) {
 		return []any{word(x[0]), word(x[1]), word(x[2]), kind(x)}
 	}
 	var file bytes.Buffer
-	if err := learner(t, "tree", cells(400, 1, "a,b,c,kind", words)).Model.(*train.Model).Save(&file); err != nil {
+	type saver interface{ Save(io.Writer) error }
+	if err := learner(t, "tree", cells(400, 1, "a,b,c,kind", words)).Model.(saver).Save(&file); err != nil {
 		t.Fatal(err)
 	}
 	model, err := train.Load(&file)

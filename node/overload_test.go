@@ -22,8 +22,9 @@ type serial struct {
 	calls     atomic.Int64
 }
 
-func (*serial) Concurrency() int  { return 1 }
-func (m *serial) IsRowWise() bool { return m.isRowWise }
+func (m *serial) Properties() ml.Properties {
+	return ml.Properties{Concurrency: 1, RowWise: m.isRowWise}
+}
 
 func (m *serial) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	m.calls.Add(1)

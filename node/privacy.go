@@ -12,7 +12,6 @@ import (
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/model/answers"
-	"caucus/node/model/upstream"
 	"caucus/node/privacy"
 	"caucus/node/question"
 	"caucus/node/scoring/heldout"
@@ -80,7 +79,7 @@ func (c Config) Export(key *identity.Key) ([]byte, error) {
 
 // PrivacyFacts returns the facts for the report on what data leaves this node, as far as they are known before it starts.
 func (c Config) PrivacyFacts() privacy.Facts {
-	_, isServer := c.Model.(upstream.Monitored)
+	isServer := !ml.PropertiesOf(c.Model).InProcess
 	f := privacy.Facts{
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
 		RareLabels: privacy.RareLabels(c.Table, c.MinRows), Server: isServer, HasTable: c.Table != nil,
@@ -115,7 +114,7 @@ func (n *Node) droppedInputsNote(v *team.View, m *team.Member) string {
 
 // countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.
 func (n *Node) countSentRows(model ml.Model) {
-	if far, ok := model.(upstream.SendReporter); ok {
+	if far, ok := model.(ml.SendReporter); ok {
 		far.OnSend(func(rows int) {
 			if host := model.Card().Asks; host != "" {
 				n.sent.Add(identity.ID(host), api.SentToModel, rows)

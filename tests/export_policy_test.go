@@ -15,7 +15,8 @@ import (
 // copyMakers lists each step that makes a copy of a model, and the functions that may take it. These either ask
 // export.Policy, or get a copy that has passed it.
 var copyMakers = map[string][]string{
-	".WithoutFingerprints": {"lend.Pack"},
+	".WithoutFingerprints": {},
+	".SaveCopy":            {"lend.Pack"},
 	"lend.Pack":            {"agent.copyModel", "pack.copyOf"},
 	"answers.NewWriter":    {"agent.predictRows"},
 	".predictRows":         {"agent.copyAnswers", "agent.predictFile"},

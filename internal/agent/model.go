@@ -45,10 +45,7 @@ func (h *Host) openModel(ctx context.Context, m settings.Model, joins bool) (mod
 	}
 	switch {
 	case m.File != "":
-		model, err = LoadModel(m)
-		if file, ok := model.(*onnx.Model); ok && t != nil {
-			model, err = file.Measured(ctx, t)
-		}
+		model, err = loadModel(ctx, m, t)
 	case other:
 		o := h.ServerOptions(m, t)
 		t = o.Table
@@ -69,7 +66,10 @@ func (h *Host) openModel(ctx context.Context, m settings.Model, joins bool) (mod
 }
 
 // LoadModel reads a model file: the output of "caucus train", a whole team packed into one file, ONNX, or XGBoost JSON.
-func LoadModel(m settings.Model) (ml.Model, error) {
+func LoadModel(m settings.Model) (ml.Model, error) { return loadModel(context.Background(), m, nil) }
+
+// loadModel is like LoadModel. The training table t, which may be nil, completes the card of an ONNX or XGBoost file.
+func loadModel(ctx context.Context, m settings.Model, t *dataset.Dataset) (ml.Model, error) {
 	b, err := readModelFile(m.File)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,12 @@ func LoadModel(m settings.Model) (ml.Model, error) {
 	case kind == "caucus":
 		model, err = train.Load(bytes.NewReader(b))
 	default:
-		model, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames})
+		var imported *onnx.Model
+		imported, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames})
+		if err == nil && t != nil {
+			return imported.Measured(ctx, t)
+		}
+		model = imported
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", m.File, err)

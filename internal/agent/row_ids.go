@@ -8,7 +8,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
-	"caucus/ml/train"
 	"caucus/node/export"
 	"caucus/node/privacy"
 	"caucus/node/team"
@@ -30,7 +29,7 @@ func (h *Host) addRowIDs(d *draft, wanted settings.Model) error {
 	if err := dataset.CheckIDColumn(column, card.Target, dropped); err != nil {
 		return err
 	}
-	if _, isBuiltIn := d.Model.(*train.Model); isBuiltIn && card.Find(column) >= 0 {
+	if ml.IsBuiltIn(d.Model) && card.Find(column) >= 0 {
 		return fmt.Errorf("the model uses %s as a feature, so it cannot be the id. Retrain the model without it (--ignore), or omit --id", column)
 	}
 	if export.CheckGuessing(d.Switches, wanted.AllowGuessing) != nil {

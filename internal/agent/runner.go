@@ -19,13 +19,13 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
+	"caucus/ml"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/api/plain"
 	"caucus/node/event"
-	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/curl"
 	"caucus/node/server"
 )
@@ -177,7 +177,7 @@ func (h *runner) announce() {
 	}
 	h.Terminal.Printf("%s runs until you press Ctrl-C.\n", terminal.Clean(n.Name()))
 	h.Terminal.Println(strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))
-	if server, ok := config.Model.(*upstream.Server); ok && server.Reads() != "" {
+	if server, ok := config.Model.(ml.Detector); ok && server.Reads() != "" {
 		h.Terminal.Printf("It reads %s.\n", plain.Line(server.Reads()))
 	}
 	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {

@@ -16,7 +16,7 @@ import (
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
-	"caucus/ml/train"
+	"caucus/ml"
 	"caucus/node"
 	"caucus/node/addon/uploads"
 	"caucus/node/model/answers"
@@ -160,7 +160,7 @@ func (h *Host) isBare(flags *pflag.FlagSet) bool {
 
 // showWhatLeaves tells the user whether teammates get a copy of the model, and warns about rare labels that they will see.
 func (h *Host) showWhatLeaves(config node.Config, notLent error) {
-	m, isOurs := config.Model.(*train.Model)
+	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
 	switch {
 	case notLent != nil:
 		h.Terminal.Say("Note: %v", notLent)
@@ -171,7 +171,7 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 		}
 		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
 		h.Terminal.Say("%s", config.InCopy())
-	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
+	case couldLend && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Say("Note: while your node is offline, it votes only if you lend its model. %s", advice.Lend)
 	}
 	var names []string

@@ -126,7 +126,7 @@ func (h *Host) ShowGuesses(server *upstream.Server, m settings.Model) {
 }
 
 // openApp connects to the model of the parent process, or else to a model server.
-func (h *Host) openApp(ctx context.Context, m settings.Model, o upstream.Options) (upstream.Nameless, error) {
+func (h *Host) openApp(ctx context.Context, m settings.Model, o upstream.Options) (ml.Nameless, error) {
 	if h.isChild && !m.StatesContract() {
 		if model := bridge.Open(ctx, h.Machine, m.Upstream); model != nil {
 			return model, nil
@@ -153,7 +153,7 @@ func DefaultTask(m settings.Model) ml.Card {
 
 // openServer connects to a model server or a language model. t is its training table, or nil.
 func (h *Host) openServer(ctx context.Context, m settings.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
-	var model upstream.Nameless
+	var model ml.Nameless
 	var err error
 	if m.LLM != "" && t != nil && t.Columns[0].Picture {
 		return nil, terminal.UsageError("--llm works with tables, not images: remove it, or name a table")

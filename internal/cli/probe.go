@@ -75,7 +75,7 @@ func inspect(ctx context.Context, m settings.Model, o upstream.Options) (*upstre
 		return nil, upstream.Report{}, err
 	}
 	if !server.Card().Predicts() {
-		server = server.Named(agent.DefaultTask(m)).(*upstream.Server)
+		server = server.WithNames(agent.DefaultTask(m))
 	}
 	return server, server.Inspect(ctx), ctx.Err()
 }

@@ -26,6 +26,11 @@ type Model struct {
 	namedColumns, namedLabels bool // the names come from the file or the user, and are not defaults such as feature0
 }
 
+var (
+	_ ml.Nameless       = (*Model)(nil)
+	_ ml.CategoryLister = (*Model)(nil)
+)
+
 // Card describes the model.
 func (m *Model) Card() ml.Card { return m.card }
 
@@ -39,9 +44,10 @@ func (m *Model) Categories(column int) (all []string) {
 	return all
 }
 
-// KeepsRows reports whether the file contains training rows, as an SVM does in its support vectors.
-func (m *Model) KeepsRows() bool {
-	return slices.ContainsFunc(m.file.nodes, func(n *node) bool { return n.op == "SVMClassifier" || n.op == "SVMRegressor" })
+// Properties implements ml.Declarer. An SVM's support vectors are training rows.
+func (m *Model) Properties() ml.Properties {
+	keepsRows := func(n *node) bool { return n.op == "SVMClassifier" || n.op == "SVMRegressor" }
+	return ml.Properties{InProcess: true, Imported: true, Lendable: !slices.ContainsFunc(m.file.nodes, keepsRows)}
 }
 
 // Named returns a copy of the model that takes the target, label and column names from a teammate's card, where it has none.

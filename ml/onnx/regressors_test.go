@@ -58,8 +58,8 @@ func TestNumbersAreThoseOfPython(t *testing.T) {
 					t.Errorf("row %d: %+v, want %v", i, p, want.Numbers[i])
 				}
 			}
-			if keeps := strings.Contains(name, "svr"); m.KeepsRows() != keeps {
-				t.Errorf("that it keeps rows is %v", m.KeepsRows())
+			if keeps := strings.Contains(name, "svr"); m.Properties().Lendable == keeps {
+				t.Errorf("that it keeps rows is %v", !keeps)
 			}
 		})
 	}

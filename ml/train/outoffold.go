@@ -21,8 +21,11 @@ type OutOfFold struct {
 // Untuned tells CrossValPredict to use Auto's default mix, which is mostly linear, for regression. It cannot predict.
 var Untuned = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
 
-// FittedOn reports whether New has fitted m on t. m may be nil.
-func (m *Model) FittedOn(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
+// IsFittedOn reports whether New has fitted m on t. m may be nil, or of any kind.
+func IsFittedOn(m ml.Model, t *dataset.Dataset) bool {
+	fitted, _ := m.(*Model)
+	return fitted != nil && fitted.table.Value() == t
+}
 
 // CrossValPredict returns out-of-fold predictions for t, from models of m's kind and parameters. If m was fitted on t, these
 // are the predictions behind the score on its card. If m is nil or not from this package, the kind Auto is used.
@@ -30,7 +33,7 @@ func (m *Model) FittedOn(t *dataset.Dataset) bool { return m != nil && m.table.V
 // blur may be nil. It returns an altered version of a held-out row, such as its cluster's mean, to predict for Blurred.
 func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (OutOfFold, error) {
 	f, _ := m.(*Model)
-	if blur == nil && f.FittedOn(t) {
+	if blur == nil && IsFittedOn(m, t) {
 		return OutOfFold{Rows: f.outOfFold.rows, Answers: f.calibration.predictions(t, f.outOfFold.answers)}, nil
 	}
 	keys := keysIfLarge(t)

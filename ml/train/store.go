@@ -42,7 +42,8 @@ type modelFile[Card, Classifier any] struct {
 	Classifier  Classifier  `json:"classifier"`
 }
 
-// KeepsRows reports whether the rows that the model was fitted on can be read from its file.
+// KeepsRows reports whether the rows that the model was fitted on can be read from its file. A file cannot lie about
+// this: the kind and the classes also choose how loadClassifier decodes it.
 func (m *Model) KeepsRows() bool { return algorithms.KeepsRows(m.card.Kind) && len(m.card.Labels) != 1 }
 
 // Format returns the file format version that Save writes: the oldest that can hold this model, so that older releases can
@@ -68,6 +69,9 @@ func (m *Model) WithoutFingerprints() *Model {
 	other.trained, other.card = nil, m.card.Rounded()
 	return &other
 }
+
+// SaveCopy implements ml.BuiltIn.
+func (m *Model) SaveCopy(w io.Writer) error { return m.WithoutFingerprints().Save(w) }
 
 // Save writes the model as a file that Load reads.
 func (m *Model) Save(w io.Writer) error {

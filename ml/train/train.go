@@ -55,8 +55,15 @@ type Model struct {
 	facts     *ml.Facts                     // diagnostics with all columns suspected of target leakage; card.Facts has room for only a few
 }
 
+var _ ml.BuiltIn = (*Model)(nil)
+
 // Card returns what the model predicts, and how well.
 func (m *Model) Card() ml.Card { return m.card }
+
+// Properties implements ml.Declarer.
+func (m *Model) Properties() ml.Properties {
+	return ml.Properties{InProcess: true, Fast: true, PublicReasons: true, Lendable: !m.KeepsRows()}
+}
 
 // Facts returns the model's diagnostics. Right after fitting, they may list more columns with target leakage than the model
 // card does.

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -51,7 +52,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 				out.Measured++
 			}
 		}
-		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // an external model adds its own status notes
+		if own, ok := view.Self.Model.(ml.External); ok && i == 0 { // an external model adds its own status notes
 			out.Notes = append(out.Notes, own.Notes()...)
 		}
 		r.mu.Lock()

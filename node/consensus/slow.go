@@ -26,7 +26,7 @@ func (r *Round) paceOf(m *team.Member) *team.Pace { return m.Pace(r.Rows.Len() >
 func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) (err error) {
 	timeout, pace := r.timeoutFor(v.Member), r.paceOf(v.Member)
 	switch {
-	case v.InProcess:
+	case v.IsFast:
 		limited = ctx
 	case timeout == 0 && pace.BeginLateVote():
 		defer pace.EndLateVote()
@@ -39,7 +39,7 @@ func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) 
 	v.took = time.Since(start)
 	isLate := v.took >= v.DefaultTimeout(len(rows))
 	switch {
-	case v.InProcess: // a lent copy says nothing about its owner's node
+	case v.IsFast: // a lent copy says nothing about its owner's node
 	case err == nil && !isLate:
 		pace.SetSlow(false)
 	case err != nil && timeout == 0:
@@ -57,7 +57,7 @@ func (r *Round) onlySlowArePending() bool {
 		if v.outcome != "" {
 			return false
 		}
-		return v.Profile == nil || v.InProcess || r.timeoutFor(v.Member) != 0 || !r.paceOf(v.Member).IsSlow()
+		return v.Profile == nil || v.IsFast || r.timeoutFor(v.Member) != 0 || !r.paceOf(v.Member).IsSlow()
 	}
 	return !slices.ContainsFunc(r.voters, mustWait) && r.Counted() > 0
 }

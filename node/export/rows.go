@@ -10,7 +10,6 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
 )
 
@@ -113,7 +112,7 @@ func (r *Request) countHidden(ctx context.Context, contest hiddentest.State, n N
 		contest.Sheet = n.Sheet
 	}
 	features := ml.Names(card.Columns)
-	_, hasFingerprints := m.Model.(*train.Model)
+	hasFingerprints := ml.IsBuiltIn(m.Model)
 	if hasFingerprints && m.IsLoaded && contest.HasTableLike(features) && isRegular(contest.File) {
 		if rows, err := hiddentest.FindTrainingRows(ctx, m.Model, contest.File, contest.Sheet); err == nil {
 			count = contest.CountHidden(rows)

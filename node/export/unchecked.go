@@ -8,7 +8,6 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
 )
 
@@ -52,7 +51,7 @@ func mayHaveTarget(contest hiddentest.State, model ml.Card) bool {
 
 // isTrainedOnHandOut reports whether this process has trained the model on the table that n hands out.
 func (r *Request) isTrainedOnHandOut(contest hiddentest.State, n Node) bool {
-	if _, isBuiltIn := r.Model.Model.(*train.Model); !isBuiltIn || r.Model.IsLoaded {
+	if !ml.IsBuiltIn(r.Model.Model) || r.Model.IsLoaded {
 		return false
 	}
 	if n.IsSelf && r.Test.Offered != nil {

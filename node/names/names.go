@@ -22,9 +22,9 @@ type Finder struct {
 	note  atomic.Value // string: whose names were adopted, or why none were
 	taken atomic.Bool
 
-	nameless upstream.Nameless // this node's model without adopted names; nil if it cannot adopt any
-	saved    *saved            // the names that were adopted before the last restart, or nil
-	restored atomic.Bool       // the model has the saved names, until a teammate's replace them
+	nameless ml.Nameless // this node's model without adopted names; nil if it cannot adopt any
+	saved    *saved      // the names that were adopted before the last restart, or nil
+	restored atomic.Bool // the model has the saved names, until a teammate's replace them
 
 	mu    sync.Mutex // held while the model changes
 	tried []*team.Profile
@@ -34,13 +34,13 @@ type Finder struct {
 // node is in the same team as before its restart. Then the model starts with the names that it adopted earlier.
 func Start(t *team.Team, staysInTeam bool) *Finder {
 	n := &Finder{team: t}
-	n.nameless, _ = t.Now().Self.Model.(upstream.Nameless)
+	n.nameless, _ = t.Now().Self.Model.(ml.Nameless)
 	if n.nameless != nil && staysInTeam {
 		n.saved = load(t)
 		n.restore(context.Background())
 	}
 	t.Watch(n.Adopt)
-	if _, ok := t.Now().Self.Model.(*upstream.Server); ok {
+	if _, ok := t.Now().Self.Model.(ml.Detector); ok {
 		t.Watch(n.pollServer)
 	}
 	return n
@@ -112,7 +112,7 @@ func (n *Finder) pollServer(ctx context.Context, _ *team.View) {
 		}
 		n.mu.Lock()
 		own := n.team.Now().Self
-		if server, ok := own.Model.(*upstream.Server); ok {
+		if server, ok := own.Model.(ml.Detector); ok {
 			if own.Asks == "" { // don't poll a remote server, as tunnels limit requests; the next question probes it
 				server.Probe(ctx, time.Second)
 			}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"caucus/ml"
-	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -79,7 +78,7 @@ func (f File) RareWords() (rows [][]string) {
 
 // storedCategories returns what a model file lists for a column, even if that is too much for a model card.
 func storedCategories(m ml.Model, column int) []string {
-	if file, ok := m.(*onnx.Model); ok {
+	if file, ok := m.(ml.CategoryLister); ok {
 		return file.Categories(column)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package privacy_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -189,7 +190,11 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 			ana := start(t, c)
 			stranger, err := api.NewClient(ana.URL(), "").On(t.Local.Machine).Card(t.Context())
 			check(t, err)
-			lent := c.Model.(*train.Model).WithoutFingerprints().Card()
+			var file bytes.Buffer
+			check(t, c.Model.(ml.BuiltIn).SaveCopy(&file))
+			copied, err := train.Load(&file)
+			check(t, err)
+			lent := copied.Card()
 			checkRules(t, stranger, newWitness(t, ana).team.Refresh().Members[1].Card, lent.Number, lent.Facts)
 
 			var one api.Consensus

@@ -27,7 +27,7 @@ const (
 func newRequest(ctx context.Context, model ml.Model, rows []ml.Row) *request {
 	r := &request{ctx: ctx, model: model, rows: rows, isGuest: IsGuest(ctx), arrived: time.Now()}
 	r.isPatient = ctx.Value(patientKey{}) != nil
-	r.isAlone = !isRowWise(model)
+	r.isAlone = !ml.PropertiesOf(model).RowWise
 	r.result = make(chan result, 1)
 	switch deadline, ok := ctx.Deadline(); {
 	case ok:

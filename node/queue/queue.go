@@ -1,7 +1,7 @@
 // Package queue is the one waiting line in front of an external model: an app, a language model or a Python model.
 //
 // It limits the calls that run at once, drops the requests whose callers have left, and merges those that are already
-// waiting if the model is [RowWise]. No request waits for a timer. Under overload it sheds guests, while all others
+// waiting if the model is row-wise. No request waits for a timer. Under overload it sheds guests, while all others
 // wait until their deadline. queue.go runs the calls, and plan.go decides who is next and who is shed. pace.go and
 // window.go learn the model's capacity.
 package queue
@@ -19,17 +19,6 @@ import (
 
 // ErrBusy is the error of a request that was shed. It says nothing about the rows, so it must not become an abstention.
 var ErrBusy = errors.New("its model is busy with other requests")
-
-// Limited is a model that serves only some calls at a time.
-type Limited interface {
-	Concurrency() int // how many calls of Predict may run at once, at most
-}
-
-// RowWise is a model whose prediction for a row does not depend on the other rows of the call. It must be comparable,
-// as a pointer is. Unless it is also Limited, it gets one call at a time.
-type RowWise interface {
-	IsRowWise() bool // reports whether the rows of different requests may share a call
-}
 
 type guestKey struct{}
 
@@ -114,10 +103,9 @@ func (q *Queue) Stats() Stats {
 }
 
 // Predict returns model's predictions when it is this request's turn, or ErrBusy, or the error of ctx. A model that
-// is neither Limited nor RowWise runs in this process, and is called directly. So is any model if q is nil.
+// declares no Concurrency is called directly. So is any model if q is nil.
 func (q *Queue) Predict(ctx context.Context, model ml.Model, rows []ml.Row) ([]ml.Prediction, error) {
-	_, isLimited := model.(Limited)
-	if q == nil || len(rows) == 0 || !isLimited && !isRowWise(model) {
+	if q == nil || len(rows) == 0 || ml.PropertiesOf(model).Concurrency == 0 {
 		return model.Predict(ctx, rows)
 	}
 	r := newRequest(ctx, model, rows)
@@ -243,9 +231,4 @@ func (q *Queue) callContext(batch []*request) (context.Context, context.CancelFu
 		stop()
 		cancel()
 	}
-}
-
-func isRowWise(model ml.Model) bool {
-	m, ok := model.(RowWise)
-	return ok && m.IsRowWise()
 }

@@ -32,9 +32,11 @@ type server struct {
 	idleSince     time.Time
 }
 
-func (*server) Card() ml.Card      { return ml.Card{} }
-func (s *server) Concurrency() int { return s.slots }
-func (s *server) IsRowWise() bool  { return s.isRowWise }
+func (*server) Card() ml.Card { return ml.Card{} }
+
+func (s *server) Properties() ml.Properties {
+	return ml.Properties{Concurrency: max(1, s.slots), RowWise: s.isRowWise}
+}
 
 func (s *server) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	s.mu.Lock()

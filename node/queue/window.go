@@ -1,6 +1,10 @@
 package queue
 
-import "time"
+import (
+	"time"
+
+	"caucus/ml"
+)
 
 // maxBatchCalls limits the calls that run when a batch begins, since each batch is several requests to a server.
 const maxBatchCalls = 8
@@ -16,10 +20,7 @@ type window struct {
 
 // slots returns how many calls may be running once that of r has begun.
 func (w *window) slots(r *request) int {
-	slots := 1
-	if limited, ok := r.model.(Limited); ok {
-		slots = limited.Concurrency()
-	}
+	slots := ml.PropertiesOf(r.model).Concurrency
 	if w.size > 0 {
 		slots = min(slots, int(w.size))
 	}

@@ -13,7 +13,6 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/queue"
 	"caucus/node/vote"
@@ -64,7 +63,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 		return nil, errors.New("it has just restarted")
 	}
 	limit := cmp.Or(timeout, m.DefaultTimeout(len(rows)))
-	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > limit) { // else ctx ends soon enough
+	if end, ok := ctx.Deadline(); !m.IsFast && (!ok || time.Until(end) > limit) { // else ctx ends soon enough
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, limit)
 		defer cancel()
@@ -73,7 +72,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	switch {
 	case m.takesFile():
 		predictions, err = m.predictFiles(ctx, rows, timeout)
-	case m.queue == nil || m.InProcess: // passing the queue would only deepen the stack: see consensus.Round.askVoter
+	case m.queue == nil || m.IsFast: // passing the queue would only deepen the stack: see consensus.Round.askVoter
 		predictions, err = m.Model.Predict(ctx, rows)
 	default:
 		predictions, err = m.queue.Predict(ctx, m.Model, rows)
@@ -85,7 +84,8 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 func (m *Member) finish(
 	ctx context.Context, rows []ml.Row, predictions []ml.Prediction, err error,
 ) ([]ml.Prediction, error) {
-	if _, isRemote := m.Model.(*remote); err != nil && (isRemote || ctx.Err() != nil || errors.Is(err, queue.ErrBusy)) {
+	_, isRemote := m.Model.(peerModel)
+	if err != nil && (isRemote || ctx.Err() != nil || errors.Is(err, queue.ErrBusy)) {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil && m.outOfFold {
 		return nil, errDown
@@ -95,7 +95,7 @@ func (m *Member) finish(
 	if len(predictions) != len(rows) {
 		return nil, fmt.Errorf("it predicted %d of %d rows", len(predictions), len(rows))
 	}
-	if _, isRemote := m.Model.(*remote); !isRemote {
+	if !isRemote {
 		m.redactReasons(m.Model, predictions)
 	}
 	if m.outOfFold && m.lookUp != nil {
@@ -154,7 +154,7 @@ func (p *Profile) redactReasons(model ml.Model, predictions []ml.Prediction) {
 			continue
 		}
 		if clean == nil {
-			if _, ours := model.(*train.Model); ours && model.Card().HiddenRanges(p.Card.Card) == nil {
+			if ml.PropertiesOf(model).PublicReasons && model.Card().HiddenRanges(p.Card.Card) == nil {
 				return
 			}
 			clean = model.Card().Redactor(p.Card.Card)
@@ -174,7 +174,13 @@ func abstainFor(rows int, err error) []ml.Prediction {
 	return slices.Repeat([]ml.Prediction{{Abstain: err.Error(), IsBusy: isBusy}}, rows)
 }
 
-// remote is an ml.Model that asks another member over the network.
+// A peerModel runs on another member's node, which redacts its reasons and looks up its out-of-fold predictions.
+type peerModel interface {
+	ml.Model
+	withOutOfFold() ml.Model
+}
+
+// remote is a peerModel that asks another member over the network.
 type remote struct {
 	team      *Team
 	id        identity.ID
@@ -183,6 +189,12 @@ type remote struct {
 }
 
 func (r *remote) Card() ml.Card { return r.card.Card }
+
+func (r *remote) withOutOfFold() ml.Model {
+	copied := *r
+	copied.outOfFold = true
+	return &copied
+}
 
 func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	if limit := r.card.MaxRows; limit > 0 && len(rows) > limit {
@@ -245,7 +257,7 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 		case unweighted && len(own.Labels) == 1:
 			return EncodePredictions(abstain(len(rows), "it was trained only on the class "+own.Labels[0]+". Update your Caucus to count its vote")), nil
 		}
-		if notebook, ok := own.model.(interface{ RestoreMarkers([]ml.Row) }); ok {
+		if notebook, ok := own.model.(ml.MarkerRestorer); ok {
 			if m := t.Now().Member(from); m != nil && m.Profile != nil && m.Format < 8 {
 				notebook.RestoreMarkers(rows)
 			}

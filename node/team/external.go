@@ -1,10 +1,14 @@
 package team
 
-import "slices"
+import (
+	"slices"
+
+	"caucus/ml"
+)
 
 // IsDown reports whether the member's votes come from a model server that does not respond.
 func (m *Member) IsDown() bool {
-	if server, ok := m.Model.(interface{ IsDown() bool }); ok { // this node's own server; the view may be older
+	if server, ok := m.Model.(ml.External); ok { // this node's own server; the view may be older
 		return server.IsDown()
 	}
 	return m.ModelDown && m.Copy == nil

@@ -98,9 +98,8 @@ func (t *Team) OwnCard() Card {
 // gives out-of-fold predictions (see LookUp). If its model fails, it returns an error instead of abstaining.
 func (m Member) OutOfFold() *Member {
 	m.outOfFold = true
-	if r, isRemote := m.Model.(*remote); isRemote {
-		copied := *r
-		copied.outOfFold, m.Model = true, &copied
+	if peer, ok := m.Model.(peerModel); ok {
+		m.Model = peer.withOutOfFold()
 	}
 	return &m
 }

@@ -50,7 +50,7 @@ type Answerer struct {
 	Model     ml.Model      // a lent copy, this node's model, or a remote model; nil while none is known
 	Copy      *Copy         // set if Model is a lent copy
 	CopyTime  time.Time     // Copy.Time, or zero without a copy
-	InProcess bool          // the model runs in this process, and needs no timeout
+	IsFast    bool          // the model needs no timeout: see ml.Properties
 	timeout   time.Duration // the timeout that the member's card asks for; 0 means the default
 	outOfFold bool
 	lookUp    LookUp // swaps in out-of-fold predictions for training rows; set only for this node
@@ -145,8 +145,7 @@ func (m Member) AnsweredBy(c *Copy) *Member {
 	case !m.restarted:
 		m.Model = m.model
 	}
-	_, isBuiltIn := m.Model.(*train.Model)
-	m.InProcess = isBuiltIn || c.IsAnswers()
+	m.IsFast = ml.PropertiesOf(m.Model).Fast
 	m.timeout = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team/compare"
@@ -84,7 +83,7 @@ func UpdateNotes(a, b *Profile) (notes []string) {
 	if a.MembersOnly && b.Format < 4 {
 		return []string{"it must update Caucus: it does not know the members-only setting (--members-only), so it gets no vote, model card or lent model from you"}
 	}
-	if m, ok := a.model.(*train.Model); ok && a.Lends && m.Format() > b.Format {
+	if m, ok := a.model.(ml.BuiltIn); ok && a.Lends && m.Format() > b.Format {
 		notes = append(notes, "it must update Caucus to use your lent model. Until then, it queries your node")
 	}
 	return notes

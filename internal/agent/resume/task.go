@@ -15,7 +15,6 @@ import (
 	"caucus/ml/tablefile"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/model/upstream"
 )
 
 // TaskReader returns a function that finds the target and feature columns that a node's settings lead to. It reads each
@@ -69,7 +68,7 @@ func AddNames(s settings.Settings, config node.Config, card ml.Card) {
 	} else if n := len(card.Labels); s["data"] != "" && n > 5 && n > card.Rows/2 && ml.AreNumbers(card.Labels) {
 		s["as"] = dataset.AsLabels // without the team, the node would choose regression
 	}
-	_, nameless := config.Model.(upstream.Nameless)
+	_, nameless := config.Model.(ml.Nameless)
 	if card.Kind == "server" && card.IsIris() {
 		return // Iris is just the default guess for a model server that has not answered yet, so don't save its names
 	}

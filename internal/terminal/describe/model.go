@@ -10,7 +10,6 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/terminal"
 	"caucus/ml"
-	"caucus/ml/train"
 	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 	"caucus/node/question"
@@ -41,7 +40,7 @@ type LeftOut struct {
 // algorithms it combines, and its recall of a rare class.
 func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	facts := []string{Model(card)}
-	m, ok := model.(*train.Model)
+	m, ok := model.(ml.BuiltIn)
 	if !ok {
 		return facts
 	}
@@ -101,7 +100,7 @@ func (out LeftOut) advice(more []string) advice.Advice {
 
 // Advice returns the advice in the sentences of About.
 func Advice(model ml.Model, out LeftOut) []advice.Advice {
-	m, ok := model.(*train.Model)
+	m, ok := model.(ml.BuiltIn)
 	if !ok || m.Facts() == nil || m.Facts().GiveAway == nil {
 		return nil
 	}

@@ -71,7 +71,7 @@ type Evaluator struct {
 	results results
 
 	fitting sync.Mutex
-	refits  map[*train.Model]train.OutOfFold // cache of outOfFold, guarded by fitting
+	refits  map[ml.BuiltIn]train.OutOfFold // cache of outOfFold, guarded by fitting
 }
 
 // results is the content of resultsFile.
@@ -87,7 +87,7 @@ type results struct {
 func Start(s *server.Server, c Config, files *uploads.Store) {
 	t := s.Team
 	self := t.Now().Self
-	e := &Evaluator{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.OutOfFold{}}
+	e := &Evaluator{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[ml.BuiltIn]train.OutOfFold{}}
 	e.load()
 	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
 	e.votes.Load(t.Folder)

@@ -82,7 +82,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 	if e.groups == nil || !slices.ContainsFunc(v.Voters, func(m *team.Member) bool { return needs[m] && answerers(m) != nil }) {
 		return nil, nil
 	}
-	model, _ := v.Self.Model.(*train.Model)
+	model, _ := v.Self.Model.(ml.BuiltIn)
 	unseen, err := e.outOfFold(ctx, v, model)
 	if err != nil {
 		return nil, err
@@ -161,8 +161,8 @@ func (e *Evaluator) ownRows(v *team.View, asked question.Rows, inTable []int, vo
 // baselineModel chooses the reference model that members are compared with. It returns this node's model if that is of kind
 // train.Auto, or was not fitted on this table (a loaded model file, say). Otherwise it returns nil, for which outOfFold
 // trains a new train.Auto model.
-func (e *Evaluator) baselineModel(v *team.View) *train.Model {
-	if model, ok := v.Self.Model.(*train.Model); ok && (model.Card().Kind == train.Auto || !model.FittedOn(e.Table)) {
+func (e *Evaluator) baselineModel(v *team.View) ml.BuiltIn {
+	if model, ok := v.Self.Model.(ml.BuiltIn); ok && (model.Card().Kind == train.Auto || !train.IsFittedOn(model, e.Table)) {
 		return model
 	}
 	return nil
@@ -184,7 +184,7 @@ func (e *Evaluator) baseline(ctx context.Context, v *team.View) (map[int]vote.Ba
 // outOfFold is like scikit-learn's cross_val_predict on this node's table; a nil model means train.Auto. Each row is
 // predicted twice: as it is (Answers), and replaced by the mean of its cluster (Blurred). The result is cached, since
 // refitting is slow.
-func (e *Evaluator) outOfFold(ctx context.Context, v *team.View, model *train.Model) (train.OutOfFold, error) {
+func (e *Evaluator) outOfFold(ctx context.Context, v *team.View, model ml.BuiltIn) (train.OutOfFold, error) {
 	if model == nil && v.Self.Number != nil && !v.Self.HasFolds() {
 		model = train.Untuned // its errors give the intervals of a model of unknown quality, so it should be modest
 	}

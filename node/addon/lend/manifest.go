@@ -120,7 +120,7 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 	if p.model, err = Read(p.file, p.Card.Card); err != nil {
 		return err
 	}
-	if m, ok := p.model.(interface{ KeepsRows() bool }); ok && m.KeepsRows() { // "caucus privacy FILE" says that a copy has no rows
+	if !ml.PropertiesOf(p.model).Lendable { // "caucus privacy FILE" says that a copy has no rows
 		return errors.New("its model stores training rows, which a lent model never does")
 	}
 	return nil

@@ -21,23 +21,17 @@ import (
 
 // Pack serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
 func Pack(m ml.Model, path string) (file []byte, err error) {
-	switch m := m.(type) {
-	case *train.Model:
-		if m.KeepsRows() {
-			return nil, fmt.Errorf("%s stores training rows, so it is not lent. %w", m.Card().Kind, advice.ChooseLendable)
-		}
+	properties := ml.PropertiesOf(m)
+	builtIn, isBuiltIn := m.(ml.BuiltIn)
+	switch {
+	case properties.Lendable && isBuiltIn:
 		var packed bytes.Buffer
-		err = m.WithoutFingerprints().Save(&packed)
+		err = builtIn.SaveCopy(&packed)
 		file = packed.Bytes()
-	case *onnx.Model:
-		if m.KeepsRows() {
-			return nil, fmt.Errorf("this SVM stores training rows as support vectors, so it is not lent. %w", advice.ChooseLendable)
-		}
+	case properties.Lendable && properties.Imported:
 		file, err = os.ReadFile(path)
-	case team.Packed:
-		return nil, errors.New("a packed team cannot be lent: its models belong to others")
 	default:
-		return nil, fmt.Errorf("this model runs in another program, so it cannot be lent. %w", advice.ChooseLendable)
+		return nil, whyNotLent(m)
 	}
 	if err != nil && !errors.Is(err, train.ErrTooLarge) {
 		return nil, err
@@ -46,6 +40,18 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 		return nil, fmt.Errorf("the model is larger than %d MB, so it is not lent. %w", maxSize>>20, advice.ChooseSmaller)
 	}
 	return file, nil
+}
+
+func whyNotLent(m ml.Model) error {
+	switch properties := ml.PropertiesOf(m); {
+	case !properties.InProcess:
+		return fmt.Errorf("this model runs in another program, so it cannot be lent. %w", advice.ChooseLendable)
+	case properties.Imported:
+		return fmt.Errorf("this SVM stores training rows as support vectors, so it is not lent. %w", advice.ChooseLendable)
+	case ml.IsBuiltIn(m):
+		return fmt.Errorf("%s stores training rows, so it is not lent. %w", m.Card().Kind, advice.ChooseLendable)
+	}
+	return errors.New("a packed team cannot be lent: its models belong to others")
 }
 
 // Limits on the memory and time that a teammate's model may use.

@@ -35,7 +35,7 @@ func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) erro
 	} else if err != nil {
 		return err
 	}
-	if c, ok := copied.(*onnx.Model); !ok || c.KeepsRows() {
+	if p := ml.PropertiesOf(copied); !p.Imported || !p.Lendable {
 		return errors.New("it stores training rows")
 	}
 	var asked []ml.Row

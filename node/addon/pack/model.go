@@ -43,6 +43,11 @@ func (m model) Card() ml.Card {
 	return card
 }
 
+// Properties implements ml.Declarer. A pack is not lendable: its models belong to others.
+func (model) Properties() ml.Properties {
+	return ml.Properties{InProcess: true}
+}
+
 // Predict returns the ensemble's prediction for each row.
 func (m model) Predict(ctx context.Context, values []ml.Row) ([]ml.Prediction, error) {
 	if len(values) == 0 {

@@ -20,7 +20,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/ml/onnx"
-	"caucus/ml/train"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/export"
@@ -230,11 +229,10 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy export.Policy) (c *
 		return nil, err
 	}
 	if own == nil {
-		switch m.Model.(type) {
-		case *onnx.Model:
+		switch properties := ml.PropertiesOf(m.Model); {
+		case properties.Imported:
 			return nil, errors.New("its model file is not lent. Add --lend")
-		case *train.Model, team.Packed:
-		default:
+		case !properties.InProcess:
 			return nil, errors.New("its model runs in another program. In a notebook, share it with lend=True")
 		}
 		own, err = lend.Pack(m.Model, "")

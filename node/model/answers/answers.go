@@ -109,6 +109,11 @@ func Read(file []byte, card ml.Card) (*Model, error) {
 // Card returns the card of the model which gave the answers.
 func (m *Model) Card() ml.Card { return m.card }
 
+// Properties implements ml.Declarer.
+func (*Model) Properties() ml.Properties {
+	return ml.Properties{InProcess: true, Fast: true, Lendable: true}
+}
+
 // Needs reports whether the column with this index is part of the key by which rows are looked up.
 func (m *Model) Needs(column int) bool { return slices.Contains(m.keyed, column) }
 

@@ -53,6 +53,8 @@ type nearestGroup struct {
 
 func (n nearestGroup) Card() ml.Card { return n.answers.card }
 
+func (nearestGroup) Properties() ml.Properties { return ml.Properties{InProcess: true, Fast: true} }
+
 func (n nearestGroup) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	m, columns := n.answers, n.groups.ColumnsOf(n.Card())
 	asked := question.Rows{Names: question.NamesOf(m.card.Columns), Values: rows}

@@ -45,6 +45,12 @@ type Model struct {
 	problem *atomic.Value // string: the error of the last call, or ""; shared with the copies that Named returns
 }
 
+var (
+	_ ml.External       = (*Model)(nil)
+	_ ml.Nameless       = (*Model)(nil)
+	_ ml.MarkerRestorer = (*Model)(nil)
+)
+
 type card struct {
 	ml.Card
 	Bridge  int      `json:"bridge"`
@@ -105,13 +111,13 @@ func (m *Model) call(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error
 	return predictions, nil
 }
 
-// IsRowWise reports whether the model treats each row independently, so that requests may be merged.
-func (m *Model) IsRowWise() bool { return m.card.RowWise }
+// Properties implements ml.Declarer. Python runs one call at a time, since not every model is thread-safe. RowWise is
+// what the parent process has stated; it is no part of the ml.Card that peers get.
+func (m *Model) Properties() ml.Properties {
+	return ml.Properties{Concurrency: 1, RowWise: m.card.RowWise}
+}
 
-// Concurrency returns how many calls Python runs at once. Not every model is thread-safe.
-func (m *Model) Concurrency() int { return 1 }
-
-// Named implements upstream.Nameless.
+// Named implements ml.Nameless.
 func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
 	if upstream.CanTakeNames(m.card.Card, team) {
@@ -134,13 +140,13 @@ func (m *Model) Notes() []string {
 // IsDown reports whether Python was unreachable at the last call.
 func (m *Model) IsDown() bool { return m.server.IsDown() }
 
-// Monitor implements upstream.Monitored.
+// Monitor implements ml.External.
 func (m *Model) Monitor(ctx context.Context, onChange func(isDown bool)) {
 	m.server.Monitor(ctx, onChange)
 }
 
-// ForgetOutage implements upstream.Monitored.
+// ForgetOutage implements ml.External.
 func (m *Model) ForgetOutage() { m.problem.Store("") }
 
-// Origin implements upstream.Monitored.
+// Origin implements ml.External.
 func (m *Model) Origin() string { return m.server.Scheme + "://" + m.server.Host }

@@ -5,13 +5,13 @@ import "context"
 // IsDown reports whether the server was unreachable at the last request. A server that rejects a request is up.
 func (m *Model) IsDown() bool { return m.server.IsDown() }
 
-// Monitor implements upstream.Monitored. Its checks carry neither a prompt nor the API key.
+// Monitor implements ml.External. Its checks carry neither a prompt nor the API key.
 func (m *Model) Monitor(ctx context.Context, onChange func(isDown bool)) {
 	m.server.Monitor(ctx, onChange)
 }
 
-// ForgetOutage implements upstream.Monitored. Notes holds no errors, so there is nothing to forget.
+// ForgetOutage implements ml.External. Notes holds no errors, so there is nothing to forget.
 func (m *Model) ForgetOutage() {}
 
-// Origin implements upstream.Monitored.
+// Origin implements ml.External.
 func (m *Model) Origin() string { return m.server.Scheme + "://" + m.server.Host }

@@ -42,7 +42,7 @@ func testOutage(t *simulation.T, isRemote bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	model := opened.Named(ml.Card{Labels: []string{"no", "yes"}}).(upstream.Monitored)
+	model := opened.Named(ml.Card{Labels: []string{"no", "yes"}}).(ml.External)
 	if model.Origin() != address {
 		t.Errorf("the origin is %s", model.Origin())
 	}

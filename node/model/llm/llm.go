@@ -53,6 +53,12 @@ type Model struct {
 	*usage
 }
 
+var (
+	_ ml.External     = (*Model)(nil)
+	_ ml.Nameless     = (*Model)(nil)
+	_ ml.SendReporter = (*Model)(nil)
+)
+
 // usage holds the mutable fields of a Model, which its copies share (see Named).
 type usage struct {
 	upstream.SendCounter
@@ -85,7 +91,7 @@ func Open(address, model, key string, o upstream.Options, examples []Example) (*
 		model:   model,
 		key:     func() string { return strings.TrimSpace(key) },
 		card: ml.Card{
-			Kind: upstream.LanguageModel, Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns,
+			Kind: "llm", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns,
 			Asks: wire.RemoteHost(base), PatienceS: 15, MaxRows: rowsPerMinute,
 		},
 		examples: interleave(examples[:min(len(examples), maxExamples)]),
@@ -114,12 +120,17 @@ func (m *Model) startLoading() <-chan singleflight.Result {
 // Card describes the model.
 func (m *Model) Card() ml.Card { return m.card }
 
+// Properties implements ml.Declarer.
+func (*Model) Properties() ml.Properties {
+	return ml.Properties{Concurrency: wire.MaxCalls, MatchesByName: true, NotesAreUsage: true}
+}
+
 // Notes returns the model's name and the number of tokens used so far.
 func (m *Model) Notes() []string {
 	return []string{fmt.Sprintf("%s, used %s tokens", m.model, ml.Thousands(fmt.Sprint(m.tokens.Load())))}
 }
 
-// Named implements upstream.Nameless.
+// Named implements ml.Nameless.
 func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
 	named.card = upstream.WithNames(m.card, team)

@@ -17,7 +17,7 @@ type Adoption struct {
 }
 
 // RecordAdoption returns the Adoption for a model. own is the model before Adopt, and named is what Adopt returned.
-func RecordAdoption(ctx context.Context, own Nameless, named ml.Model) (a Adoption, err error) {
+func RecordAdoption(ctx context.Context, own ml.Nameless, named ml.Model) (a Adoption, err error) {
 	before := own.Card()
 	a = Adoption{Columns: ml.Names(before.Columns), Labels: before.Labels, Card: named.Card()}
 	if dependsOnOrder(ctx, before, named) && a.Card.MaxRows == 0 { // don't spend the quota of a rate-limited model
@@ -29,7 +29,7 @@ func RecordAdoption(ctx context.Context, own Nameless, named ml.Model) (a Adopti
 
 // Apply returns own with the recorded names. The model may have been retrained since, so Apply returns nil if its original
 // names have changed, or if column order matters and its predictions do not correlate with the recorded Answers.
-func (a Adoption) Apply(ctx context.Context, own Nameless) ml.Model {
+func (a Adoption) Apply(ctx context.Context, own ml.Nameless) ml.Model {
 	if card := own.Card(); !slices.Equal(ml.Names(card.Columns), a.Columns) || !slices.Equal(card.Labels, a.Labels) {
 		return nil
 	}

@@ -12,23 +12,13 @@ import (
 	"caucus/ml/groups"
 )
 
-// A Nameless model may lack the names of its labels or columns. Adopt copies them from a teammate.
-type Nameless interface {
-	ml.Model
-	// Named returns a copy of the model, with its missing names filled in from a teammate's model card.
-	Named(team ml.Card) ml.Model
-}
-
-// A Teammate is another member, whose column and label names a Nameless model may adopt.
+// A Teammate is another member, whose column and label names a nameless model may adopt.
 type Teammate struct {
 	Name    string
 	Card    ml.Card
 	Groups  *groups.Set                                              // cluster summary of its rows; nil if not shared
 	Predict func(context.Context, []ml.Row) ([]ml.Prediction, error) // calls the teammate's model
 }
-
-// LanguageModel is the Card.Kind of an LLM, which identifies columns by name and not by position.
-const LanguageModel = "llm"
 
 // maxCompared limits how many teammates Adopt compares a model's predictions with.
 const maxCompared = 5
@@ -40,7 +30,7 @@ const namingAdvice = "Give them in your model's order with --feature-names"
 //
 // A model that gets its columns in the wrong order fails silently, so Adopt compares its predictions with the teammate's.
 // It rejects the names if another column order is clearly better, and warns if the order cannot be confirmed.
-func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model, note string) {
+func Adopt(ctx context.Context, own ml.Nameless, mates []Teammate) (named ml.Model, note string) {
 	before, compared := own.Card(), 0
 	var unconfirmed []Teammate
 	wrong := map[string]bool{} // column orders found to be wrong, as comma-separated names
@@ -95,7 +85,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 
 // withNamesOf is like own.Named. A server without names was assumed to have four columns, but may have ignored some or all
 // of them. So it is tried again with the team's columns, if those are fewer or it has ignored its input.
-func withNamesOf(ctx context.Context, own Nameless, team ml.Card) ml.Model {
+func withNamesOf(ctx context.Context, own ml.Nameless, team ml.Card) ml.Model {
 	named := own.Named(team)
 	s, isServer := named.(*Server)
 	if !isServer || s.stated.request != nil {
@@ -121,7 +111,7 @@ func columnList(card ml.Card) string { return strings.Join(ml.Names(card.Columns
 
 // isPositional reports whether a model identifies its columns only by position, so that their order matters.
 func isPositional(ctx context.Context, m ml.Model) bool {
-	if m.Card().Kind == LanguageModel {
+	if ml.PropertiesOf(m).MatchesByName {
 		return false
 	}
 	if m, ok := m.(*Server); ok {

@@ -65,14 +65,14 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 	quiet := ana
 	quiet.Groups = nil
 	flowers := Teammate{Name: "di", Card: ml.Card{Target: "species", Labels: iris, Columns: dataset.Iris().Columns}}
-	server := func(name string) Nameless {
+	server := func(name string) ml.Nameless {
 		app := serve(t, get(name, "%d"))
 		m, _ := Open(t.Context(), app.URL, Options{})
 		return m
 	}
 
 	for name, test := range map[string]struct {
-		model Nameless
+		model ml.Nameless
 		mates []Teammate
 		took  string // empty: none
 	}{
@@ -96,7 +96,7 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 	}
 
 	// A model that predicts the true Iris classes needs no warning.
-	for _, model := range []Nameless{nameless(4, 3, func(x []float64) int { return classify(x[2]) }), server("feature2")} {
+	for _, model := range []ml.Nameless{nameless(4, 3, func(x []float64) int { return classify(x[2]) }), server("feature2")} {
 		named, note := Adopt(t.Context(), model, []Teammate{flowers})
 		if named == nil || named.Card().Columns[0].Name != "sepal_length" || note != "" {
 			t.Errorf("%T: named %v, and %s", model, named != nil, note)

@@ -71,7 +71,7 @@ func compare(ctx context.Context, m ml.Model, mate Teammate) verdict {
 
 // asIris gives a model with four unnamed columns the Iris names in their standard order, and checks that order. It returns
 // nil if the team or the model does not predict Iris.
-func asIris(ctx context.Context, own Nameless, team ml.Card) (ml.Model, verdict) {
+func asIris(ctx context.Context, own ml.Nameless, team ml.Card) (ml.Model, verdict) {
 	if columns := own.Card().Columns; !team.IsIris() || len(columns) != 4 || !isNumbered(columns) {
 		return nil, untried
 	}

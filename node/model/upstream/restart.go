@@ -92,14 +92,6 @@ func cardChange(before, after ml.Card) string {
 	return ""
 }
 
-// Monitored is a model in another process, which may go down while its node runs: a Server, a notebook's model or a
-// language model.
-type Monitored interface {
-	Origin() string
-	Monitor(ctx context.Context, onChange func(isDown bool))
-	ForgetOutage()
-}
-
 // IsDown reports whether the server was unreachable at the last request. A server that rejects a request is up.
 func (s *Server) IsDown() bool { return s.base.IsDown() }
 

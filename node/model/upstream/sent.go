@@ -2,10 +2,7 @@ package upstream
 
 import "sync"
 
-// SendReporter is a model that reports how many rows it sends to another program.
-type SendReporter interface{ OnSend(func(rows int)) }
-
-// SendCounter implements SendReporter. Its zero value is ready to use.
+// SendCounter provides the method of ml.SendReporter. Its zero value is ready to use.
 type SendCounter struct {
 	mu         sync.Mutex
 	report     func(rows int)

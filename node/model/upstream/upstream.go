@@ -194,8 +194,11 @@ func (s *Server) recordError(ctx context.Context, err error) {
 	}
 }
 
-// Named returns a copy of s whose missing label, target and column names are taken from a teammate's model card.
-func (s *Server) Named(team ml.Card) ml.Model {
+// Named implements ml.Nameless.
+func (s *Server) Named(team ml.Card) ml.Model { return s.WithNames(team) }
+
+// WithNames returns a copy of s whose missing label, target and column names are taken from a teammate's model card.
+func (s *Server) WithNames(team ml.Card) *Server {
 	named := *s
 	if !s.Card().Predicts() {
 		named.names = ml.Card{} // drop the previously adopted names, which did not fit

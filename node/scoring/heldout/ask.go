@@ -103,10 +103,10 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID, version uint32) (*
 		return nil, errOtherTable
 	}
 	lacking := v.Self.Lacking(m.Names)
-	model, _ := v.Self.Model.(*train.Model)
+	model := v.Self.Model
 	// No column needs hiding if m has them all. An external model, such as a notebook's, cannot be refitted here, but it
 	// reaches team.SameOrder only with a member that has every column of its table.
-	if lacking == nil || !model.FittedOn(h.Table) {
+	if lacking == nil || !train.IsFittedOn(model, h.Table) {
 		return h.own.Load(), nil
 	}
 	h.refitting.Lock()

@@ -46,9 +46,9 @@ func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
 func Spare(model ml.Model, t *dataset.Dataset) (spare []int) {
 	const little = 0.1
 	card, relies := model.Card(), map[string]bool{}
-	fitted, _ := model.(*train.Model)
+	isFitted := train.IsFittedOn(model, t)
 	for _, c := range t.Columns {
-		relies[c.Name] = !fitted.FittedOn(t) || c.Tells == 0 || c.Tells >= 100*little // 0 means not measured
+		relies[c.Name] = !isFitted || c.Tells == 0 || c.Tells >= 100*little // 0 means not measured
 	}
 	for k, name := range card.Facts.Relied() {
 		relies[name] = relies[name] || card.Facts.Relies[k].Loss >= little

@@ -94,8 +94,8 @@ func New(c Config, m ml.Model, minRows int) *Votes {
 	if c.Table.Len() >= max(weight.MinRows, minRows) { // a smaller table could be guessed from its hash
 		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
 	}
-	if model, _ := m.(*train.Model); model.FittedOn(c.Table) {
-		unseen, _ := train.CrossValPredict(context.Background(), c.Table, model, nil) // cannot fail: the result was cached in training
+	if train.IsFittedOn(m, c.Table) {
+		unseen, _ := train.CrossValPredict(context.Background(), c.Table, m, nil) // cannot fail: the result was cached in training
 		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
 	}
 	return h
@@ -107,7 +107,7 @@ func Start(t *team.Team, c Config) *Votes {
 	self := t.Now().Self
 	h := New(c, self.Model, self.Least)
 	if h == nil {
-		if model, ok := self.Model.(*train.Model); ok {
+		if model, ok := self.Model.(ml.BuiltIn); ok {
 			t.Update(func(f *team.Facts) { f.LookUp = lookUpInFile(model) })
 		}
 		return nil

@@ -7,7 +7,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/ml/train"
 	"caucus/node/question"
 	"caucus/node/team"
 )
@@ -34,7 +33,7 @@ func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 
 // lookUpInFile returns the team.LookUp for a model loaded without its training table. It only clears Trained flags that may
 // be coincidence: the more duplicates the training rows had, the likelier a new row is to equal one.
-func lookUpInFile(m *train.Model) team.LookUp {
+func lookUpInFile(m ml.BuiltIn) team.LookUp {
 	distinct := float64(m.DistinctRows()) / float64(max(1, m.Card().Rows))
 	return func(_ identity.ID, _ []ml.Row, predictions []ml.Prediction) {
 		unmarkChance(predictions, max(0, 1-distinct*distinct)) // roughly the share of rows that have a duplicate (Good-Turing estimate)

@@ -6,7 +6,6 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/scoring/finding"
 	"caucus/node/team"
@@ -276,7 +275,7 @@ func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 		return v.Self.Credit
 	}
 	// An external model of this node gets no score: withStandIns may have replaced its votes with those of r.Baseline.
-	_, fitted := v.Self.Model.(*train.Model)
+	fitted := ml.IsBuiltIn(v.Self.Model)
 	table := r.validationSet(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]

@@ -1,0 +1,81 @@
+package ml
+
+import (
+	"context"
+	"io"
+	"time"
+)
+
+// A BuiltIn model was trained by Caucus, which can therefore refit it. It sets Prediction.Trained for its training rows,
+// unless it is a lent copy.
+type BuiltIn interface {
+	Model
+	// Facts returns its diagnostics, or nil.
+	Facts() *Facts
+	// MadeOf names the parts of a blend of algorithms. It is empty for a single algorithm.
+	MadeOf() string
+	// DistinctRows returns how many training rows it recognises.
+	DistinctRows() int
+	// Format returns the oldest file format that can hold it.
+	Format() int
+	// SaveCopy writes it as a file for teammates, without row fingerprints and exact ranges.
+	SaveCopy(w io.Writer) error
+}
+
+// IsBuiltIn reports whether m is a BuiltIn model.
+func IsBuiltIn(m Model) bool {
+	_, ok := m.(BuiltIn)
+	return ok
+}
+
+// A Nameless model may lack the names of its classes or features.
+type Nameless interface {
+	Model
+	// Named returns a copy of the model, with its missing names filled in from a teammate's card.
+	Named(team Card) Model
+}
+
+// An External model runs in another process, which may go down while the node runs.
+type External interface {
+	Model
+	// Origin returns the URL of that process, without a path.
+	Origin() string
+	// Notes returns its status for the owner, such as the last error.
+	Notes() []string
+	// IsDown reports whether it was unreachable at the last request.
+	IsDown() bool
+	// Monitor calls onChange whenever it goes down or comes back, until ctx ends. It sends no rows.
+	Monitor(ctx context.Context, onChange func(isDown bool))
+	// ForgetOutage removes the error of an outage that has ended from Notes.
+	ForgetOutage()
+}
+
+// A Detector is an external model whose protocol is found by trial.
+type Detector interface {
+	External
+	// Probe repeats the detection if it has not succeeded yet. Card may change as a result.
+	Probe(ctx context.Context, timeout time.Duration)
+	// Reads says in a phrase how replies are read, or returns "".
+	Reads() string
+}
+
+// A SendReporter is a model that may send rows to another machine. The privacy report counts them.
+type SendReporter interface {
+	Model
+	// OnSend registers report to be called whenever rows are sent. Rows sent earlier are reported at once.
+	OnSend(report func(rows int))
+}
+
+// A CategoryLister is a model whose file may have more categories than its card. The privacy report lists them.
+type CategoryLister interface {
+	Model
+	// Categories returns all that the file has for the feature with this index.
+	Categories(column int) []string
+}
+
+// A MarkerRestorer is a model with categories such as NA, which nodes before 0.8.0 send as missing values.
+type MarkerRestorer interface {
+	Model
+	// RestoreMarkers puts those categories back into the rows of such a node.
+	RestoreMarkers(rows []Row)
+}
