@@ -4,7 +4,10 @@
 // in capabilities.go. Package modeltest checks an implementation.
 package ml
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // A Model predicts a class or a number for each row. It may be used by several goroutines at once.
 type Model interface {
@@ -40,4 +43,10 @@ type Prediction struct {
 	HeldOut   bool `json:"-"` // the row is a training row, and this is its out-of-fold prediction
 	Twins     bool `json:"-"` // training rows with these features got different predictions; this is the first one's
 	IsBusy    bool `json:"-"` // Abstain says only that a model server was overloaded, so the row should be asked again
+}
+
+// Fits reports whether a model has the columns and the labels of a card.
+func Fits(m Model, card Card) bool {
+	own := m.Card().Canonical()
+	return slices.Equal(Names(own.Columns), Names(card.Columns)) && slices.Equal(own.Labels, card.Labels)
 }

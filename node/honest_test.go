@@ -145,7 +145,7 @@ func testTheWeightsOutlastARestartAndARemoval(t *simulation.T) {
 	same := lending(t, student(t, "boost", csv))
 	nodes := runAll(t, root, ana, weak, same, learner(t, "bayes", seeds(300, 2)))
 	eventually(t, "[ held_out held_out held_out]", func() string { return fmt.Sprint(origins(t, nodes[0], 4)) })
-	eventually(t, "2", func() string { return lent(t, nodes[0])()[:1] })
+	eventually(t, "2", func() string { return lentModels(t, nodes[0])()[:1] })
 	nodes[1].Close()
 	nodes[2].Close()
 	if _, err := clientOf(nodes[0]).Remove(t.Context(), "bayes"); err != nil {

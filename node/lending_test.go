@@ -15,8 +15,8 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/tests/simulation"
 )
 
@@ -27,7 +27,7 @@ func startLender(t *simulation.T, root, name, kind string, table *dataset.Datase
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := lend.Pack(model, "")
+	file, err := lent.Encode(model, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,8 +49,8 @@ func answers(t testing.TB, n *running, o api.Options) string {
 	return table.Header + table.Rows
 }
 
-// lent says of how many members the copy votes, and how often all models were measured.
-func lent(t testing.TB, n *running) func() string {
+// lentModels says of how many members the copy votes, and how often all models were measured.
+func lentModels(t testing.TB, n *running) func() string {
 	return func() string {
 		members, _ := clientOf(n).Members(t.Context())
 		copies, measured := 0, 0
@@ -90,7 +90,7 @@ func testTheTeamAnswersWhileOthersSleep(t *simulation.T) {
 	ana := startLender(t, root, "ana", "randforest", flowers(t, 0))
 	bo := startLender(t, root, "bo", "svm", flowers(t, 1), ana)
 	cy := startLender(t, root, "cy", "boost", flowers(t, 2), ana)
-	eventually(t, "2 copies, measured 9 times", lent(t, ana))
+	eventually(t, "2 copies, measured 9 times", lentModels(t, ana))
 	all := answers(t, ana, api.Options{})
 
 	bo.Close()
@@ -137,7 +137,7 @@ func testTheQuestionStaysHere(t *simulation.T) {
 	}
 	cy := counted{knn, new(atomic.Int32)}
 	other := start(t, root, "cy", cy, ana)
-	eventually(t, "1 copies, measured 4 times", lent(t, ana))
+	eventually(t, "1 copies, measured 4 times", lentModels(t, ana))
 
 	client := clientOf(ana)
 	row := api.Features{List: ml.Row{ml.Number(5.123), ml.Number(3.5), ml.Number(1.4), ml.Number(0.2)}}
@@ -198,11 +198,11 @@ func testACopyIsDeleted(t *simulation.T) {
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	bo := startLender(t, root, "bo", "svm", dataset.Iris(), ana)
 	startLender(t, root, "cy", "tree", dataset.Iris(), ana)
-	eventually(t, "2 copies, measured 3 times", lent(t, ana))
+	eventually(t, "2 copies, measured 3 times", lentModels(t, ana))
 	if _, err := clientOf(ana).Remove(t.Context(), "cy"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "1 copies, measured 2 times", lent(t, ana))
+	eventually(t, "1 copies, measured 2 times", lentModels(t, ana))
 	bo.Close()
 	start(t, root, "bo", passengers(0, "Age"))
 	eventually(t, "[]", func() string {
@@ -267,7 +267,7 @@ func testNumbersThatAreMostlyZero(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "tree", days(0))
 	startLender(t, root, "bo", "tree", days(1), ana)
-	eventually(t, "1 copies, measured 4 times", lent(t, ana))
+	eventually(t, "1 copies, measured 4 times", lentModels(t, ana))
 	cy := startLender(t, root, "cy", "tree", days(2), ana)
-	eventually(t, "2 copies, measured 9 times", lent(t, cy))
+	eventually(t, "2 copies, measured 9 times", lentModels(t, cy))
 }

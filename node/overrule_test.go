@@ -84,7 +84,7 @@ func testFixedWeightsVoteAreShownAndPacked(t *simulation.T) {
 	own := town(t, "ana", 1)
 	own.Weights = api.FixedWeights{"bo": 3, "cy": 0}
 	ana := runAll(t, t.TempDir(), own, lending(t, town(t, "bo", 1.2)), lending(t, town(t, "cy", 1)))[0]
-	eventually(t, "2", func() string { return lent(t, ana)()[:1] })
+	eventually(t, "2", func() string { return lentModels(t, ana)()[:1] })
 	eventually(t, "[0.25 0.75 0] <nil>", func() string {
 		w, err := clientOf(ana).Weights(t.Context())
 		var shares []float64

@@ -10,9 +10,9 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/tests/simulation"
 )
 
@@ -30,7 +30,7 @@ func testAPackedTeamAnswersLikeTheLiveOne(t *simulation.T) {
 	if _, err := client.AddTable(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n4.98765,1.7,versicolor\n"}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "2 copies, measured 9 times", lent(t, ana))
+	eventually(t, "2 copies, measured 9 times", lentModels(t, ana))
 	var packed api.Pack
 	var model ml.Model
 	eventually(t, "the same", func() string { // when the label is learnt
@@ -67,7 +67,7 @@ func testAPackedTeamAnswersLikeTheLiveOne(t *simulation.T) {
 	ed := startLender(t, t.TempDir(), "ed", "tree", dataset.Iris())
 	start(t, t.TempDir(), "file", model, ed)
 	eventually(t, "setosa ok 2/2: all 2 predict setosa", consensus(ed, "petal_length=1.4&petal_width=0.2&sepal_length=5"))
-	if _, err := lend.Pack(model, ""); err == nil {
+	if _, err := lent.Encode(model, ""); err == nil {
 		t.Error("it is lent on")
 	}
 }
@@ -97,7 +97,7 @@ func testAPackedTeamTakesTheColumnsOfWhoPackedIt(t *simulation.T) {
 		years, areas = years+fmt.Sprintf("%d,%.0f\n", h.year, h.price), areas+fmt.Sprintf("%d,%.0f\n", h.area, h.price)
 	}
 	n := runAll(t, t.TempDir(), ana, lending(t, owner(t, "bo", years)), lending(t, owner(t, "cy", areas)))[0]
-	eventually(t, "2", func() string { return lent(t, n)()[:1] })
+	eventually(t, "2", func() string { return lentModels(t, n)()[:1] })
 	packed, err := clientOf(n).Pack(t.Context())
 	model, readErr := pack.Read(packed.File)
 	if err != nil || readErr != nil {

@@ -76,7 +76,7 @@ func testLabelsCountAgainstACopyWhoseOwnerIsAway(t *simulation.T) {
 	ana.Table, ana.For = nil, api.ForAnyone
 	nodes := runAll(t, root, ana, lending(t, owner(t, "bo", patients(400, 2, "1", "0"))))
 	teach(t, nodes[0], patients(200, 3, "0", "1"))
-	eventually(t, "1 copies, measured 0 times", lent(t, nodes[0]))
+	eventually(t, "1 copies, measured 0 times", lentModels(t, nodes[0]))
 	nodes[1].Close()
 	nodes[0].Close()
 	if e := onNewPatients(t, run(t, root, ana), ""); e.Joint.Correct < 260 || e.Members[1].Counted != 300 {

@@ -19,8 +19,8 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/node/team"
 	"caucus/tests/simulation"
 )
@@ -48,7 +48,7 @@ func town(t testing.TB, name string, times float64) node.Config {
 func lending(t testing.TB, c node.Config) node.Config {
 	t.Helper()
 	var err error
-	if c.LentCopy, err = lend.Pack(c.Model, ""); err != nil {
+	if c.LentCopy, err = lent.Encode(c.Model, ""); err != nil {
 		t.Fatal(err)
 	}
 	return c

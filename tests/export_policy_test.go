@@ -16,8 +16,8 @@ import (
 // export.Policy, or get a copy that has passed it.
 var copyMakers = map[string][]string{
 	".WithoutFingerprints": {},
-	".SaveCopy":            {"lend.Pack"},
-	"lend.Pack":            {"agent.copyModel", "pack.copyOf"},
+	".SaveCopy":            {"lent.Encode"},
+	"lent.Encode":          {"agent.copyModel", "pack.copyOf"},
 	"answers.NewWriter":    {"agent.predictRows"},
 	".predictRows":         {"agent.copyAnswers", "agent.predictFile"},
 	".predictFile":         {"agent.copyAnswers"},

@@ -17,8 +17,8 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 )
 
 // Setup configures the nodes of a team.
@@ -93,7 +93,7 @@ func (s Setup) config(i int, rows Rows) node.Config {
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}
 	if s.Lend {
-		c.LentCopy, err = lend.Pack(model, "")
+		c.LentCopy, err = lent.Encode(model, "")
 		Check(err)
 	}
 	return c

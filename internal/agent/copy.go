@@ -9,8 +9,8 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/advice"
 	"caucus/internal/settings"
-	"caucus/node/addon/lend"
 	"caucus/node/export"
+	"caucus/node/model/lent"
 )
 
 // applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentCopy). Every copy of the user's
@@ -116,9 +116,9 @@ func (d *draft) copyModel(ctx context.Context, path string) ([]byte, error) {
 		return nil, err
 	}
 	if d.parent.file == nil {
-		return lend.Pack(d.Model, path)
+		return lent.Encode(d.Model, path)
 	}
-	if err := lend.CheckFile(ctx, d.parent.file, d.Model, d.parent.rows); err != nil {
+	if err := lent.CheckFile(ctx, d.parent.file, d.Model, d.parent.rows); err != nil {
 		return nil, err
 	}
 	return d.parent.file, nil

@@ -29,6 +29,7 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/api"
 	"caucus/node/api/shell"
+	"caucus/node/model/lent"
 )
 
 // openModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
@@ -53,7 +54,7 @@ func (h *Host) openModel(ctx context.Context, m settings.Model, joins bool) (mod
 	default:
 		o := train.Options{}
 		if m.Lend && m.Answers == "" {
-			o.MaxNumbers = lend.MaxParameters
+			o.MaxNumbers = lent.MaxParameters
 		}
 		model, err = h.FitModel(ctx, t, m.Fit, o)
 		// The fit stopped early, since the model is too large to lend. It can still vote, so fit it without the size limit.

@@ -18,8 +18,8 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/tests/simulation"
 )
 
@@ -179,7 +179,7 @@ func testWithHereOnlyCopiesGetTheTest(t *simulation.T) {
 
 func lending(t testing.TB, c node.Config) node.Config {
 	var err error
-	c.LentCopy, err = lend.Pack(c.Model, "")
+	c.LentCopy, err = lent.Encode(c.Model, "")
 	check(t, err)
 	return c
 }

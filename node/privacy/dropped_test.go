@@ -13,8 +13,8 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/ml/train"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/node/team"
 	"caucus/tests/simulation"
 )
@@ -101,7 +101,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	c.Table, c.Groups, c.Drop, c.Token = table, groups.Of(table, 0, c.Model.Card()), table.Dropped, &token
-	c.LentCopy, err = lend.Pack(c.Model, "")
+	c.LentCopy, err = lent.Encode(c.Model, "")
 	check(t, err)
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})

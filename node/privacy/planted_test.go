@@ -16,8 +16,8 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/tests/simulation"
@@ -187,7 +187,7 @@ func TestTheSheetCountsWhatWasSent(t *testing.T) { simulation.Run(t, testTheShee
 
 func testTheSheetCountsWhatWasSent(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 210)+planted)
-	config.LentCopy, _ = lend.Pack(config.Model, "")
+	config.LentCopy, _ = lent.Encode(config.Model, "")
 	ana := start(t, config)
 	bo := newWitness(t, ana)
 	ana.waitUntilMeasured()

@@ -8,8 +8,8 @@ import (
 	"caucus/cluster"
 	"caucus/ml"
 	"caucus/node"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/node/model/upstream"
 	"caucus/node/privacy"
 	"caucus/node/team"
@@ -44,7 +44,7 @@ func TestMembersOnlyHoldsAtTeammates(t *testing.T) {
 func testMembersOnlyHoldsAtTeammates(t *simulation.T) {
 	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+planted)
 	config.MembersOnly = true
-	config.LentCopy, _ = lend.Pack(config.Model, "")
+	config.LentCopy, _ = lent.Encode(config.Model, "")
 	anabel := start(t, config)
 	bo := start(t, lab(t, "bo", patients(2, 150)), anabel)
 	const question = "GET /consensus?weight=70&wait=all"

@@ -109,12 +109,6 @@ func (t *Team) Knows(id identity.ID) bool {
 	return m == v.Self || t.Cluster.Knows(id) || m != nil && m.Lent != nil && m.Lent.Mailed
 }
 
-// Fits reports whether a model has the columns and the labels of a card.
-func Fits(m ml.Model, card ml.Card) bool {
-	own := m.Card().Canonical()
-	return slices.Equal(ml.Names(own.Columns), ml.Names(card.Columns)) && slices.Equal(own.Labels, card.Labels)
-}
-
 // cardsWithCopies returns the members' cards. An absent member gets the card of its copy, unless it has sent a newer one.
 func (f Facts) cardsWithCopies() map[identity.ID]*Profile {
 	cards, self := maps.Clone(f.Cards), f.Cards[f.Self.ID]
@@ -158,7 +152,7 @@ func (m *Member) chooseLentModel(c *Copy, p *Profile) {
 	if c == nil || !c.Mailed && !p.IsLender() {
 		return
 	}
-	if !Fits(c.Model, p.Card.Card) {
+	if !ml.Fits(c.Model, p.Card.Card) {
 		m.hasUnfitCopy = true
 		return
 	}

@@ -13,6 +13,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/node/model/lent"
 	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 )
@@ -23,12 +24,9 @@ const (
 	manifestFolder = "manifests" // the newest manifests: they change more often than the copy, and outlive it; since format 7
 )
 
-const (
-	MaxCopies = 50  // copies that a node keeps from its teammates
-	maxOwners = 500 // owners that a node keeps track of, including those who have withdrawn their copy
-)
+const maxOwners = 500 // owners that a node keeps track of, including those who have withdrawn their copy
 
-var errNoRoom = fmt.Errorf("this node has reached its limit of %d lent models", MaxCopies)
+var errNoRoom = fmt.Errorf("this node has reached its limit of %d lent models", lent.MaxCopies)
 
 // borrowed is the JSON format of a file in lentFolder.
 type borrowed struct {
@@ -105,7 +103,7 @@ func (c *Copies) loadCopy(id identity.ID, text []byte) error {
 	case !hasRoom(c.loans, id):
 		return errNoRoom
 	case saved.Manifest == nil:
-		if saved.Model, err = Read(saved.File, saved.Card); err == nil {
+		if saved.Model, err = lent.Read(saved.File, saved.Card); err == nil {
 			c.loans[id] = loan{copy: &saved.Copy}
 		}
 		return err
@@ -147,7 +145,7 @@ func hasRoom(loans map[identity.ID]loan, id identity.ID) bool {
 			others++
 		}
 	}
-	return others < MaxCopies
+	return others < lent.MaxCopies
 }
 
 // lacks reports whether an offer is newer or more complete than what this node has, and there is room for it.
@@ -186,7 +184,7 @@ func (c *Copies) apply(m *manifest) {
 	l := c.loans[m.owner]
 	l.newest = m
 	switch old := l.parcel; {
-	case old != nil && m.hasPartsOf(old.manifest) && team.Fits(old.model, m.Card.Card):
+	case old != nil && m.hasPartsOf(old.manifest) && ml.Fits(old.model, m.Card.Card):
 		l.parcel = &Parcel{manifest: m, file: old.file, votes: old.votes, model: old.model}
 		l.copy = l.parcel.asCopy(c.table)
 	case m.isWithdrawal(), old != nil && m.Card.MembersOnly && !old.Card.MembersOnly:

@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/lend"
+	"caucus/node/model/lent"
 	"caucus/node/team"
 )
 
 func TestACopyIsSavedWhenTheDiskAllowsIt(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "Ana [work]")
 	copies, stop := open(t, root)
-	lent := filepath.Join(root, "ana", "lent")
-	if err := os.Remove(lent); err != nil {
+	folder := filepath.Join(root, "ana", "lent")
+	if err := os.Remove(folder); err != nil {
 		t.Fatal(err)
 	}
 	m := fitted(t, "tree")
@@ -24,7 +24,7 @@ func TestACopyIsSavedWhenTheDiskAllowsIt(t *testing.T) {
 	if err := copies.FetchUnsigned(bo, s.ask); err != nil || copies.All()["bo"] == nil {
 		t.Fatalf("the copy should vote, and be saved later: %v", err)
 	}
-	if err := os.Mkdir(lent, 0o700); err != nil {
+	if err := os.Mkdir(folder, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	stop()
@@ -50,7 +50,7 @@ func TestNoCopyIsFetchedWithoutRoom(t *testing.T) {
 	copies, _ := open(t, t.TempDir())
 	m := fitted(t, "bayes")
 	s, last := &sender{file: pack(t, m)}, lender(1, m.Card())
-	for i := range lend.MaxCopies {
+	for i := range lent.MaxCopies {
 		member := lender(1, m.Card())
 		member.ID = identity.ID(fmt.Sprint(i))
 		if err := copies.FetchUnsigned(member, s.ask); err != nil {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/model/lent"
 	"caucus/node/team"
 )
 
@@ -51,7 +53,7 @@ func (d *download) read(ask source) error {
 	if sum != d.sum {
 		d.sum, d.file = sum, nil
 	}
-	rest, err := io.ReadAll(io.LimitReader(stream, int64(maxSize+1-len(d.file))))
+	rest, err := io.ReadAll(io.LimitReader(stream, int64(lent.MaxSize+1-len(d.file))))
 	d.file = append(d.file, rest...)
 	return err
 }
@@ -107,7 +109,7 @@ func (c *Copies) fetchParts(m *manifest, askModel, askVotes source) (err error) 
 		return err
 	}
 	if err = p.load(old.copy); err == nil {
-		err = CheckSpeed(p.model, m.Card.Card)
+		err = lent.CheckSpeed(p.model, m.Card.Card)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", errUnusable, err)
@@ -141,15 +143,15 @@ func (c *Copies) FetchUnsigned(m *team.Member, ask source) (err error) {
 	}
 	fetched := &borrowed{ID: m.ID, Card: m.Original().Card, Copy: team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: d.file}}
 	d.file, d.refused = nil, new(m.Version)
-	if len(fetched.File) <= maxSize && sha256.Sum256(fetched.File) != d.sum {
+	if len(fetched.File) <= lent.MaxSize && sha256.Sum256(fetched.File) != d.sum {
 		return errors.New("the lent model is damaged")
 	}
-	if old != nil && bytes.Equal(old.File, fetched.File) && team.Fits(old.Model, fetched.Card) { // same model; only the card changed
+	if old != nil && bytes.Equal(old.File, fetched.File) && ml.Fits(old.Model, fetched.Card) { // same model; only the card changed
 		fetched.Model, d.refused = old.Model, nil
 		return c.setUnsigned(fetched, l.newest != nil)
 	}
-	if fetched.Model, err = Read(fetched.File, fetched.Card); err == nil {
-		err = CheckSpeed(fetched.Model, fetched.Card)
+	if fetched.Model, err = lent.Read(fetched.File, fetched.Card); err == nil {
+		err = lent.CheckSpeed(fetched.Model, fetched.Card)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", errUnusable, err)

@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/train"
+	"caucus/node/model/lent"
 	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 )
@@ -23,7 +24,7 @@ import (
 const (
 	fileFormat  = "caucus model" // the same as in model files, so that an older release asks the user to update
 	fileVersion = 7
-	maxFile     = (maxManifest + maxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
+	maxFile     = (maxManifest + lent.MaxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
 )
 
 // parcelFile is a parcel as gzipped JSON.
@@ -78,12 +79,12 @@ func ReadFile(packed []byte) (*Parcel, error) {
 		err = p.load(nil)
 	}
 	if err == nil {
-		err = CheckSpeed(p.model, p.Card.Card)
+		err = lent.CheckSpeed(p.model, p.Card.Card)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the file cannot be used: %w. Ask for it again", err)
 	}
-	p.unpacked = unpackedSize(p.file, maxMailed)
+	p.unpacked = lent.UnpackedSize(p.file, maxMailed)
 	return p, nil
 }
 
@@ -93,7 +94,7 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 	seed := sha256.Sum256(append(sumOf(file), name...))
 	card.Lends, card.Credit, card.Kind = true, nil, reach.Printable(card.Kind, 64)
 	m := &manifest{Name: reach.Printable(name, 64), Time: saved, Card: card, owner: identity.KeyFromSeed(seed[:]).ID()}
-	return &Parcel{manifest: m, file: file, model: model, unpacked: unpackedSize(file, maxMailed)}
+	return &Parcel{manifest: m, file: file, model: model, unpacked: lent.UnpackedSize(file, maxMailed)}
 }
 
 // Trained makes a parcel of a model file that "caucus train" saved.
@@ -107,7 +108,7 @@ func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Pa
 
 // maxMailed limits the decompressed size of all exported model files together. Real memory use is higher: a change of
 // settings holds both the old and the new files.
-const maxMailed = 8 * maxSize
+const maxMailed = 8 * lent.MaxSize
 
 // CheckRoom returns an error if the exported model files (--with) are too many or too large for one node.
 func CheckRoom(mailed []*Parcel) error {
@@ -116,8 +117,8 @@ func CheckRoom(mailed []*Parcel) error {
 		total += max(p.unpacked, int64(len(p.file))) + int64(len(p.votes))
 	}
 	switch {
-	case len(mailed) > MaxCopies:
-		return fmt.Errorf("the files have more than %d models", MaxCopies)
+	case len(mailed) > lent.MaxCopies:
+		return fmt.Errorf("the files have more than %d models", lent.MaxCopies)
 	case total > maxMailed:
 		return fmt.Errorf("the files unpack to more than %d MB in total", maxMailed>>20)
 	}

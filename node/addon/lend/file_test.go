@@ -88,7 +88,7 @@ func FuzzManifest(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		parts := good
 		parts.Manifest = key.Sign(text)
-		if p, err := parts.read(); err == nil && !team.Fits(p.Model(), p.Card.Card) {
+		if p, err := parts.read(); err == nil && !ml.Fits(p.Model(), p.Card.Card) {
 			t.Error("the model does not fit its card")
 		}
 	})

@@ -20,6 +20,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/addon/lend"
+	"caucus/node/model/lent"
 	"caucus/node/team"
 )
 
@@ -34,7 +35,7 @@ func fitted(t testing.TB, kind string) *train.Model {
 
 func pack(t testing.TB, m ml.Model) []byte {
 	t.Helper()
-	file, err := lend.Pack(m, "")
+	file, err := lent.Encode(m, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +77,7 @@ func (s *sender) ask(have []byte) (io.ReadCloser, error) {
 }
 
 func TestACopyHasNoRows(t *testing.T) {
-	if _, err := lend.Pack(fitted(t, "knn"), ""); err == nil || !strings.Contains(err.Error(), "randforest") {
+	if _, err := lent.Encode(fitted(t, "knn"), ""); err == nil || !strings.Contains(err.Error(), "randforest") {
 		t.Errorf("knn is lent: %v", err)
 	}
 	m := fitted(t, "tree")
@@ -198,7 +199,7 @@ func TestALargeModelIsNotLent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if file, err := lend.Pack(m, ""); err == nil || !strings.Contains(err.Error(), "larger than 32 MB") {
+	if file, err := lent.Encode(m, ""); err == nil || !strings.Contains(err.Error(), "larger than 32 MB") {
 		t.Errorf("a file of %d bytes is lent: %v", len(file), err)
 	}
 }
@@ -219,10 +220,10 @@ func (s *stalling) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction,
 func TestOnlyACopyThatStaysSlowIsRefused(t *testing.T) {
 	m := fitted(t, "tree")
 	synctest.Test(t, func(t *testing.T) {
-		if err := lend.CheckSpeed(&stalling{m, 1}, m.Card()); err != nil {
+		if err := lent.CheckSpeed(&stalling{m, 1}, m.Card()); err != nil {
 			t.Error("after one stall: ", err)
 		}
-		if err := lend.CheckSpeed(&stalling{m, 9}, m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
+		if err := lent.CheckSpeed(&stalling{m, 9}, m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
 			t.Error("a slow model: ", err)
 		}
 	})

@@ -14,6 +14,7 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/node/model/answers"
+	"caucus/node/model/lent"
 	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 )
@@ -113,11 +114,11 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 	if p.Card.Lends == answers.Is(p.file) || p.Card.LentAnswers != answers.Count(p.file) {
 		return errors.New("its content does not match its model card")
 	}
-	if old != nil && bytes.Equal(old.File, p.file) && team.Fits(old.Model, p.Card.Card) {
+	if old != nil && bytes.Equal(old.File, p.file) && ml.Fits(old.Model, p.Card.Card) {
 		p.model = old.Model
 		return nil
 	}
-	if p.model, err = Read(p.file, p.Card.Card); err != nil {
+	if p.model, err = lent.Read(p.file, p.Card.Card); err != nil {
 		return err
 	}
 	if !ml.PropertiesOf(p.model).Lendable { // "caucus privacy FILE" says that a copy has no rows

@@ -17,6 +17,7 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 	"caucus/node/team"
 )
 
@@ -89,7 +90,7 @@ func (f file) facts() (team.Facts, error) {
 	facts := team.Facts{Trust: f.Trust, For: api.ForAnyone, Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
 	facts.Fixed = f.Fixed
 	facts.Trust.IsPacked = true
-	if len(f.Members) == 0 || len(f.Members) > lend.MaxCopies+1 {
+	if len(f.Members) == 0 || len(f.Members) > lent.MaxCopies+1 {
 		return facts, fmt.Errorf("it has %d members", len(f.Members))
 	}
 	for _, x := range append(slices.Collect(maps.Values(f.Trust.Of)), 10*f.Trust.Power, 1+f.Trust.Margin/1e100) {
@@ -103,9 +104,9 @@ func (f file) facts() (team.Facts, error) {
 		if err := cmp.Or(json.Unmarshal(text, &m), m.Card.Check()); err != nil {
 			return facts, err
 		}
-		lent, err := lend.Read(m.Model, m.Card.Card)
+		loaded, err := lent.Read(m.Model, m.Card.Card)
 		if err == nil {
-			err = lend.CheckSpeed(lent, m.Card.Card)
+			err = lent.CheckSpeed(loaded, m.Card.Card)
 		}
 		if err != nil {
 			return facts, fmt.Errorf("the model of %.40q: %w", m.Name, err)
@@ -113,10 +114,10 @@ func (f file) facts() (team.Facts, error) {
 		if i == 0 {
 			form = m.Card.Card
 		}
-		if facts.Cards[idOf(i)] = team.NewProfile(redacted(m.Card), 0, lent); i == 0 {
+		if facts.Cards[idOf(i)] = team.NewProfile(redacted(m.Card), 0, loaded); i == 0 {
 			facts.Self = cluster.Member{ID: idOf(i), Name: m.Name, Kind: m.Card.Kind, Online: true}
 		} else {
-			facts.Copies[idOf(i)] = &team.Copy{Name: m.Name, Time: m.Lent, Model: lent}
+			facts.Copies[idOf(i)] = &team.Copy{Name: m.Name, Time: m.Lent, Model: loaded}
 		}
 	}
 	if form.Columns, form.LeftOut = f.Columns, f.LeftOut; len(f.Columns) == 0 {

@@ -20,9 +20,9 @@ import (
 	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/ml/onnx"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/export"
+	"caucus/node/model/lent"
 	"caucus/node/team"
 )
 
@@ -51,7 +51,7 @@ type member struct {
 	Name  string    `json:"name"`
 	Card  team.Card `json:"card"`
 	Lent  time.Time `json:"lent"`
-	Model []byte    `json:"model"` // the model file, as lend.Pack wrote it
+	Model []byte    `json:"model"` // the model file, as lent.Encode wrote it
 }
 
 func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
@@ -235,7 +235,7 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy export.Policy) (c *
 		case !properties.InProcess:
 			return nil, errors.New("its model runs in another program. In a notebook, share it with lend=True")
 		}
-		own, err = lend.Pack(m.Model, "")
+		own, err = lent.Encode(m.Model, "")
 	}
 	return &team.Copy{Time: time.Now(), File: own}, err
 }

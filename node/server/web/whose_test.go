@@ -13,12 +13,12 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/model/lent"
 )
 
 // towns starts three nodes, and returns the first. The houses of the others cost five times as much.
-func towns(t *testing.T, whose string, lent bool) *node.Node {
+func towns(t *testing.T, whose string, isLent bool) *node.Node {
 	t.Helper()
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	var nodes []*node.Node
@@ -33,8 +33,8 @@ func towns(t *testing.T, whose string, lent bool) *node.Node {
 			t.Fatal(err)
 		}
 		c := node.Config{Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: whose}
-		if lent {
-			if c.LentCopy, err = lend.Pack(model, ""); err != nil {
+		if isLent {
+			if c.LentCopy, err = lent.Encode(model, ""); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -1,4 +1,5 @@
-package lend
+// Package lent turns a model into the file that teammates get, and reads such a file within limits on memory and time.
+package lent
 
 import (
 	"bytes"
@@ -16,11 +17,10 @@ import (
 	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node/model/answers"
-	"caucus/node/team"
 )
 
-// Pack serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
-func Pack(m ml.Model, path string) (file []byte, err error) {
+// Encode serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
+func Encode(m ml.Model, path string) (file []byte, err error) {
 	properties := ml.PropertiesOf(m)
 	builtIn, isBuiltIn := m.(ml.BuiltIn)
 	switch {
@@ -37,7 +37,7 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 		return nil, err
 	}
 	if err != nil || isTooLarge(file) {
-		return nil, fmt.Errorf("the model is larger than %d MB, so it is not lent. %w", maxSize>>20, advice.ChooseSmaller)
+		return nil, fmt.Errorf("the model is larger than %d MB, so it is not lent. %w", MaxSize>>20, advice.ChooseSmaller)
 	}
 	return file, nil
 }
@@ -56,17 +56,20 @@ func whyNotLent(m ml.Model) error {
 
 // Limits on the memory and time that a teammate's model may use.
 const (
-	maxSize   = answers.MaxSize // size of a model file in bytes, uncompressed
+	MaxSize   = answers.MaxSize // size of a model file in bytes, uncompressed
 	trialRows = 100
 	trialTime = time.Second
 )
 
+// MaxCopies is how many lent models a node keeps.
+const MaxCopies = 50
+
 // MaxParameters is roughly how many parameters a lent model can have. Each takes 4 bytes or a little more.
-const MaxParameters = maxSize / 4
+const MaxParameters = MaxSize / 4
 
 // Read loads a lent model or lent answers, and checks that its columns and labels match its owner's card.
 func Read(file []byte, card ml.Card) (m ml.Model, err error) {
-	if answers.Is(file) && len(file) <= maxSize {
+	if answers.Is(file) && len(file) <= MaxSize {
 		return answers.Read(file, card)
 	}
 	kind, err := onnx.Kind(file)
@@ -75,23 +78,23 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 	}
 	switch {
 	case isTooLarge(file):
-		return nil, fmt.Errorf("it is larger than %d MB", maxSize>>20)
+		return nil, fmt.Errorf("it is larger than %d MB", MaxSize>>20)
 	case kind == "caucus":
 		m, err = train.Load(bytes.NewReader(file))
 	default:
 		m, err = onnx.Load(file, onnx.Options{FeatureNames: ml.Names(card.Columns), LabelNames: card.Labels})
 	}
-	if err == nil && !team.Fits(m, card) {
+	if err == nil && !ml.Fits(m, card) {
 		err = errors.New("its features or classes do not match its model card")
 	}
 	return m, err
 }
 
-// isTooLarge reports whether file exceeds maxSize when uncompressed.
-func isTooLarge(file []byte) bool { return unpackedSize(file, maxSize) > maxSize }
+// isTooLarge reports whether file exceeds MaxSize when uncompressed.
+func isTooLarge(file []byte) bool { return UnpackedSize(file, MaxSize) > MaxSize }
 
-// unpackedSize returns the size of a model file after decompression. It stops counting above limit.
-func unpackedSize(file []byte, limit int64) int64 {
+// UnpackedSize returns the size of a model file after decompression. It stops counting above limit.
+func UnpackedSize(file []byte, limit int64) int64 {
 	z, err := gzip.NewReader(bytes.NewReader(file))
 	if err != nil {
 		return int64(len(file)) // the file is not compressed
