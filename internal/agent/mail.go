@@ -10,6 +10,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/settings"
 	"caucus/ml"
+	"caucus/ml/modelfile"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node/addon/lend"
@@ -40,10 +41,10 @@ func ReadMail(path string) (mail Mail, err error) {
 		return mail, err
 	}
 	var member *lend.Parcel
-	switch mail.IsPack = pack.Is(file); {
+	switch mail.IsPack = modelfile.IsPack(file); {
 	case mail.IsPack:
-		mail.Members, err = pack.ReadMembers(file)
-	case lend.IsFile(file):
+		mail.Members, err = packedMembers(file)
+	case modelfile.IsExport(file):
 		member, err = lend.ReadFile(file)
 	default:
 		if mail.Trained, err = train.Load(bytes.NewReader(file)); err == nil {
@@ -57,6 +58,14 @@ func ReadMail(path string) (mail Mail, err error) {
 		mail.Members = []*lend.Parcel{member}
 	}
 	return mail, nil
+}
+
+func packedMembers(file []byte) (parcels []*lend.Parcel, _ error) {
+	members, err := pack.ReadMembers(file)
+	for _, m := range members {
+		parcels = append(parcels, lend.Unsigned(m.Name, m.Lent, m.Card, m.File, m.Model))
+	}
+	return parcels, err
 }
 
 // Note returns a warning if the file holds more than "caucus export" would write, such as a whole team or its owner's

@@ -21,11 +21,11 @@ import (
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/modelfile"
 	"caucus/ml/onnx"
 	"caucus/ml/tablefile"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
 	"caucus/node/api/shell"
@@ -78,9 +78,9 @@ func loadModel(ctx context.Context, m settings.Model, t *dataset.Dataset) (ml.Mo
 	var model ml.Model
 	kind, err := onnx.Kind(b)
 	switch {
-	case pack.Is(b):
+	case modelfile.IsPack(b):
 		model, err = pack.Read(b)
-	case lend.IsFile(b):
+	case modelfile.IsExport(b):
 		err = errors.New("this is a teammate's exported model, which votes alongside your own. Run: caucus serve YOUR.csv" + shell.Flag("with", m.File))
 	case err != nil:
 	case kind == "caucus":

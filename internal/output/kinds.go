@@ -2,13 +2,11 @@ package output
 
 import (
 	"bytes"
-	"compress/gzip"
 	"io"
 	"io/fs"
 	"regexp"
 
-	"caucus/node/addon/lend"
-	"caucus/node/addon/pack"
+	"caucus/ml/modelfile"
 )
 
 // A Kind is a type of output. It recognises files by their content, including those of every earlier release.
@@ -20,9 +18,9 @@ type Kind struct {
 
 // The kinds of output.
 var (
-	Model         = Kind{"a trained model", byStart(isModel), 0o666}
-	Export        = Kind{"an exported model", byStart(lend.IsFile), 0o600}
-	Pack          = Kind{"a packed team", byStart(pack.Is), 0o600}
+	Model         = Kind{"a trained model", byStart(modelfile.IsTrained), 0o666}
+	Export        = Kind{"an exported model", byStart(modelfile.IsExport), 0o600}
+	Pack          = Kind{"a packed team", byStart(modelfile.IsPack), 0o600}
 	Scores        = Kind{"a saved leaderboard", byStart(scoresHeader.Match), 0o666}
 	Report        = Kind{"an evaluation report", page("evaluation", oldReportTitle), 0o666}
 	PrivacyReport = Kind{"a privacy report", page("privacy", oldPrivacyTitle), 0o600}
@@ -45,15 +43,7 @@ func Table(csv []byte) Kind {
 	return Kind{"the same table", hasSameRows, 0o600}
 }
 
-var (
-	scoresHeader = regexp.MustCompile(`^\x{feff}?rank,name,model,\w+,tries,note\r?\n`)
-	modelStart   = regexp.MustCompile(`^\{"format":"caucus model","version":\d+,"card":`)
-)
-
-func isModel(start []byte) bool {
-	z, err := gzip.NewReader(bytes.NewReader(start))
-	return err == nil && modelStart.Match(readStart(z, 64))
-}
+var scoresHeader = regexp.MustCompile(`^\x{feff}?rank,name,model,\w+,tries,note\r?\n`)
 
 // Before 0.8.0, HTML reports did not name their generator. They are recognised by their head and title.
 const (

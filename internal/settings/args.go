@@ -15,9 +15,9 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/ml/modelfile"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
-	"caucus/node/addon/lend"
 	"caucus/node/model/upstream/curl"
 )
 
@@ -47,7 +47,7 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 			return errors.New("a curl command goes after --upstream")
 		case name == "":
 			rest = append(rest, word)
-		case name == "model-file" && fs.Changed("with") && lend.IsFile(StartOf(word, 1024)):
+		case name == "model-file" && fs.Changed("with") && modelfile.IsExport(StartOf(word, 1024)):
 			// The shell expands "--with *.caucus" so that all files but the first are positional arguments.
 			_ = fs.Lookup("with").Value.(pflag.SliceValue).Append(word) // fails only for lists of numbers
 		case strings.Contains(word, "://"):

@@ -49,16 +49,6 @@ func WriteFile(key *identity.Key, name string, card team.Card, model []byte, vot
 	return packed.Bytes(), err
 }
 
-// IsFile reports whether start is the beginning of a file that WriteFile made.
-func IsFile(start []byte) bool {
-	z, err := gzip.NewReader(bytes.NewReader(start))
-	if err != nil {
-		return false
-	}
-	text, _ := io.ReadAll(io.LimitReader(z, 64)) // ignore the error: start is only the beginning of the gzip stream
-	return bytes.Contains(text, []byte(`,"manifest":`))
-}
-
 // ReadFile verifies and loads a file that WriteFile made. The file is treated as untrusted input.
 func ReadFile(packed []byte) (*Parcel, error) {
 	var text []byte

@@ -14,6 +14,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/modelfile"
 	"caucus/node/addon/lend"
 	"caucus/node/team"
 )
@@ -102,7 +103,7 @@ func TestCopiesOfFormat7StillVote(t *testing.T) {
 	}
 	for _, name := range []string{"model-7.caucus", "answers-7.caucus"} {
 		file, err := os.ReadFile(filepath.Join("testdata", name))
-		if err != nil || !lend.IsFile(file[:1024]) {
+		if err != nil || !modelfile.IsExport(file[:1024]) {
 			t.Fatalf("%s is no copy: %v", name, err)
 		}
 		p, err := lend.ReadFile(file)

@@ -21,11 +21,21 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/node/export"
+	"caucus/ml"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
 	"caucus/node/team"
 )
+
+// A Policy decides which copies may leave this node. Its errors say why one must not.
+type Policy interface {
+	// CheckAnswers is asked whenever this node's copy is about to leave, since a hidden test may have begun.
+	CheckAnswers() error
+	// CheckBorrowed is about passing on a teammate's copy.
+	CheckBorrowed(owner identity.ID, card ml.Card) error
+	// Warnings are shown when this node's copy is exported.
+	Warnings() []string
+}
 
 // Config says what a node lends, and which files it was given.
 type Config struct {
@@ -33,7 +43,7 @@ type Config struct {
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
 	HeldOut *heldout.Votes                    // this node's table and out-of-fold predictions; may be nil
 	Mailed  []*Parcel                         // the copies loaded from the files given with --with
-	Policy  export.Policy                     // which copies of teammates may be passed on
+	Policy  Policy                            // which copies of teammates may be passed on
 }
 
 // retryDelay is the pause after a failed exchange with a member.

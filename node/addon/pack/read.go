@@ -11,21 +11,15 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/node/model/lent"
 	"caucus/node/team"
 )
-
-// Is reports whether a file is a packed team: the models of all members, saved as one model file.
-func Is(packed []byte) bool {
-	z, err := gzip.NewReader(bytes.NewReader(packed))
-	return err == nil && z.Name == name
-}
 
 // Read loads a packed team. The file is treated as untrusted input.
 func Read(packed []byte) (team.Packed, error) {
@@ -36,8 +30,17 @@ func Read(packed []byte) (team.Packed, error) {
 	return model{team.Build(*facts)}, nil
 }
 
+// A Member is one model of a pack.
+type Member struct {
+	Name  string
+	Lent  time.Time
+	Card  team.Card
+	File  []byte
+	Model ml.Model // File, loaded
+}
+
 // ReadMembers is like Read, but returns each model as a separate member. The vote weights saved in the pack are not used.
-func ReadMembers(packed []byte) (members []*lend.Parcel, _ error) {
+func ReadMembers(packed []byte) (members []Member, _ error) {
 	f, facts, err := read(packed)
 	if err != nil {
 		return nil, err
@@ -55,7 +58,7 @@ func ReadMembers(packed []byte) (members []*lend.Parcel, _ error) {
 				*digest = prefix + *digest
 			}
 		}
-		members = append(members, lend.Unsigned(m.Name, m.Lent, card, m.Model, loaded))
+		members = append(members, Member{Name: m.Name, Lent: m.Lent, Card: card, File: m.Model, Model: loaded})
 	}
 	return members, nil
 }

@@ -5,14 +5,25 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/export"
 	"caucus/node/server"
 )
 
+// A Policy decides which models may go into a pack. Its errors say why one must not.
+type Policy interface {
+	// CheckModel is about this node's model.
+	CheckModel() error
+	// CheckBorrowed is about a teammate's lent model.
+	CheckBorrowed(owner identity.ID, card ml.Card) error
+	// Warnings are shown when this node's model leaves.
+	Warnings() []string
+}
+
 // Start serves /pack, which bundles the members' shared models into one file. ownCopy is this node's shared model file, or
 // nil.
-func Start(s *server.Server, ownCopy []byte, policy export.Policy) {
+func Start(s *server.Server, ownCopy []byte, policy Policy) {
 	get := func(*gin.Context) (any, error) {
 		packed, err := Write(s.Team.Now(), ownCopy, policy)
 		if err != nil {

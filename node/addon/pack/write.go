@@ -19,15 +19,14 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/groups"
+	"caucus/ml/modelfile"
 	"caucus/ml/onnx"
 	"caucus/node/api"
-	"caucus/node/export"
 	"caucus/node/model/lent"
 	"caucus/node/team"
 )
 
 const (
-	name    = "caucus team"  // file name in the gzip header, which marks a packed team
 	format  = "caucus model" // same as in single-model files, so that an older release recognises the file and asks for an update
 	version = 9              // newest format; Write uses the oldest one that can hold the team
 
@@ -58,7 +57,7 @@ func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
 
 // Write packs the copies of teammates' models that this node holds, and its own model if that can be exported. The
 // parameter own is the model file that this node already shares with teammates, or nil.
-func Write(v *team.View, own []byte, policy export.Policy) (*api.Pack, error) {
+func Write(v *team.View, own []byte, policy Policy) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
 	minVersion := 3
@@ -198,7 +197,7 @@ func countUnlisted(columns []ml.Column, file []byte) (n int) {
 func (f file) encode() ([]byte, error) {
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
-	z.Name = name
+	z.Name = modelfile.PackName
 	if err := cmp.Or(json.NewEncoder(z).Encode(f), z.Close()); err != nil {
 		return nil, err
 	}
@@ -207,7 +206,7 @@ func (f file) encode() ([]byte, error) {
 }
 
 // copyOf returns the model file to pack for m, or the reason why m is left out.
-func copyOf(v *team.View, m *team.Member, own []byte, policy export.Policy) (c *team.Copy, err error) {
+func copyOf(v *team.View, m *team.Member, own []byte, policy Policy) (c *team.Copy, err error) {
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
