@@ -18,20 +18,21 @@ import (
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/names"
+	"caucus/node/scoring"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
 	"caucus/node/team"
 )
 
-// startAddOns starts the optional features in node/addon. Each registers its own HTTP routes and message topics, and keeps
-// its own files.
+// startAddOns starts the optional features in node/addon, and connects them with each other and with scoring. Each
+// registers its own HTTP routes and message topics, and keeps its own files.
 func (n *Node) startAddOns(c Config, s *server.Server) error {
 	files := c.Uploads
 	if files == nil {
 		files = uploads.Open(c.Machine, c.Folder)
 	}
 	uploads.Start(s, files)
-	batch.Start(s, files)
+	uploadReader := batch.Start(s, files)
 	pack.Start(s, c.LentCopy, c.Policy)
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.finder.IsForeign))
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
@@ -48,7 +49,10 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 		return err
 	}
 	student.Start(s, student.Config{Taken: test.Taken, Table: c.Table, Params: c.Params, Gate: test.Gate})
-	evaluate.Start(s, c.evaluationConfig(heldOut, labelled, test), files)
+	evaluator := scoring.Start(s.Team, c.scoringConfig(heldOut, labelled, test))
+	s.OnRound = append(s.OnRound, evaluator.OnRound)
+	s.OnAwait = append(s.OnAwait, evaluator.Hurry)
+	evaluate.Start(s, evaluator, test, uploadReader)
 
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
@@ -100,11 +104,21 @@ func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
 	return lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed, Policy: c.Policy}
 }
 
-func (c Config) evaluationConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
-	return evaluate.Config{
-		Table: c.Table, HeldOut: heldOut,
-		File: c.File, Labelled: labelled.TrainingRows, Test: test, Credits: c.lendsModel() && ml.PropertiesOf(c.Model).InProcess, For: c.For, Here: c.Here,
+func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) scoring.Config {
+	config := scoring.Config{
+		Table:    c.Table,
+		HeldOut:  heldOut,
+		File:     c.File,
+		Labelled: labelled.TrainingRows,
+		Credits:  c.lendsModel() && ml.PropertiesOf(c.Model).InProcess,
+		For:      c.For,
+		Here:     c.Here,
+		InClass:  test.Offered != nil || test.Taken != nil,
 	}
+	if test.Test != nil {
+		config.Test = test
+	}
+	return config
 }
 
 // addOnStatus holds the add-ons' callbacks, which the node uses to join a team and to answer /members, /doctor and

@@ -64,7 +64,7 @@ type Config struct {
 	Weights     api.FixedWeights             // vote weights that replace the learned ones; may be empty
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
 	HiddenTest  hiddentest.Config            // the node's hidden test, and the training table that it gives to members or got from one
-	CoreOnly    bool                         // start no add-ons
+	CoreOnly    bool                         // start no add-ons, and do not validate the members
 	Version     string                       // version of the program
 	Log         *slog.Logger
 

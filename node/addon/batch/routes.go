@@ -1,44 +1,85 @@
 package batch
 
 import (
+	"net/http"
+
 	"github.com/gin-gonic/gin"
 
-	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/server"
 )
 
-type routes struct {
-	*server.Server
-	files *uploads.Store
+// Uploads keeps the body of a request on disk while it is read.
+type Uploads interface {
+	// WithBody calls use with the path of a temporary copy of the body, and a card with the team's columns.
+	WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error
+	// StripDir and StripDirs remove the folder of that copy from texts.
+	StripDir(text string) string
+	StripDirs(texts []string) []string
+}
+
+// An UploadReader converts uploaded files and folders to CSV rows.
+type UploadReader struct {
+	server *server.Server
+	files  Uploads
 }
 
 // Start serves /table, which converts an uploaded file to CSV rows. The web page then requests predictions for them.
-func Start(srv *server.Server, files *uploads.Store) {
-	s := routes{srv, files}
-	s.Route("POST /table", server.Owner, s.readFile).Doc(server.AnyFile, api.File{},
+func Start(srv *server.Server, files Uploads) UploadReader {
+	s := UploadReader{srv, files}
+	srv.Route("POST /table", server.Owner, s.readFile).Doc(server.AnyFile, api.File{},
 		"Convert a table (.csv, .xlsx and other formats) to clean CSV.")
-	s.Route("POST /table/:name", server.Owner, s.readUpload).Upload(uploads.MaxBytes).Doc(server.AnyFile, api.File{},
+	srv.Route("POST /table/:name", server.Owner, s.readUpload).Upload(server.MaxUpload).Doc(server.AnyFile, api.File{},
 		"Convert an upload to clean CSV. From this machine, it also accepts Parquet, and folders as for PUT /files.")
+	return s
 }
 
 // readFile converts the table file in the request body to clean CSV.
-func (s routes) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
+func (s UploadReader) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
 
 // readUpload is like readFile, but also takes Parquet files and folders. It accepts these only from this machine, because the
 // code that parses them trusts the sizes that a file states about itself.
-func (s routes) readUpload(c *gin.Context) (any, error) {
-	defer uploads.DiscardBody(c)
-	if !s.IsLocal(c.Request) {
-		return uploads.ReadRemote(s.Server, c)
+func (s UploadReader) readUpload(c *gin.Context) (any, error) {
+	defer server.DiscardBody(c)
+	if !s.server.IsLocal(c.Request) {
+		return s.readRemote(c)
 	}
 	var file *api.File
-	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) (err error) {
+	err := s.files.WithBody(s.server, c, func(path string, card api.Card) (err error) {
 		if file, err = Read(c.Request.Context(), path, card); err == nil && card.IsPictures() {
 			file.CSV, file.Notes = s.files.StripDir(file.CSV), s.files.StripDirs(file.Notes)
 		}
 		return err
 	})
 	return file, err
+}
+
+// readRemote reads a table that was sent from another machine. It refuses folders and images.
+func (s UploadReader) readRemote(c *gin.Context) (*api.File, error) {
+	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.server.Team.Now().Schema.IsPictures() {
+		return nil, api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
+	}
+	return question.ReadFile(c.Request.Body)
+}
+
+// WithTest calls use with the labelled rows in the request body, and with notes on how they were read.
+func (s UploadReader) WithTest(c *gin.Context, use func(table api.TestTable, notes []string) error) error {
+	defer server.DiscardBody(c)
+	if !s.server.IsLocal(c.Request) {
+		file, err := s.readRemote(c)
+		if err != nil {
+			return err
+		}
+		return use(api.TestTable{CSV: file.CSV, Label: c.Query("label")}, s.files.StripDirs(file.Notes))
+	}
+	return s.files.WithBody(s.server, c, func(path string, card api.Card) error {
+		// Persisted makes Read refuse a table that lists image files outside the upload.
+		test := Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), Persisted: true}
+		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
+		if err != nil {
+			return err
+		}
+		return use(table, s.files.StripDirs(notes))
+	})
 }

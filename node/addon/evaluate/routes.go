@@ -1,16 +1,16 @@
+// Package evaluate serves the scores that package scoring measures: as JSON, as a report, and on uploaded test files.
 package evaluate
 
 import (
+	"context"
 	"net/http"
 	"time"
 
 	"github.com/gin-gonic/gin"
 
-	"caucus/node/addon/batch"
-	"caucus/node/addon/hiddentest"
-	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/scoring"
 	"caucus/node/scoring/report"
 	"caucus/node/server"
 	"caucus/node/team"
@@ -23,20 +23,36 @@ const foldsTimeout = 90 * time.Second
 // retraining.
 const foldsTimeoutInClass = 3 * time.Second
 
-type routes struct {
-	*server.Server
-	evaluator *Evaluator
-	files     *uploads.Store
+// A Leaderboard has the results of a hidden test that this node or a teammate owns.
+type Leaderboard interface {
+	HasBoard() bool
+	// AwaitBoard delays a request for a short time, until the leaderboard is up to date.
+	AwaitBoard(s *server.Server, c *gin.Context)
+	// OwnerBoard returns what this node's owner may see of it, or nil.
+	OwnerBoard(ctx context.Context) *api.Board
 }
 
-func (s routes) add() {
-	s.OnRound = append(s.OnRound, s.evaluator.onRound)
-	s.OnAwait = append(s.OnAwait, s.evaluator.Hurry)
+// A TestReader reads uploaded test files.
+type TestReader interface {
+	// WithTest calls use with the labelled rows in the request body, and with notes on how they were read.
+	WithTest(c *gin.Context, use func(table api.TestTable, notes []string) error) error
+}
+
+type routes struct {
+	*server.Server
+	evaluator *scoring.Evaluator
+	board     Leaderboard
+	uploads   TestReader
+}
+
+// Start serves /evaluate and /report.
+func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, uploads TestReader) {
+	s := routes{srv, evaluator, board, uploads}
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
 		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
 		"Scores on a labelled CSV file. Its features are sent to the members.")
-	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(uploads.MaxBytes).Doc(server.AnyFile, api.Evaluation{},
+	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).Doc(server.AnyFile, api.Evaluation{},
 		"Scores on an uploaded file or folder of images. Query parameters: label, sheet.")
 	s.Route("GET /report", server.Owner, s.report).Doc(nil, server.File{"text/html"},
 		"The leaderboard as a printable HTML report: that of the hidden test, if there is one.")
@@ -52,14 +68,15 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Await(c, hiddentest.BoardTimeout, s.evaluator.Test.IsBoardReady)
+	s.board.AwaitBoard(s.Server, c)
 	timeout := foldsTimeout
-	if s.evaluator.Test.HasBoard() {
+	if s.board.HasBoard() {
 		timeout = foldsTimeoutInClass
 	}
 	s.Await(c, timeout, s.evaluator.IsReady)
 	evaluation := s.evaluator.Scoreboard(o)
-	evaluation.MinRows, evaluation.Board = s.Team.Now().Self.Least, s.evaluator.Test.Board(c.Request.Context(), hiddentest.Owner)
+	evaluation.MinRows = s.Team.Now().Self.Least
+	evaluation.Board = s.board.OwnerBoard(c.Request.Context())
 	report.AddCells(evaluation)
 	return evaluation, nil
 }
@@ -94,29 +111,12 @@ func (s routes) evaluate(c *gin.Context) (any, error) {
 
 // evaluateUpload is like evaluate, but the request body is the raw file or folder.
 func (s routes) evaluateUpload(c *gin.Context) (any, error) {
-	defer uploads.DiscardBody(c)
 	var reply *api.Evaluation
-	measure := func(table api.TestTable, notes []string) (err error) {
+	err := s.uploads.WithTest(c, func(table api.TestTable, notes []string) (err error) {
 		if reply, err = s.evaluateTable(c, table); err == nil {
-			reply.Notes = append(s.files.StripDirs(notes), reply.Notes...)
+			reply.Notes = append(notes, reply.Notes...)
 		}
 		return err
-	}
-	if !s.IsLocal(c.Request) {
-		file, err := uploads.ReadRemote(s.Server, c)
-		if err == nil {
-			err = measure(api.TestTable{CSV: file.CSV, Label: c.Query("label")}, file.Notes)
-		}
-		return reply, err
-	}
-	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) error {
-		// Persisted makes Read refuse a table that lists image files outside the upload.
-		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), Persisted: true}
-		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
-		if err != nil {
-			return err
-		}
-		return measure(table, notes)
 	})
 	return reply, err
 }

@@ -21,6 +21,7 @@ import (
 	"caucus/node/question"
 	"caucus/node/queue"
 	"caucus/node/scoring/collect"
+	"caucus/node/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -302,6 +303,9 @@ func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string,
 	}
 	return k.test.asked, k.test.answers, all, k.test.units
 }
+
+// SetFolds assigns the rows of Evidence to folds. This node must own a test.
+func (c *Contest) SetFolds(rows []validation.Row) { c.Test.SetFolds(rows) }
 
 // IsReady reports whether every member of v has been asked about this node's test. It is true if there is no test.
 func (c *Contest) IsReady(v *team.View) bool {

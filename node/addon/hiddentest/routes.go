@@ -16,8 +16,8 @@ import (
 	"caucus/node/server"
 )
 
-// BoardTimeout limits how long a request waits for the hidden test's leaderboard to be up to date.
-const BoardTimeout = 15 * time.Second
+// boardTimeout limits how long a request waits for the hidden test's leaderboard to be up to date.
+const boardTimeout = 15 * time.Second
 
 type routes struct {
 	*server.Server
@@ -78,13 +78,13 @@ func (s routes) guestEvents(c *gin.Context) (any, error) {
 
 // marks lists the leaderboards of this node's hidden tests, past and present.
 func (s routes) marks(c *gin.Context) (any, error) {
-	s.Await(c, BoardTimeout, s.test.IsBoardReady)
+	s.test.AwaitBoard(s.Server, c)
 	return s.test.Marks(), nil
 }
 
 // marksFile serves one leaderboard as a download, such as /marks/1.csv. "caucus marks 1 --save" writes the same file.
 func (s routes) marksFile(c *gin.Context) (any, error) {
-	s.Await(c, BoardTimeout, s.test.IsBoardReady)
+	s.test.AwaitBoard(s.Server, c)
 	name, all := c.Param("name"), s.test.Marks()
 	ending := path.Ext(name)
 	kind := map[string]string{".csv": "text/csv", ".html": "text/html"}[ending]
@@ -100,3 +100,11 @@ func (s routes) marksFile(c *gin.Context) (any, error) {
 	c.Data(http.StatusOK, kind+"; charset=utf-8", file)
 	return nil, nil
 }
+
+// AwaitBoard delays a request until the leaderboard is up to date, or boardTimeout has passed.
+func (c *Contest) AwaitBoard(s *server.Server, request *gin.Context) {
+	s.Await(request, boardTimeout, c.IsBoardReady)
+}
+
+// OwnerBoard returns the leaderboard for this node's owner.
+func (c *Contest) OwnerBoard(ctx context.Context) *api.Board { return c.Board(ctx, Owner) }

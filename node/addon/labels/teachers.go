@@ -12,6 +12,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/api/shell"
+	"caucus/node/scoring"
 )
 
 // An owner is another node that has labelled rows.
@@ -78,17 +79,25 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 // TrainingRows returns the labelled rows to fit weights on: this node's, and those of the nodes in --labels-from, with an equal
 // quota per node. Rows that cannot be part of one prediction request with the rest are left out. The caller
 // must not send a row that IsLocal.
-func (s *Store) TrainingRows() (own, others []Row) {
+func (s *Store) TrainingRows() (ownRows, otherRows []scoring.LabelledRow) {
 	s.mu.Lock()
-	own, others = s.sampleByOwner()
+	own, others := s.sampleByOwner()
 	s.mu.Unlock()
 	all := slices.Concat(others, own)
 	if s.canAsk(all) {
-		return own, others
+		return forScoring(own), forScoring(others)
 	}
 	kept := askable(all, s.canAsk)
 	isLeftOut := func(r Row) bool { return !kept[r.Key()] }
-	return slices.DeleteFunc(slices.Clone(own), isLeftOut), slices.DeleteFunc(others, isLeftOut)
+	return forScoring(slices.DeleteFunc(slices.Clone(own), isLeftOut)), forScoring(slices.DeleteFunc(others, isLeftOut))
+}
+
+func forScoring(rows []Row) []scoring.LabelledRow {
+	converted := make([]scoring.LabelledRow, len(rows))
+	for i, r := range rows {
+		converted[i] = scoring.LabelledRow{Features: r.Features, Originals: r.Originals(), Label: r.Label, IsLocal: r.IsLocal()}
+	}
+	return converted
 }
 
 func (s *Store) sampleByOwner() (own, others []Row) {

@@ -4,7 +4,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
-	"caucus/node/question"
 	"caucus/node/server"
 )
 
@@ -28,7 +26,7 @@ func Start(srv *server.Server, store *Store) {
 	s := routes{srv, store}
 	s.Route("GET /files", server.LocalOwner, s.listFiles).Doc(nil, []api.Upload{},
 		"List this node's uploads.")
-	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(MaxBytes).Doc(server.AnyFile, api.Upload{},
+	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(server.MaxUpload).Doc(server.AnyFile, api.Upload{},
 		"Upload a file as the body, or a folder as a form whose fields are named like cat/1.jpg.")
 	s.Route("GET /files/:name", server.LocalOwner, s.previewFile).Doc(nil, api.Preview{},
 		"Preview how Caucus parses an upload. Query parameters: label, as, sheet, drop.")
@@ -44,10 +42,10 @@ func (s routes) deleteFile(c *gin.Context) (any, error) {
 }
 
 func (s routes) putFile(c *gin.Context) (any, error) {
-	if c.Request.ContentLength > MaxBytes {
-		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload is limited to %d GB. Use a subset, or name the file in a terminal: caucus serve FILE", MaxBytes>>30))
+	if c.Request.ContentLength > server.MaxUpload {
+		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload is limited to %d GB. Use a subset, or name the file in a terminal: caucus serve FILE", server.MaxUpload>>30))
 	}
-	defer DiscardBody(c)
+	defer server.DiscardBody(c)
 	return s.store.Put(c.Param("name"), c.Request)
 }
 
@@ -68,14 +66,6 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 	return s.store.Preview(path, o)
 }
 
-// ReadRemote reads a table that was sent from another machine. It refuses folders and images.
-func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
-	if c.ContentType() == gin.MIMEMultipartPOSTForm || srv.Team.Now().Schema.IsPictures() {
-		return nil, api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
-	}
-	return question.ReadFile(c.Request.Body)
-}
-
 // WithBody saves the request body as a temporary file. The callback gets its path, and a model card with the team's
 // columns.
 func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error {
@@ -87,10 +77,6 @@ func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path strin
 	}
 	return api.NewProblem(http.StatusBadRequest, s.StripDir(err.Error()), advice.In(err)...)
 }
-
-// DiscardBody reads and drops the rest of the request body. If the node replies with an error before it has read the whole
-// upload, Firefox and Safari show a broken connection instead of that error.
-func DiscardBody(c *gin.Context) { _, _ = io.Copy(io.Discard, c.Request.Body) }
 
 // StripDirs removes the path of the upload folder from each note.
 func (s *Store) StripDirs(notes []string) (short []string) {

@@ -24,9 +24,6 @@ import (
 	"caucus/node/api"
 )
 
-// MaxBytes is the maximum size of one upload. The readers of tables and images have their own limits.
-const MaxBytes = 2 << 30
-
 // dirName is the name of the folder with the uploads of a node.
 const dirName = "files"
 

@@ -2,7 +2,7 @@
 // hiddentest.
 //
 // [Answerers] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load] persist
-// the predictions. Package hiddentest calls these for one member at a time. The rows of package evaluate change between runs,
+// the predictions. Package hiddentest calls these for one member at a time. The rows of package scoring change between runs,
 // so it uses a [Cache], which asks all voters at once and sends only the rows that they have not answered yet.
 package collect
 

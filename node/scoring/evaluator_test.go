@@ -1,4 +1,4 @@
-package evaluate
+package scoring
 
 import (
 	"context"
@@ -11,7 +11,6 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/addon/labels"
 	"caucus/node/api"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -58,9 +57,9 @@ func (e *Evaluator) take(t *testing.T, right []string, models ...*model) (api.We
 		}
 	}
 	f.Self, f.Others = f.Others[0], f.Others[1:]
-	e.Labelled = func() (own, _ []labels.Row) {
+	e.Labelled = func() (own, _ []LabelledRow) {
 		for x, label := range right {
-			own = append(own, labels.Row{Features: map[string]ml.Value{"x": ml.Number(float64(x))}, Label: label})
+			own = append(own, LabelledRow{Features: map[string]ml.Value{"x": ml.Number(float64(x))}, Label: label})
 		}
 		return own, nil
 	}

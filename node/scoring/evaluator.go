@@ -1,4 +1,4 @@
-// Package evaluate validates the team: it queries the voters on rows with known targets, to fit their weights.
+// Package scoring validates the team: it queries the voters on rows with known targets, to fit their weights.
 //
 //	evidence.go, table.go, file.go ──> package collect ──> package validation ──────────────────> package finding
 //	choose the rows                    gets the votes      fits weights, scores the members  sentences for users
@@ -7,7 +7,7 @@
 // its model. This node's training rows never leave the machine, so only local copies and members with the same table vote on
 // them: see package heldout. To test any other member, each row is replaced by the mean of its cluster of rows, which the
 // model card publishes anyway. For a fair comparison, all voters then get these means, including this node's model.
-package evaluate
+package scoring
 
 import (
 	"context"
@@ -26,16 +26,12 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/ml/train"
-	"caucus/node/addon/hiddentest"
-	"caucus/node/addon/labels"
-	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/scoring/collect"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
 	"caucus/node/scoring/validation"
-	"caucus/node/server"
 	"caucus/node/team"
 )
 
@@ -44,14 +40,15 @@ const resultsFile = "worth.json"
 
 // Config says which rows the team is evaluated on, and what may be sent to teammates.
 type Config struct {
-	Table    *dataset.Dataset                  // the training data of this node's model; nil if unknown
-	HeldOut  *heldout.Votes                    // the out-of-fold votes on Table
-	File     string                            // path of the table's file; may be empty
-	Labelled func() (own, others []labels.Row) // returns this node's and its teammates' labelled rows
-	Credits  bool                              // tell teammates how their models score on our rows, which can leak single rows
-	For      string                            // the node's --for setting: api.ForMe, api.ForAnyone or ""
-	Here     bool                              // labelled rows stay on this machine
-	Test     *hiddentest.Contest               // provides the votes on this node's hidden test
+	Table    *dataset.Dataset                   // the training data of this node's model; nil if unknown
+	HeldOut  *heldout.Votes                     // the out-of-fold votes on Table
+	File     string                             // path of the table's file; may be empty
+	Labelled func() (own, others []LabelledRow) // returns this node's and its teammates' labelled rows
+	Credits  bool                               // tell teammates how their models score on our rows, which can leak single rows
+	For      string                             // the node's --for setting: api.ForMe, api.ForAnyone or ""
+	Here     bool                               // labelled rows stay on this machine
+	Test     HiddenTest                         // nil if this node owns none
+	InClass  bool                               // this node hands out a training table, or has received one
 }
 
 // An Evaluator evaluates the team on rows with known targets whenever the team changes, and holds the last result.
@@ -84,8 +81,7 @@ type results struct {
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
-func Start(s *server.Server, c Config, files *uploads.Store) {
-	t := s.Team
+func Start(t *team.Team, c Config) *Evaluator {
 	self := t.Now().Self
 	e := &Evaluator{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[ml.BuiltIn]train.OutOfFold{}}
 	e.load()
@@ -114,7 +110,7 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 			timer.Reset(wait)
 		}
 	})
-	routes{s, e, files}.add()
+	return e
 }
 
 // debounce delays an evaluation until the team has stopped changing, a minute has passed, or a caller needs the result. It
@@ -133,7 +129,7 @@ func (e *Evaluator) debounce(ctx context.Context, v *team.View) *team.View {
 	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded() && ctx.Err() == nil; {
 		n := size()
 		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten members, 12 s for fifty
-		if e.Test.Offered != nil || e.Test.Taken != nil {    // a class: this node gives students a training table, or has received one
+		if e.InClass {
 			wait = max(wait, 10*time.Second)
 		}
 		calm, cancel := context.WithTimeout(ctx, min(wait, time.Minute))
@@ -154,8 +150,8 @@ func (e *Evaluator) StartNow() {
 	}
 }
 
-// onRound is called after each ensemble prediction.
-func (e *Evaluator) onRound() {
+// OnRound must be called after each ensemble prediction.
+func (e *Evaluator) OnRound() {
 	e.StartNow()
 	if e.rechecks.isDueAfterRound() {
 		e.team.Changed()

@@ -1,4 +1,4 @@
-package evaluate
+package scoring
 
 import (
 	"context"
@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/labels"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/scoring/collect"
@@ -17,6 +17,23 @@ import (
 	"caucus/node/team"
 	"caucus/node/vote"
 )
+
+// A LabelledRow is a row whose target a user has supplied.
+type LabelledRow struct {
+	Features  map[string]ml.Value
+	Originals map[string]string // the original text of each feature that has one, or nil
+	Label     string
+	IsLocal   bool // the row must stay on this machine
+}
+
+// A HiddenTest has rows on which the members' votes are collected elsewhere.
+type HiddenTest interface {
+	// Evidence returns the rows, their targets, and the votes by row and voter. units gives related rows the same number,
+	// or is nil.
+	Evidence(v *team.View) (asked question.Rows, targets []string, votes [][]vote.Ballot, units []int32)
+	// SetFolds assigns those rows to cross-validation folds.
+	SetFolds(rows []validation.Row)
+}
 
 // gatherEvidence collects the votes on all rows with known targets: this node's table, labelled rows and hidden test.
 func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev validation.Evidence) {
@@ -32,10 +49,10 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 		ev.Table, ev.Problem = e.onTable(ctx, v)
 	}
 	e.onLabelled(ctx, &ev)
-	if e.Test != nil && e.Test.Test != nil {
+	if e.Test != nil {
 		asked, answers, votes, units := e.Test.Evidence(v)
 		ev.Test = e.sentRows(&ev, e.HeldOut.NewFinder(), asked, answers, votes)
-		e.Test.Test.SetFolds(ev.Test)
+		e.Test.SetFolds(ev.Test)
 		for k, unit := range units {
 			// Related rows, such as one person's, share a Case. Table rows use the same numbers, which is harmless: the test and
 			// the table are never on one leaderboard.
@@ -66,8 +83,8 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 			answers[k] = v.Self.Label(row.Label)
 		}
 		key := collect.Hash(row.Features)
-		if originals := row.Originals(); originals != nil { // an external model may tell NA from an empty cell
-			key += collect.Hash(originals)
+		if row.Originals != nil { // an external model may tell NA from an empty cell
+			key += collect.Hash(row.Originals)
 		}
 		q.Keys = append(q.Keys, key)
 	}
@@ -91,14 +108,14 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 // askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are
 // asked about a local row.
 func (e *Evaluator) askLabelled(
-	ctx context.Context, v *team.View, all collect.Questions, rows []labels.Row,
+	ctx context.Context, v *team.View, all collect.Questions, rows []LabelledRow,
 ) [][]vote.Ballot {
 	ctx = team.WithContentKind(ctx, api.SentLabelled)
 	votes := make([][]vote.Ballot, len(rows))
 	ask := func(name string, isLocal bool) {
 		var indexes []int
 		for k, row := range rows {
-			if row.IsLocal() == isLocal {
+			if row.IsLocal == isLocal {
 				indexes = append(indexes, k)
 			}
 		}

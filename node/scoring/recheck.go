@@ -1,4 +1,4 @@
-package evaluate
+package scoring
 
 import (
 	"sync/atomic"
