@@ -59,7 +59,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model settings
 		return draft{}, terminal.UsageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
 	}
 	if model.HandOut {
-		defer h.lowerGCTarget()()
+		defer h.Loader().LowerGCTarget()()
 	}
 	past, err := h.readHistory(config.Folder, model)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/internal/advice"
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -162,7 +163,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	typed, last := settings.Given(flags), h.plan.next.AsLast(h.selected.Folder)
 	h.files.Use(slices.Concat(h.plan.files(), s.model.With, []string{typed["data"], typed["test"]})...)
 	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
-	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, loader.LoadModel)}
 	if data, isTyped := typed["data"]; isTyped && data == "" && h.node.CanTakeTable() {
 		if err := h.node.FetchTable(ctx); err != nil {
 			return nil, err

@@ -43,7 +43,7 @@ type Demo struct {
 
 // planSharedTable plans nodes that are all trained on one table.
 func (h *Host) planSharedTable(data settings.Data, count int) (team []demoNode, err error) {
-	t, err := h.OpenTable(data)
+	t, err := h.Loader().OpenTable(data)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (h *Host) planSharedTable(data settings.Data, count int) (team []demoNode, 
 // openTeam plans nodes that share one table or, if the data are a folder, one node for each file in it.
 func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 	data := demo.Data
-	list, open := os.ReadDir, h.OpenTable
+	list, open := os.ReadDir, h.Loader().OpenTable
 	if isExample(data.File) && !state.Exists(data.File) {
 		data.File, list, open = dataset.FlowersDir, dataset.Flowers.ReadDir, openExample
 	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
@@ -157,7 +157,7 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 
 // demoConfig trains the model of a demo node, and opens its state directory.
 func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port string) (node.Config, error) {
-	m, err := h.FitModel(ctx, s.table, settings.Fit{Kind: s.kind}, train.Options{})
+	m, err := h.Loader().FitModel(ctx, s.table, settings.Fit{Kind: s.kind}, train.Options{})
 	if err != nil {
 		return node.Config{}, err
 	}

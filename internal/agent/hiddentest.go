@@ -194,7 +194,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model settings.Mod
 			return d, err
 		}
 	}
-	if d.Model, d.Table, err = h.openModel(ctx, model, joins); err != nil {
+	if d.Model, d.Table, err = h.Loader().OpenModel(ctx, model, joins); err != nil {
 		return d, err
 	}
 	if state.Exists(model.Data.File) {
@@ -254,7 +254,7 @@ func (h *Host) openWhole(config node.Config, model settings.Model) (*dataset.Dat
 		return nil, terminal.UsageError("your model may have been trained on the rows that would be held out, so it needs unseen rows. %w", advice.ChooseTestFile)
 	}
 	model.Ignore = nil // --ignore concerns only this node's model, and must not change which rows are hidden
-	return h.OpenTable(model.Data)
+	return h.Loader().OpenTable(model.Data)
 }
 
 // handOut splits the table into the rows that members get and the hidden test.
@@ -266,7 +266,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model settin
 		if newest, _, _ := whole.Newest(); newest == nil {
 			return nil
 		}
-		trial, err := h.FitModel(ctx, whole, model.Fit, train.Options{})
+		trial, err := h.Loader().FitModel(ctx, whole, model.Fit, train.Options{})
 		if err != nil || trial.Card().Later == nil { // ignore err: fitting the real model will report it
 			return nil
 		}

@@ -5,17 +5,17 @@
 //	                                 ├─> settings ─> makePlan ──> node.Start ──> the screen
 //	PATCH /settings ──> flags ───────┘               trains the model
 //
-// serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
-// hiddentest.go open its model and its test, and assemble.go puts them together. policy.go decides which copy of
+// serve.go reads a command line, runner.go starts the node, and change.go replaces it. Package loader opens its
+// model, hiddentest.go opens its test, and assemble.go puts them together. copy.go decides which copy of
 // the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the web UI.
 // child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.
 package agent
 
 import (
 	"log/slog"
-	"runtime/debug"
 
 	"caucus/cluster/machine"
+	"caucus/internal/agent/loader"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/event"
@@ -41,11 +41,13 @@ type Host struct {
 	isChild      bool   // a parent process, such as a notebook, has started the node
 }
 
-// lowerGCTarget collects garbage sooner until restore is called. With large tables this saves memory at little cost.
-func (h *Host) lowerGCTarget() (restore func()) {
-	if !h.OwnsProcess {
-		return func() {}
+// Loader returns the loader for this host's models and tables.
+func (h *Host) Loader() loader.Loader {
+	return loader.Loader{
+		Machine:     h.Machine,
+		Terminal:    h.Terminal,
+		OwnsProcess: h.OwnsProcess,
+		IsChild:     h.isChild,
+		IsClicked:   h.OpenPage != nil,
 	}
-	usual := debug.SetGCPercent(25)
-	return func() { debug.SetGCPercent(usual) }
 }

@@ -9,6 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/agent/loader"
 	"caucus/internal/settings"
 	"caucus/node"
 	"caucus/node/addon/lend"
@@ -17,11 +18,11 @@ import (
 // openMailed reads the teammates' model files that --with names.
 func (h *Host) openMailed(ctx context.Context, d *draft, wanted settings.Model) error {
 	for _, path := range wanted.With {
-		file, err := ReadMail(path)
+		file, err := loader.ReadMail(path)
 		if err != nil {
 			return err
 		}
-		if err := file.checkTarget(d.Model.Card()); err != nil {
+		if err := file.CheckTarget(d.Model.Card()); err != nil {
 			return err
 		}
 		absolute, _ := filepath.Abs(path) // fails only without a working directory

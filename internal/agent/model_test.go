@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"caucus/internal/agent/loader"
 	"caucus/internal/settings"
 	"caucus/node/api"
 )
@@ -28,7 +29,7 @@ func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
 		if err := os.Truncate(path, 1001<<20); err != nil { // most file systems need no room for it
 			t.Fatal(err)
 		}
-		if _, err := LoadModel(settings.Model{File: path}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := loader.LoadModel(settings.Model{File: path}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", start, err, want)
 		}
 		os.Remove(path)

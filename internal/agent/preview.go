@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -68,7 +69,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 		facts.File = filepath.Base(s.model.Data.File) // name the user's file, not the training split made from it for students
 	}
 	ofNode := facts.Sheet()
-	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
 	if last := settings.Choose(h.savedNodes(), request); last != nil && !request.OtherTask(last) {
 		if more := last.SharesBeyond(typed); len(more) > 0 {
 			const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
@@ -81,11 +82,11 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 
 // inspect reads a .caucus file for its privacy report.
 func inspect(path, version string) (privacy.File, error) {
-	mail, err := ReadMail(path)
+	mail, err := loader.ReadMail(path)
 	if err != nil {
 		return privacy.File{}, err
 	}
-	content, err := readModelFile(path)
+	content, err := loader.ReadModelFile(path)
 	sum := sha256.Sum256(content)
 	file := privacy.File{Name: mail.Name, Version: version, Bytes: len(content), Sum: sum[:], IsPack: mail.IsPack, Trained: mail.Trained}
 	for _, p := range mail.Members {

@@ -13,6 +13,7 @@ import (
 	"caucus/cluster/session"
 	"caucus/cluster/state"
 	"caucus/internal/advice"
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -59,7 +60,7 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 // Serve runs the node that a command line asks for, until ctx ends. flags were declared by s.Flags, and are parsed.
 func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) error {
 	typed := settings.Typed(flags)
-	request := settings.Request{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, OnlyPrivacy: settings.OnlyPrivacy(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
+	request := settings.Request{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, OnlyPrivacy: settings.OnlyPrivacy(flags), TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
 	request.Dropped = h.OpenPage != nil && flags.Changed("data")
 	var usage error
 	if request.Node != "" && flags.Changed("name") {
@@ -104,7 +105,7 @@ func (h *Host) serve(ctx context.Context, s *Command, flags *pflag.FlagSet, requ
 		return h.serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
 	request.Given, request.Links = settings.Given(flags), config.Join
-	done := h.lowerGCTarget() // save memory, since resume.Find may read large tables
+	done := h.Loader().LowerGCTarget() // save memory, since resume.Find may read large tables
 	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, request, typed)
 	done()
 	if runs, ok := errors.AsType[resume.RunningError](err); ok && (h.OpenPage == nil || runs.Page != "") {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"caucus/internal/agent"
+	"caucus/internal/agent/loader"
 	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -61,7 +61,7 @@ func namedPoll(o upstream.Options, wanted settings.Model, pairs []string) (poll,
 		p.names = append(p.names, name)
 		p.row = append(p.row, ml.ParseCell(value))
 	}
-	task := agent.DefaultTask(wanted)
+	task := loader.DefaultTask(wanted)
 	fitsTask := task.Columns == nil || task.Find(p.names[0]) >= 0
 	if o.Labels == nil && o.Number == nil && fitsTask {
 		p.options.Labels = task.Labels

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/state"
-	"caucus/internal/agent"
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/node/api/shell"
@@ -57,14 +57,14 @@ URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
 // appOptions describes a model server by the flags of "caucus probe" or "caucus aggregate".
 func appOptions(m settings.Model) (upstream.Options, error) {
 	if m.Data.File == "" {
-		return thisHost.ServerOptions(m, nil), nil
+		return thisHost.Loader().ServerOptions(m, nil), nil
 	}
 	m.IsQuiet = m.Label != "" // apart from the choice of the target, the notes are about training
-	t, err := thisHost.OpenTable(m.Data)
+	t, err := thisHost.Loader().OpenTable(m.Data)
 	if err != nil {
 		return upstream.Options{}, err
 	}
-	return thisHost.ServerOptions(m, t), nil
+	return thisHost.Loader().ServerOptions(m, t), nil
 }
 
 // inspect opens a model server as a node would, and tests it.
@@ -75,7 +75,7 @@ func inspect(ctx context.Context, m settings.Model, o upstream.Options) (*upstre
 		return nil, upstream.Report{}, err
 	}
 	if !server.Card().Predicts() {
-		server = server.WithNames(agent.DefaultTask(m))
+		server = server.WithNames(loader.DefaultTask(m))
 	}
 	return server, server.Inspect(ctx), ctx.Err()
 }
@@ -107,7 +107,7 @@ func probe(ctx context.Context, m settings.Model, flags *pflag.FlagSet) error {
 	}
 	if toDo == "" {
 		printReading(server, report)
-		thisHost.ShowGuesses(server, m)
+		thisHost.Loader().ShowGuesses(server, m)
 	}
 	if !server.Card().Predicts() {
 		return errors.New("the task is unknown. " + nameTheTask)

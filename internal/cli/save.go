@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/internal/agent"
+	"caucus/internal/agent/loader"
 	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -106,7 +106,7 @@ func saveExport(out output.File, exported []byte) error {
 		return out.SaveBytes(exported)
 	}
 	out.Protected = nil
-	old, err := agent.ReadMail(out.Path)
+	old, err := loader.ReadMail(out.Path)
 	if err != nil || out.Check() != nil {
 		return refusal
 	}

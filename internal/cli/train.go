@@ -35,12 +35,12 @@ func trainCommand() *cobra.Command {
 			if err := out.Check(); err != nil {
 				return err
 			}
-			t, err := thisHost.OpenTable(wanted.Data)
+			t, err := thisHost.Loader().OpenTable(wanted.Data)
 			if err != nil {
 				return err
 			}
 			dropped := t.Dropped // copied here, so that a large t can be garbage-collected during training
-			m, err := thisHost.FitModel(cmd.Context(), t, wanted.Fit, train.Options{Save: save != ""})
+			m, err := thisHost.Loader().FitModel(cmd.Context(), t, wanted.Fit, train.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}

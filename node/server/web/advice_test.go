@@ -29,7 +29,7 @@ var (
 	// terminalOnly matches "FILE: TEXT" if the page never shows that text. It belongs to a command, or to a setting that
 	// only a command line has.
 	terminalOnly = regexp.MustCompile(strings.Join([]string{
-		`^internal/(cli/|terminal/\w+\.go|agent/resume/|agent/(screen|upstream|demo|export)\w*\.go)`,
+		`^internal/(cli/|terminal/\w+\.go|agent/resume/|agent/(screen|loader/upstream|demo|export)\w*\.go)`,
 		`^internal/settings/(args|load|flags|service|token)\.go`,
 		`^node/(addon/(batch|pack)/|model/(upstream|llm)/|names/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,

@@ -1,4 +1,4 @@
-package agent
+package loader
 
 import (
 	"context"
@@ -97,38 +97,38 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 }
 
 // ServerOptions describes a model server by the settings, and by its training table t, which may be nil.
-func (h *Host) ServerOptions(m settings.Model, t *dataset.Dataset) upstream.Options {
+func (l Loader) ServerOptions(m settings.Model, t *dataset.Dataset) upstream.Options {
 	o := namesOfServer(m, t)
-	o.Machine = h.Machine
+	o.Machine = l.Machine
 	o.Reply = m.Reply
 	o.Table = t
 	if t != nil && !renameLabels(t, m.LabelNames) {
-		h.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data.File)
+		l.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data.File)
 		o.Table = nil
 	}
 	return o
 }
 
 // ShowGuesses prints what was assumed about a model server, apart from its lasting notes.
-func (h *Host) ShowGuesses(server *upstream.Server, m settings.Model) {
+func (l Loader) ShowGuesses(server *upstream.Server, m settings.Model) {
 	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
-		h.Terminal.Say("Note: %s", note)
+		l.Terminal.Say("Note: %s", note)
 	}
 	if note := server.ClassNote(); note != "" && len(m.LabelNames) == 0 {
-		h.Terminal.Say("Note: %s", note)
+		l.Terminal.Say("Note: %s", note)
 	}
 	if note := server.Lacking(); note != "" {
-		h.Terminal.Say("Note: %s", note)
+		l.Terminal.Say("Note: %s", note)
 	}
 	if note := server.Withheld(); note != "" {
-		h.Terminal.Say("Note: %s", note)
+		l.Terminal.Say("Note: %s", note)
 	}
 }
 
 // openApp connects to the model of the parent process, or else to a model server.
-func (h *Host) openApp(ctx context.Context, m settings.Model, o upstream.Options) (ml.Nameless, error) {
-	if h.isChild && !m.StatesContract() {
-		if model := bridge.Open(ctx, h.Machine, m.Upstream); model != nil {
+func (l Loader) openApp(ctx context.Context, m settings.Model, o upstream.Options) (ml.Nameless, error) {
+	if l.IsChild && !m.StatesContract() {
+		if model := bridge.Open(ctx, l.Machine, m.Upstream); model != nil {
 			return model, nil
 		}
 	}
@@ -136,7 +136,7 @@ func (h *Host) openApp(ctx context.Context, m settings.Model, o upstream.Options
 	if err != nil {
 		return nil, err
 	}
-	h.ShowGuesses(server, m)
+	l.ShowGuesses(server, m)
 	return server, nil
 }
 
@@ -152,7 +152,7 @@ func DefaultTask(m settings.Model) ml.Card {
 }
 
 // openServer connects to a model server or a language model. t is its training table, or nil.
-func (h *Host) openServer(ctx context.Context, m settings.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
+func (l Loader) openServer(ctx context.Context, m settings.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
 	var model ml.Nameless
 	var err error
 	if m.LLM != "" && t != nil && t.Columns[0].Picture {
@@ -169,7 +169,7 @@ func (h *Host) openServer(ctx context.Context, m settings.Model, o upstream.Opti
 		}
 		model, err = llm.Open(m.LLM, m.LLMModel, key, o, examples(t, o.Columns))
 	} else {
-		model, err = h.openApp(ctx, m, o)
+		model, err = l.openApp(ctx, m, o)
 	}
 	if err == nil && !joins && model.Card().Predicts() && len(model.Card().Columns) == 0 {
 		return nil, terminal.UsageError("the model's features are unknown. Name them, as in --feature-names text")

@@ -1,4 +1,4 @@
-package agent
+package loader
 
 import (
 	"bytes"
@@ -36,7 +36,7 @@ func ReadMail(path string) (mail Mail, err error) {
 	if kind, _ := onnx.Kind(settings.StartOf(path, 100)); kind != "caucus" {
 		return mail, fmt.Errorf(`%s is not a Caucus model file. Its owner can write one with "caucus export", or with node.save in Python`, mail.Name)
 	}
-	file, err := readModelFile(path)
+	file, err := ReadModelFile(path)
 	if err != nil {
 		return mail, err
 	}
@@ -83,8 +83,8 @@ func (m Mail) Note() string {
 	return fmt.Sprintf(trained, m.Name, "a hash of each training row, and exact minima and maxima")
 }
 
-// checkTarget returns an error if a model in the file predicts another target than this node's model, whose card is own.
-func (m Mail) checkTarget(own ml.Card) error {
+// CheckTarget returns an error if a model in the file predicts another target than this node's model, whose card is own.
+func (m Mail) CheckTarget(own ml.Card) error {
 	for _, member := range m.Members {
 		if why := team.OtherTarget(own, member.Card); why != "" && own.Predicts() {
 			return fmt.Errorf("%s does not fit: %s. Or do without this file (--with)", m.Name, why)

@@ -1,4 +1,4 @@
-package agent
+package loader
 
 import (
 	"bufio"
@@ -9,13 +9,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"log/slog"
 	"os"
 	"slices"
 	"strconv"
-	"time"
 
-	"caucus/cluster/state"
 	"caucus/internal/advice"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -25,22 +22,20 @@ import (
 	"caucus/ml/onnx"
 	"caucus/ml/tablefile"
 	"caucus/ml/train"
-	"caucus/node"
 	"caucus/node/addon/pack"
-	"caucus/node/api"
 	"caucus/node/api/shell"
 	"caucus/node/model/lent"
 )
 
-// openModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
+// OpenModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
 // model server may lack column and label names: it gets them from the team.
-func (h *Host) openModel(ctx context.Context, m settings.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
+func (l Loader) OpenModel(ctx context.Context, m settings.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	other := m.File != "" || m.Upstream != "" || m.LLM != ""
 	if m.Upstream == "" && m.StatesContract() {
-		h.Terminal.Say("Note: the --reply settings have no effect without --upstream")
+		l.Terminal.Say("Note: the --reply settings have no effect without --upstream")
 	}
 	if !other || m.Data.File != "" {
-		if t, err = h.OpenTable(m.Data); err != nil {
+		if t, err = l.OpenTable(m.Data); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -48,19 +43,19 @@ func (h *Host) openModel(ctx context.Context, m settings.Model, joins bool) (mod
 	case m.File != "":
 		model, err = loadModel(ctx, m, t)
 	case other:
-		o := h.ServerOptions(m, t)
+		o := l.ServerOptions(m, t)
 		t = o.Table
-		model, err = h.openServer(ctx, m, o, t, joins)
+		model, err = l.openServer(ctx, m, o, t, joins)
 	default:
 		o := train.Options{}
 		if m.Lend && m.Answers == "" {
 			o.MaxNumbers = lent.MaxParameters
 		}
-		model, err = h.FitModel(ctx, t, m.Fit, o)
+		model, err = l.FitModel(ctx, t, m.Fit, o)
 		// The fit stopped early, since the model is too large to lend. It can still vote, so fit it without the size limit.
 		if errors.Is(err, train.ErrTooLarge) {
-			h.Terminal.Say("Note: this model will be too large to lend. %s", advice.ChooseSmaller)
-			model, err = h.FitModel(ctx, t, m.Fit, train.Options{})
+			l.Terminal.Say("Note: this model will be too large to lend. %s", advice.ChooseSmaller)
+			model, err = l.FitModel(ctx, t, m.Fit, train.Options{})
 		}
 	}
 	return model, t, err
@@ -71,7 +66,7 @@ func LoadModel(m settings.Model) (ml.Model, error) { return loadModel(context.Ba
 
 // loadModel is like LoadModel. The training table t, which may be nil, completes the card of an ONNX or XGBoost file.
 func loadModel(ctx context.Context, m settings.Model, t *dataset.Dataset) (ml.Model, error) {
-	b, err := readModelFile(m.File)
+	b, err := ReadModelFile(m.File)
 	if err != nil {
 		return nil, err
 	}
@@ -99,8 +94,8 @@ func loadModel(ctx context.Context, m settings.Model, t *dataset.Dataset) (ml.Mo
 	return model, nil
 }
 
-// readModelFile reads a file whole, unless it is too large for a model of its kind.
-func readModelFile(path string) ([]byte, error) {
+// ReadModelFile reads a file whole, unless it is too large for a model of its kind.
+func ReadModelFile(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -127,18 +122,18 @@ func readModelFile(path string) ([]byte, error) {
 }
 
 // OpenTable reads a table and prints the reader's notes about it. Pass notes that the user has already seen to skip them.
-func (h *Host) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset, error) {
+func (l Loader) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset, error) {
 	if d.File == "" || d.File == settings.Flowers {
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
-			h.Terminal.Say("Note: the model is trained on Iris, so the settings of a table (--drop, --label, --sheet) have no effect. %s", advice.ChooseData)
+			l.Terminal.Say("Note: the model is trained on Iris, so the settings of a table (--drop, --label, --sheet) have no effect. %s", advice.ChooseData)
 		}
 		if len(d.Ignore) > 0 {
-			h.Terminal.Say("Note: the model is trained on all features of Iris. %s", advice.ChooseData)
+			l.Terminal.Say("Note: the model is trained on all features of Iris. %s", advice.ChooseData)
 		}
 		return dataset.Iris(), nil
 	}
-	defer h.lowerGCTarget()()
-	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: tablefile.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
+	defer l.LowerGCTarget()()
+	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: tablefile.Layout{Sheet: d.Sheet, Progress: l.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
 	o.Person = d.Person
 	t, err := dataset.Open(d.File, o)
@@ -149,22 +144,22 @@ func (h *Host) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset, 
 	if (d.File == "YOUR.csv" || d.File == "YOUR-PICTURES/") && err != nil {
 		return nil, errors.New("replace " + d.File + " with the path of your own data")
 	}
-	if errors.Is(err, fs.ErrNotExist) && h.OpenPage != nil {
+	if errors.Is(err, fs.ErrNotExist) && l.IsClicked {
 		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the Caucus icon", d.File)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.File, advice.ChooseData)
 	}
 	if err == nil && !d.IsQuiet {
-		h.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(printed, note) }))
-		h.Terminal.Advised(t.Advice)
+		l.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(printed, note) }))
+		l.Terminal.Advised(t.Advice)
 	}
 	return t, err
 }
 
 // FitModel fits the model that f describes, with a progress bar. o supplies the other options, such as size limits.
-func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Fit, o train.Options) (*train.Model, error) {
-	defer h.lowerGCTarget()()
+func (l Loader) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Fit, o train.Options) (*train.Model, error) {
+	defer l.LowerGCTarget()()
 	params := map[string]float64{}
 	for name, text := range f.Params {
 		if text == "None" { // None means the default, as in scikit-learn
@@ -176,31 +171,7 @@ func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Fit,
 		}
 		params[name] = x
 	}
-	o.Kind, o.Params, o.Progress = f.Kind, params, h.Terminal.Progress("learning")
+	o.Kind, o.Params, o.Progress = f.Kind, params, l.Terminal.Progress("learning")
 	o.Progress(0)
 	return train.New(ctx, t, o)
-}
-
-// StartFile starts a temporary node for a model file on the loopback interface, and returns the link to its page. It moves
-// h.Machine's home to a temporary folder, so that other commands do not see the node.
-func (h *Host) StartFile(ctx context.Context, path string) (link string, stop func(), err error) {
-	model, err := LoadModel(settings.Model{File: path})
-	if err != nil {
-		return "", nil, err
-	}
-	root, err := os.MkdirTemp("", "caucus-")
-	if err != nil {
-		return "", nil, state.CannotWrite(os.TempDir(), err)
-	}
-	h.Machine.Home, h.Machine.Owner = root, "file"
-	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), DrainTimeout: time.Millisecond}
-	n, err := node.Start(ctx, h.assemble(draft{Config: config}, settings.Model{}))
-	if err != nil {
-		os.RemoveAll(root)
-		return "", nil, err
-	}
-	return n.PageLink(), func() {
-		n.Close()
-		os.RemoveAll(root)
-	}, nil
 }

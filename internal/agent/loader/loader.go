@@ -1,0 +1,29 @@
+// Package loader opens the model and the training table that the settings name. It is the one place that knows every kind of
+// model: model.go trains one or reads its file, upstream.go connects to one, and mail.go reads the files of teammates.
+package loader
+
+import (
+	"runtime/debug"
+
+	"caucus/cluster/machine"
+	"caucus/internal/terminal"
+)
+
+// A Loader opens models and tables, and prints its progress and notes.
+type Loader struct {
+	Machine  *machine.Machine
+	Terminal *terminal.Terminal
+
+	OwnsProcess bool // nothing else runs in this process, so the loader may tune the garbage collector
+	IsChild     bool // a parent process, such as a notebook, has started the node
+	IsClicked   bool // the user has started the program with a double click, and has no command line
+}
+
+// LowerGCTarget collects garbage sooner until restore is called. With large tables this saves memory at little cost.
+func (l Loader) LowerGCTarget() (restore func()) {
+	if !l.OwnsProcess {
+		return func() {}
+	}
+	usual := debug.SetGCPercent(25)
+	return func() { debug.SetGCPercent(usual) }
+}
