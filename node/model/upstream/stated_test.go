@@ -191,6 +191,7 @@ func TestTheRateLimitOfNgrokIsWaitedOut(t *testing.T) {
 				w.WriteHeader(http.StatusTooManyRequests)
 				return
 			}
+			time.Sleep(10 * time.Millisecond) // in no time, one worker could use up a minute's quota before another's last retry
 			lengthApp("GET", "feature2")(w, r)
 		})
 		votes, err := m.Predict(t.Context(), slices.Repeat(flowers[2:], 200))
