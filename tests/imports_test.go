@@ -2,65 +2,85 @@ package tests
 
 import (
 	"os/exec"
+	"path"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// layers lists the folders from the bottom up. A package belongs to the longest folder that contains it. It may import
-// packages of that folder and of earlier lines, but not of a neighbour on its own line.
+// layers lists the folders from the bottom up, as docs/development/architecture.md draws them. A package belongs to the
+// longest folder that contains it. It may import packages of that folder and of earlier lines, but not of a neighbour on
+// its own line. A * stands for each subfolder.
 var layers = [][]string{
 	{"internal/advice", "internal/ballast"},
 	{"ml", "cluster"},
-	{"node/api"},
-	{"node/question", "node/event"},
-	{"node/vote", "node/queue"},
-	{"node/team"},
-	{"node/consensus", "node/privacy"},
-	{"node/server"}, // the core ends here
+	{"node/api", "internal/output"},
+	{"node/question", "node/event", "node/queue"},
 	{"node/model/upstream/curl"},
 	{"node/model/upstream/wire"},
 	{"node/model/upstream/contract"}, // the executor knows nothing of detection
-	{"node/scoring", "node/model/upstream/sniff"},
+	{"node/model/upstream/sniff"},
 	{"node/model"},
-	{"node/names"},
-	{"node/addon"},
-	{"node/addon/evaluate"},
+	{"node/vote"},
+	{"node/team"},
+	{"node/consensus", "node/privacy", "node/names"},
+	{"node/scoring"},
+	{"node/server"}, // the core ends here
+	{"node/addon/*"},
+	{"node/export"},
 	{"node"},
-	{"internal/settings"},
-	{"internal/terminal"},
+	{"internal/settings", "internal/terminal"},
 	{"internal/agent"},
 	{"internal/cli"},
-	{"cmd"},
+	{"cmd/caucus"},
 	{"bench", "tests"},
 }
 
+// layerOf returns the folder in layers to which a package belongs, or "".
 func layerOf(pkg string) (folder string, level int) {
-	for i, line := range layers {
-		for _, f := range line {
-			if strings.HasPrefix(pkg+"/", "caucus/"+f+"/") && len(f) > len(folder) {
-				folder, level = f, i
+	own := strings.TrimPrefix(pkg, "caucus/")
+	for folder = own; folder != "."; folder = path.Dir(folder) {
+		if folder != own && (folder == "node" || folder == "cmd/caucus") { // these two are single packages
+			break
+		}
+		for level, line := range layers {
+			if slices.Contains(line, folder) || slices.Contains(line, path.Dir(folder)+"/*") {
+				return folder, level
 			}
 		}
 	}
-	return folder, level
+	return "", 0
 }
 
-func TestImportsGoInOneDirection(t *testing.T) {
-	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...").Output()
+func goList(t *testing.T, args ...string) string {
+	out, err := exec.Command("go", append([]string{"list"}, args...)...).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for line := range strings.Lines(string(out)) {
+	return string(out)
+}
+
+func TestImportsGoInOneDirection(t *testing.T) {
+	for line := range strings.Lines(goList(t, "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...")) {
 		packages := strings.Fields(line)
 		folder, level := layerOf(packages[0])
-		if folder == "node" && packages[0] != "caucus/node" {
-			t.Errorf("%s is not part of the core: move it to node/addon", packages[0])
+		if folder == "" && packages[0] != "caucus" {
+			t.Errorf("%s is in no layer: move it, or add it to layers and to the architecture page", packages[0])
+			continue
 		}
 		for _, imported := range packages[1:] {
 			other, otherLevel := layerOf(imported)
 			if other != "" && other != folder && otherLevel >= level {
-				t.Errorf("%s imports %s, which is not in a lower layer: put the code where both may use it", packages[0], imported)
+				t.Errorf("%s imports %s, which is not in a lower layer: move the code down, or declare an interface", packages[0], imported)
 			}
 		}
+	}
+}
+
+func TestTheGoClientNeedsFewModules(t *testing.T) {
+	modules := strings.Fields(goList(t, "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", "./node/api"))
+	slices.Sort(modules)
+	if modules = slices.Compact(modules); len(modules) > 6 {
+		t.Errorf("node/api needs %v, want at most 6 modules", modules)
 	}
 }
