@@ -149,7 +149,10 @@ func (m *Model) CountUnknown(rows []ml.Row) (n int) {
 }
 
 // Predict looks up each row, and abstains on those that it does not find.
-func (m *Model) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	predictions := make([]ml.Prediction, len(rows))
 	for i, row := range rows {
 		predictions[i] = m.decode(m.find(i, row))

@@ -55,7 +55,10 @@ func (n nearestGroup) Card() ml.Card { return n.answers.card }
 
 func (nearestGroup) Properties() ml.Properties { return ml.Properties{InProcess: true, Fast: true} }
 
-func (n nearestGroup) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+func (n nearestGroup) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	m, columns := n.answers, n.groups.ColumnsOf(n.Card())
 	asked := question.Rows{Names: question.NamesOf(m.card.Columns), Values: rows}
 	predictions := make([]ml.Prediction, len(rows))

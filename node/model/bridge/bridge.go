@@ -78,6 +78,9 @@ func (m *Model) Card() ml.Card { return m.card.Card }
 
 // Predict implements ml.Model. The model's exceptions are abstentions, and an error means that Python has not replied.
 func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	limited, stop := m.server.WhileResponsive(ctx)
 	defer stop()
 	predictions := make([]ml.Prediction, 0, len(rows))

@@ -139,6 +139,9 @@ func (m *Model) Named(team ml.Card) ml.Model {
 
 // Predict asks the language model about each row.
 func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	if !m.card.Predicts() {
 		return nil, errors.New("the language model's classes are unknown: join a team that has them, or use --label-names")
 	}

@@ -3,6 +3,7 @@ package llm
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -178,10 +179,14 @@ func TestOllamaLoadsItsModelOnce(t *testing.T) {
 	if model := <-tries; model != "llama3.2" {
 		t.Errorf("it loads %q", model)
 	}
-	impatient, cancel := context.WithCancel(t.Context())
-	cancel()
 	row := []ml.Row{{ml.Text("male"), ml.Number(40)}}
-	if _, err := m.Predict(impatient, row); err == nil || !strings.Contains(err.Error(), "still loading") {
+	err = context.DeadlineExceeded
+	for errors.Is(err, context.DeadlineExceeded) { // on a busy machine, the time may be up before the call begins
+		impatient, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
+		_, err = m.Predict(impatient, row)
+		cancel()
+	}
+	if err == nil || !strings.Contains(err.Error(), "still loading") {
 		t.Errorf("while it loads: %v", err)
 	}
 	close(loaded)

@@ -11,6 +11,9 @@ import (
 
 // Predict asks the server about each row.
 func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.Prediction, err error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	defer func() {
 		err = s.redactError(err)
 		s.recordError(ctx, err)
