@@ -229,7 +229,9 @@ func (m *Model) complete(ctx context.Context, prompt []chatMessage) (string, err
 			Tokens int64 `json:"total_tokens"`
 		}
 	}
-	m.Add(rowsIn(prompt))
+	if ctx.Err() == nil { // otherwise the request fails before it is sent
+		m.Add(rowsIn(prompt))
+	}
 	err := m.server.Call(ctx, m.chatURL, m.key(), question, &reply)
 	status, _ := wire.Refused(err)
 	isInvalid := status == http.StatusBadRequest || status == http.StatusUnprocessableEntity

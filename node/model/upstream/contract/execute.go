@@ -61,7 +61,9 @@ func (e *Executor) Predict(ctx context.Context, rows []ml.Row) (predictions []ml
 // ask fills answers with the server's predictions for b. If the server refuses the batch, ask bisects it to isolate the
 // bad rows, using at most *budget extra requests. An error means that it is unreachable, or denies access.
 func (e *Executor) ask(ctx context.Context, b wire.Batch, answers []ml.Prediction, budget *int) error {
-	e.OnSend(len(b.Rows))
+	if ctx.Err() == nil { // otherwise the request fails before it is sent
+		e.OnSend(len(b.Rows))
+	}
 	replies, err := e.Request.Ask(ctx, e.Server, b)
 	switch no := wire.AsRefusal(err); {
 	case err == nil:
