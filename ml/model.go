@@ -15,7 +15,8 @@ type Model interface {
 	// Predict returns one prediction per row, in the order of the rows, which it does not change. No rows give no
 	// predictions. If a row cannot be predicted, for instance because a value is missing, only its Prediction has Abstain set.
 	//
-	// An error means that the whole model is unavailable. If ctx ends before any row is predicted, the error wraps ctx.Err().
+	// An error means that the whole model is unavailable. If ctx has ended, Predict sends no row, and returns ctx.Err(). If it
+	// ends during the call, Predict stops waiting. Neither counts as a fault of the model.
 	Predict(ctx context.Context, rows []Row) ([]Prediction, error)
 }
 
