@@ -31,6 +31,9 @@ const secondsOfDay = 24 * 60 * 60
 
 // parseDate returns the days since 1 January 1970, or the part of a day if there is only a time.
 func parseDate(layout, s string) (days float64, ok bool) {
+	if strings.Contains(layout, ":") != strings.Contains(s, ":") { // rules out most layouts; time.Parse is slow to fail
+		return 0, false
+	}
 	if strings.HasSuffix(s, "m") { // the layouts need AM and PM in upper case
 		s = strings.ToUpper(s)
 	}
