@@ -129,7 +129,7 @@ func bootstrap(d Data, random *rand.Rand) []sample {
 	for range times {
 		times[random.IntN(len(times))]++
 	}
-	samples := []sample{}
+	samples := make([]sample, 0, len(times))
 	for i, n := range times {
 		if n > 0 {
 			samples = append(samples, sample{int32(i), uint16(d.Label(i)), n})

@@ -54,12 +54,13 @@ type Config struct {
 // An Evaluator evaluates the team on rows with known targets whenever the team changes, and holds the last result.
 type Evaluator struct {
 	Config
-	team        *team.Team
-	initialCard ml.Card     // this node's card at startup; its columns may be renamed later
-	groups      *groups.Set // clusters of the training rows; nil if this node does not publish them
-	votes       collect.Cache
-	rechecks    rechecks
-	last        atomic.Pointer[validation.Result]
+	team         *team.Team
+	initialCard  ml.Card     // this node's card at startup; its columns may be renamed later
+	groups       *groups.Set // clusters of the training rows; nil if this node does not publish them
+	groupColumns []ml.Column // the columns of their centroids
+	votes        collect.Cache
+	rechecks     rechecks
+	last         atomic.Pointer[validation.Result]
 
 	waiting   atomic.Int32 // number of callers that wait for the validation; see Hurry
 	isDelayed atomic.Bool  // true while debounce delays the validation
@@ -84,6 +85,9 @@ type results struct {
 func Start(t *team.Team, c Config) *Evaluator {
 	self := t.Now().Self
 	e := &Evaluator{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[ml.BuiltIn]train.OutOfFold{}}
+	if e.groups != nil {
+		e.groupColumns = e.groups.ColumnsOf(e.initialCard)
+	}
 	e.load()
 	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
 	e.votes.Load(t.Folder)

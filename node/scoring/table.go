@@ -88,7 +88,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 		return nil, err
 	}
 	q := collect.Questions{Name: "means", Answerers: answerers}
-	q.Rows = e.asQuestions(v, e.groups.ColumnsOf(e.initialCard), e.groups.Same, len(e.groups.Rows), e.meanOf)
+	q.Rows = e.asQuestions(v, e.groupColumns, e.groups.Same, len(e.groups.Rows), e.meanOf)
 	for _, mean := range q.Values {
 		q.Keys = append(q.Keys, collect.Hash(mean))
 	}
@@ -133,7 +133,7 @@ func (e *Evaluator) onLentMeans(ctx context.Context, v *team.View, needs map[*te
 }
 
 func (e *Evaluator) meanOf(group int) ml.Row {
-	return e.groups.MeanRow(e.groups.ColumnsOf(e.initialCard), group)
+	return e.groups.MeanRow(e.groupColumns, group)
 }
 
 // groupOf returns the cluster that a training row belongs to, or the nearest cluster if it belongs to none.
@@ -141,7 +141,7 @@ func (e *Evaluator) groupOf(row int) int {
 	if group := e.groups.Of(row); group >= 0 || e.groups == nil {
 		return group
 	}
-	return e.groups.Nearest(e.groups.ColumnsOf(e.initialCard), e.Table.Row(row))
+	return e.groups.Nearest(e.groupColumns, e.Table.Row(row))
 }
 
 // ownRows pairs the votes on this node's table with the true targets, for scoring. It drops rows whose answer no model can

@@ -32,6 +32,9 @@ func (r *Result) withStandIns(rows []Row) (complete []Row) {
 				row.Votes[j], row.Votes[j].PoolID = own, m.PoolID
 			}
 		}
+		if complete == nil {
+			complete = make([]Row, 0, len(rows))
+		}
 		complete = append(complete, row)
 	}
 	return complete

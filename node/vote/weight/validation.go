@@ -78,7 +78,11 @@ func (e ValidationSet) FitTrust(voters int) []float64 {
 		for k, row := range e {
 			row.accumulate(trust, likelihoods[k], earned, promised)
 		}
-		floats.DivTo(trust, earned, promised)
+		floats.Div(earned, promised)
+		if slices.Equal(earned, trust) { // further steps would change nothing
+			break
+		}
+		trust = earned
 	}
 	mean := 0.0
 	for _, x := range trust {
