@@ -40,7 +40,7 @@ func (s Service) Level() (level slog.Level) {
 	return level
 }
 
-var bearerToken = regexp.MustCompile(`^[\w.~+/=-]{16,256}$`)
+var bearerToken = regexp.MustCompile(`^[\w.~+/=-]+$`)
 
 // MetricsToken returns the token of --metrics-token-file, or "" without that flag.
 func (s Service) MetricsToken() (string, error) {
@@ -52,7 +52,7 @@ func (s Service) MetricsToken() (string, error) {
 		return "", fmt.Errorf("--metrics-token-file: %w", err)
 	}
 	token := strings.TrimSpace(string(text))
-	if !bearerToken.MatchString(token) {
+	if len(token) < 16 || len(token) > 256 || !bearerToken.MatchString(token) {
 		return "", fmt.Errorf(`--metrics-token-file: %s must contain one token of 16 to 256 characters, such as the output of "openssl rand -hex 16"`, s.MetricsTokenFile)
 	}
 	return token, nil

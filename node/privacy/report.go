@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"text/template"
 	"time"
 
@@ -93,14 +94,16 @@ var (
 	reportText string
 	//go:embed file.txt
 	fileText  string
-	sentences = template.Must(template.New("node").Funcs(template.FuncMap{
-		"line": plain.Line, "join": strings.Join, "inCopy": InCopy, "inAnswers": InAnswers, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
-		"today":   func() string { return time.Now().Format("2 January 2006") },
-		"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
-		"numbers": func(n ml.NumberCard) string {
-			return formatRange(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
-		},
-	}).Parse(reportText + fileText))
+	sentences = sync.OnceValue(func() *template.Template {
+		return template.Must(template.New("node").Funcs(template.FuncMap{
+			"line": plain.Line, "join": strings.Join, "inCopy": InCopy, "inAnswers": InAnswers, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
+			"today":   func() string { return time.Now().Format("2 January 2006") },
+			"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
+			"numbers": func(n ml.NumberCard) string {
+				return formatRange(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
+			},
+		}).Parse(reportText + fileText))
+	})
 
 	//go:embed page.html
 	pageText string
@@ -121,7 +124,7 @@ func (f Facts) Sheet() api.Sheet {
 // a statement, ">" is its Stop command, and "|" names its table, which the function table supplies.
 func render(name string, facts any, table func(name string) [][]string) (sections []api.SheetSection) {
 	var all strings.Builder
-	if err := sentences.ExecuteTemplate(&all, name, facts); err != nil {
+	if err := sentences().ExecuteTemplate(&all, name, facts); err != nil {
 		panic(err) // the templates are embedded, so this is a programming error
 	}
 	var section *api.SheetSection

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"caucus/ml"
 	"caucus/ml/table"
@@ -88,7 +90,15 @@ func (b *binding) secrets() []string {
 	return slices.DeleteFunc(b.template.Secrets(), isWord)
 }
 
-var isPlainWords = regexp.MustCompile(`^\pL{1,15}( \pL{1,15})*$`).MatchString
+// isPlainWords reports whether a text has only short words of letters, with one space between them.
+func isPlainWords(text string) bool {
+	for word := range strings.SplitSeq(text, " ") {
+		if word == "" || utf8.RuneCountInString(word) > 15 || strings.TrimFunc(word, unicode.IsLetter) != "" {
+			return false
+		}
+	}
+	return true
+}
 
 // constants returns the names of the fields that no column fills.
 func (b *binding) constants() (names []string) {
