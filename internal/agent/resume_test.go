@@ -1,4 +1,4 @@
-package resume_test
+package agent_test
 
 import (
 	"errors"
