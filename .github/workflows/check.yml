@@ -36,9 +36,15 @@ jobs:
         with:
           fetch-depth: 0 # some tests build earlier releases
           persist-credentials: false
+      - if: matrix.stage == 'go'
+        uses: actions/cache@v4
+        with:
+          path: ~/releases
+          key: releases-${{ hashFiles('tests/program/*.go') }}
       # .ci/run wants a Debian machine of its own: it installs packages, and makes networks and containers.
       - run: >-
           docker run --rm --init --privileged --volume /var/lib/docker --volume "$PWD:/checkout:ro"
+          --volume "$HOME/releases:/root/.cache/caucus-ci/releases"
           golang:1.26-bookworm sh -c 'cp -r /checkout /src && /src/.ci/run ${{ matrix.stage }}'
 
   others:

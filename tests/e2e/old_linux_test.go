@@ -26,7 +26,7 @@ var oldProgram = os.Getenv("CAUCUS_E2E_OLD_PROGRAM")
 func buildOld(dir string) (program string, err error) {
 	program = filepath.Join(dir, "caucus-")
 	for _, version := range releases {
-		if err := testprogram.BuildRelease(version, program+version); err != nil {
+		if err := testprogram.LinkRelease(version, program+version); err != nil {
 			return "", err
 		}
 	}

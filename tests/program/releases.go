@@ -6,6 +6,8 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"runtime"
 	"slices"
 
 	"caucus"
@@ -22,7 +24,44 @@ func Releases() []string {
 	return slices.SortedFunc(maps.Keys(commits), caucus.CompareVersions)
 }
 
-// BuildRelease builds an earlier release from the Git history, and saves it as file.
+// LinkRelease makes file a symbolic link to the binary of an earlier release. That is built from the Git history once
+// for each commit, and kept in CAUCUS_CI_CACHE, or else in the user's cache directory.
+func LinkRelease(version, file string) error {
+	folder, err := releaseCache()
+	if err != nil {
+		return fmt.Errorf("no cache for earlier releases: %w. Set CAUCUS_CI_CACHE to a folder", err)
+	}
+	cached := filepath.Join(folder, "caucus-"+commits[version])
+	if _, err := os.Stat(cached); err != nil {
+		unfinished := fmt.Sprintf("%s.%d.tmp", cached, os.Getpid()) // another test must never run half a binary
+		defer os.Remove(unfinished)
+		if err := BuildRelease(version, unfinished); err != nil {
+			return err
+		}
+		if err := os.Rename(unfinished, cached); err != nil {
+			return err
+		}
+	}
+	return os.Symlink(cached, file)
+}
+
+func releaseCache() (string, error) {
+	root := os.Getenv("CAUCUS_CI_CACHE")
+	if root == "" {
+		user, err := os.UserCacheDir()
+		if err != nil {
+			return "", err
+		}
+		root = filepath.Join(user, "caucus-ci")
+	}
+	folder, err := filepath.Abs(filepath.Join(root, "releases", runtime.GOOS+"-"+runtime.GOARCH))
+	if err != nil {
+		return "", err
+	}
+	return folder, os.MkdirAll(folder, 0o755)
+}
+
+// BuildRelease builds an earlier release with the current Go version, as a fair benchmark needs, and saves it as file.
 func BuildRelease(version, file string) error {
 	source, err := os.MkdirTemp("", "caucus-release")
 	if err != nil {
