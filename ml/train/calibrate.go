@@ -21,11 +21,13 @@ type calibration struct {
 func calibrate(probabilities [][]float64, y []int) calibration {
 	wrong := make([]float64, len(probabilities[0]))
 	wrong[0] = 1
+	imaginary := calibratedLoss([][]float64{wrong}, []int{1})
+	heldOut := calibratedLoss(probabilities, y)
 	best, lowest := calibration{}, math.Inf(1)
 	for _, even := range []float64{0.001, 0.01, 0.05, 0.1, 0.2} {
 		for step := -12.0; step <= 12; step++ {
 			c := calibration{Even: even, Power: math.Pow(1.2, step)}
-			if loss := c.loss([][]float64{wrong}, []int{1}) + c.loss(probabilities, y); loss < lowest {
+			if loss := imaginary(c) + heldOut(c); loss < lowest {
 				best, lowest = c, loss
 			}
 		}
@@ -36,24 +38,43 @@ func calibrate(probabilities [][]float64, y []int) calibration {
 // calibrateGently calibrates a model that is nearly calibrated already: a penalty keeps Power near 1 if rows are few.
 func calibrateGently(probabilities [][]float64, y []int) calibration {
 	const penalty = 5
+	heldOut := calibratedLoss(probabilities, y)
 	best, lowest := calibration{}, math.Inf(1)
 	for step := -20.0; step <= 20; step++ {
 		c := calibration{Even: 1 / float64(len(y)+2), Power: math.Exp(step / 20)}
-		if loss := penalty*(step/20)*(step/20) + c.loss(probabilities, y); loss < lowest {
+		if loss := penalty*(step/20)*(step/20) + heldOut(c); loss < lowest {
 			best, lowest = c, loss
 		}
 	}
 	return best
 }
 
-// loss returns the log loss of all rows, once they are calibrated.
-func (c calibration) loss(probabilities [][]float64, y []int) (loss float64) {
-	calibrated := make([]float64, len(probabilities[0]))
+// calibratedLoss returns the log loss of all rows as a function of their calibration. Trees and k-NN give few distinct
+// probabilities, so the loss of equal rows is computed only once.
+func calibratedLoss(probabilities [][]float64, y []int) func(calibration) float64 {
+	twins := make([]int, len(probabilities)) // for each row, an earlier one that is equal, or itself
+	latest := map[[2]float64]int{}
 	for i, p := range probabilities {
-		c.apply(calibrated, p)
-		loss -= math.Log(calibrated[y[i]])
+		key := [2]float64{float64(y[i]), p[y[i]]}
+		if twin, ok := latest[key]; ok && slices.Equal(probabilities[twin], p) {
+			twins[i] = twin
+		} else {
+			twins[i] = i
+			latest[key] = i
+		}
 	}
-	return loss
+	calibrated := make([]float64, len(probabilities[0]))
+	logs := make([]float64, len(probabilities))
+	return func(c calibration) (loss float64) {
+		for i, twin := range twins {
+			if twin == i {
+				c.apply(calibrated, probabilities[i])
+				logs[i] = math.Log(calibrated[y[i]])
+			}
+			loss -= logs[twin]
+		}
+		return loss
+	}
 }
 
 func (c calibration) isValid() bool { return c.Even > 0 && c.Even < 1 && c.Power > 0 && c.Power < 100 }

@@ -71,12 +71,13 @@ func (e ValidationSet) medianError() float64 {
 // true targets is larger than its share of the weight.
 func (e ValidationSet) FitTrust(voters int) []float64 {
 	const steps = 200
-	trust, likelihoods := slices.Repeat([]float64{1}, voters), e.likelihoods()
+	trust := slices.Repeat([]float64{1}, voters)
+	rows := e.castVotes()
 	for range steps {
 		earned := slices.Repeat([]float64{trustPriorRows}, voters)
 		promised := slices.Clone(earned)
-		for k, row := range e {
-			row.accumulate(trust, likelihoods[k], earned, promised)
+		for _, votes := range rows {
+			accumulate(votes, trust, earned, promised)
 		}
 		floats.Div(earned, promised)
 		if slices.Equal(earned, trust) { // further steps would change nothing
@@ -94,21 +95,37 @@ func (e ValidationSet) FitTrust(voters int) []float64 {
 	return trust
 }
 
-// accumulate is FitTrust's expectation step for one row. earned[j] gets voter j's share of the true target's likelihood.
-// promised[j] gets its share of the weight divided by trust[j], so that earned[j]/promised[j] is the new trust.
-func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
-	credit, weight := 0.0, 0.0
-	for j, x := range likelihoods {
-		if !math.IsNaN(x) {
-			credit += trust[j] * r.Votes[j].Weight * max(x, minProbability)
-			weight += trust[j] * r.Votes[j].Weight
+// A castVote has what FitTrust needs of one ballot.
+type castVote struct {
+	voter              int
+	weight, likelihood float64
+}
+
+// castVotes returns the votes on each row, without abstentions.
+func (e ValidationSet) castVotes() [][]castVote {
+	rows := make([][]castVote, len(e))
+	for k, likelihoods := range e.likelihoods() {
+		rows[k] = make([]castVote, 0, len(likelihoods))
+		for j, x := range likelihoods {
+			if !math.IsNaN(x) {
+				rows[k] = append(rows[k], castVote{j, e[k].Votes[j].Weight, max(x, minProbability)})
+			}
 		}
 	}
-	for j, x := range likelihoods {
-		if !math.IsNaN(x) {
-			earned[j] += trust[j] * r.Votes[j].Weight * max(x, minProbability) / credit
-			promised[j] += r.Votes[j].Weight / weight
-		}
+	return rows
+}
+
+// accumulate is FitTrust's expectation step for one row. earned[j] gets voter j's share of the true target's likelihood.
+// promised[j] gets its share of the weight divided by trust[j], so that earned[j]/promised[j] is the new trust.
+func accumulate(votes []castVote, trust, earned, promised []float64) {
+	credit, weight := 0.0, 0.0
+	for _, v := range votes {
+		credit += trust[v.voter] * v.weight * v.likelihood
+		weight += trust[v.voter] * v.weight
+	}
+	for _, v := range votes {
+		earned[v.voter] += trust[v.voter] * v.weight * v.likelihood / credit
+		promised[v.voter] += v.weight / weight
 	}
 }
 
