@@ -48,6 +48,7 @@ func stepsOf(pkg string, n ast.Node) (steps []string) {
 }
 
 func TestNoCopyBypassesTheExportPolicy(t *testing.T) {
+	t.Parallel()
 	callers := map[string][]string{}
 	visit := func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {

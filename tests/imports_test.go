@@ -61,6 +61,7 @@ func goList(t *testing.T, args ...string) string {
 }
 
 func TestImportsGoInOneDirection(t *testing.T) {
+	t.Parallel()
 	for line := range strings.Lines(goList(t, "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...")) {
 		packages := strings.Fields(line)
 		folder, level := layerOf(packages[0])
@@ -78,6 +79,7 @@ func TestImportsGoInOneDirection(t *testing.T) {
 }
 
 func TestTheGoClientNeedsFewModules(t *testing.T) {
+	t.Parallel()
 	modules := strings.Fields(goList(t, "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", "./node/api"))
 	slices.Sort(modules)
 	if modules = slices.Compact(modules); len(modules) > 6 {

@@ -43,6 +43,7 @@ func qualifiedName(file *ast.File, typ ast.Expr) string {
 }
 
 func TestNoTypeAssertionNamesAConcreteModel(t *testing.T) {
+	t.Parallel()
 	var models []string
 	assertedIn := map[string][]string{}
 	for path, source := range readFiles(`\.go$`) {

@@ -59,6 +59,7 @@ func targetOf(data *dataset.Dataset, length float64) any {
 }
 
 func TestAppsConform(t *testing.T) {
+	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
 		app := http.NewServeMux()
 		app.HandleFunc("/predict", func(w http.ResponseWriter, r *http.Request) {
@@ -89,6 +90,7 @@ func TestAppsConform(t *testing.T) {
 }
 
 func TestLanguageModelsConform(t *testing.T) {
+	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
 		chat := http.NewServeMux()
 		chat.HandleFunc("POST /v1/chat/completions", func(w http.ResponseWriter, r *http.Request) {
@@ -113,6 +115,7 @@ func TestLanguageModelsConform(t *testing.T) {
 
 // TestTheBridgeConforms needs no Python. TestSharedPythonModelsConform has the real other side.
 func TestTheBridgeConforms(t *testing.T) {
+	t.Parallel()
 	python := http.NewServeMux()
 	python.HandleFunc("GET /card", func(w http.ResponseWriter, _ *http.Request) {
 		io.WriteString(w, `{"kind": "tree", "number": {}, "columns": [{"name": "length"}, {"name": "width"}], "bridge": 1}`)

@@ -64,6 +64,7 @@ func checkModel(t *testing.T, m ml.Model, rows []ml.Row, want ml.Properties) {
 }
 
 func TestBuiltInModelsConform(t *testing.T) {
+	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
 		for _, kind := range train.Kinds() {
 			if kind == "bayes" && data.Numbers != nil { // naive Bayes only classifies
@@ -78,6 +79,7 @@ func TestBuiltInModelsConform(t *testing.T) {
 }
 
 func TestONNXAndXGBoostFilesConform(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		archive, index, key, file string
 		isLendable                bool
@@ -109,6 +111,7 @@ func TestONNXAndXGBoostFilesConform(t *testing.T) {
 }
 
 func TestPacksConform(t *testing.T) {
+	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
 		own := must(train.New(t.Context(), data, train.Options{Kind: "linear"}))
 		other := must(train.New(t.Context(), data, train.Options{Kind: "tree"}))
@@ -130,6 +133,7 @@ func TestPacksConform(t *testing.T) {
 }
 
 func TestLentPredictionsConform(t *testing.T) {
+	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
 		original := must(train.New(t.Context(), data, train.Options{Kind: "linear"}))
 		card := original.Card()
@@ -150,6 +154,7 @@ func TestLentPredictionsConform(t *testing.T) {
 }
 
 func TestACardGrantsNoProperty(t *testing.T) {
+	t.Parallel()
 	undeclared := struct{ ml.Model }{must(train.New(t.Context(), dataset.Iris(), train.Options{Kind: "tree"}))}
 	if got := ml.PropertiesOf(undeclared); got != (ml.Properties{}) || ml.IsBuiltIn(undeclared) {
 		t.Errorf("a model with the card of a tree has %+v, or counts as built in", got)

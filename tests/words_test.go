@@ -15,6 +15,7 @@ import (
 
 // Many readers are not native speakers.
 func TestSentencesAreShort(t *testing.T) {
+	t.Parallel()
 	const most = 25
 	end := regexp.MustCompile(`[.?!]\s|\n\n|\n  `)
 	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {

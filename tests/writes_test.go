@@ -33,6 +33,7 @@ var mayWrite = map[string]string{
 }
 
 func TestOnlyPackageOutputWritesFilesOfUsers(t *testing.T) {
+	t.Parallel()
 	visit := func(file string, _ fs.DirEntry, err error) error {
 		pattern := directWrites[path.Ext(file)]
 		if err != nil || pattern == nil || strings.HasSuffix(file, "_test.go") || strings.Contains(file, "/testdata/") {

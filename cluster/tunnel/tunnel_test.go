@@ -128,11 +128,14 @@ func TestWhatServersPrint(t *testing.T) {
 		{greeting, "--public-url http://127.0.0.1:8001"},
 		{"80: https://a$(id).test/\n80: https://-a.test/\n80: https://a.test\x1b]0;title\a\n", "gives no address"},
 	} {
-		server := &tunneltest.Server{Address: "127.0.0.1:0", Prints: c.prints}
-		server.Start(t)
-		settings := config(t, server.Address)
-		settings.Timeout = time.Second
-		says(t, open(t, settings), c.want)
+		t.Run(c.want, func(t *testing.T) {
+			t.Parallel()
+			server := &tunneltest.Server{Address: "127.0.0.1:0", Prints: c.prints}
+			server.Start(t)
+			settings := config(t, server.Address)
+			settings.Timeout = time.Second
+			says(t, open(t, settings), c.want)
+		})
 	}
 }
 
