@@ -276,7 +276,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model settin
 	return h.changeContest(old, testSettings, model)
 }
 
-// changeContest applies settings to the competition. If the user must confirm that first, it returns the question as an error.
+// changeContest applies testSettings to the competition. If the user must confirm that first, it returns the question as an error.
 func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Settings, model settings.Model) (hiddentest.Config, error) {
 	outcome, err := hiddentest.Change(old, testSettings)
 	if err != nil {

@@ -18,9 +18,9 @@ import (
 	"testing"
 	"time"
 
-	"caucus/internal/terminal"
-
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"caucus/internal/terminal"
 )
 
 func TestMain(m *testing.M) {

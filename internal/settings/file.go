@@ -6,11 +6,11 @@ import (
 	"os"
 	"path/filepath"
 
-	"caucus/cluster/state"
-
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
+
+	"caucus/cluster/state"
 )
 
 // entry is one setting of a file.

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"caucus/ml/train"
 	"caucus/node/model/upstream/curl"
-
-	"github.com/spf13/pflag"
 )
 
 // Settings maps the names of flags to their values as text.

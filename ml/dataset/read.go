@@ -54,7 +54,7 @@ func Open(path string, o Options) (*Dataset, error) {
 	return t, nil
 }
 
-// Read builds a dataset from a file in any format of package table. The error lists the file's problems, one per line.
+// Read builds a dataset from a file in any format of package tablefile. The error lists the file's problems, one per line.
 func Read(r io.Reader, o Options) (*Dataset, error) {
 	reader, err := tablefile.Open(r, o.Layout)
 	if err != nil {

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"caucus/ml/tablefile"
-
 	"github.com/parquet-go/parquet-go"
+
+	"caucus/ml/tablefile"
 )
 
 // zipped takes the name and the content of each file.

@@ -20,14 +20,14 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"caucus/ml/table"
-
 	flatbuffers "github.com/google/flatbuffers/go"
 	"github.com/google/uuid"
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/deprecated"
 	"github.com/parquet-go/parquet-go/format"
 	"github.com/x448/float16"
+
+	"caucus/ml/table"
 )
 
 // parquetRows reads the rows of a Parquet file, or of the parts in a folder.

@@ -10,9 +10,9 @@ import (
 	"testing"
 	_ "time/tzdata"
 
-	"caucus/ml/tablefile"
-
 	"github.com/parquet-go/parquet-go"
+
+	"caucus/ml/tablefile"
 )
 
 // oneCell returns a file with one value, in a dictionary as pyarrow writes it.

@@ -4,7 +4,7 @@
 // tests run in parallel, since they share no port and no folder. A test can cut and delay network links, put a computer
 // behind a home router, give it a tunnel, fill its disk, and kill its programs.
 //
-//	World ──NewHost──> Host ──Start──> Process ──Machine──> node.Config, host.Host
+//	World ──NewHost──> Host ──Start──> Process ──Machine──> node.Config, agent.Host
 //
 // Package tests/simulation/laptop runs "caucus serve" on a host, and tests/simulation/scenarios searches for faults with whole teams.
 //

@@ -4,7 +4,7 @@
 //	Load ──> State ──────┐                        ┌─> a Question for the organiser, if private data would be sent
 //	                     ├──Change──> Outcome ────┼─> State ──WithTest──> State ──Commit──> the disk; then the Gate opens
 //	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
-//	                                              └─> Test ──its rows──> each member ──votes──> leaderboard, package evaluate
+//	                                              └─> Test ──its rows──> each member ──votes──> leaderboard, package scoring
 //	a file or folder ──OpenTest───────────────────────^
 //
 // The saved State has a hash of each cell, and the role (side) of each row: handed out for training, hidden for the test, or

@@ -1,4 +1,4 @@
-// Package collect gathers and stores the members' predictions on labelled rows, for packages evaluate and
+// Package collect gathers and stores the members' predictions on labelled rows, for packages scoring and
 // hiddentest.
 //
 // [Answerers] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load] persist
