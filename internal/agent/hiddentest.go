@@ -39,7 +39,7 @@ func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.
 // that the team gives to members. A node with its own data finds out which column the team predicts.
 func (h *Host) followTeam(ctx context.Context, config node.Config, model *settings.Model) (c hiddentest.Config, err error) {
 	dir := config.Folder.Path(hiddentest.Dir)
-	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
+	c.Takes = model.Data.File == "" && !model.IsPretrained()
 	if !c.Takes && (model.Data.File == "" || model.Label != "" && model.As != "") {
 		return c, nil
 	}
@@ -250,7 +250,7 @@ func (h *Host) openWhole(config node.Config, model settings.Model) (*dataset.Dat
 		return nil, terminal.UsageError("a node cannot both hand out its table and keep all rows on this machine. %w", advice.HandOutOrHere)
 	case model.Data.File == "" || model.Data.File == settings.Flowers:
 		return nil, terminal.UsageError("handing out needs a table of your own. %w", advice.NameHandOut)
-	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
+	case model.IsPretrained() && model.Test == "":
 		return nil, terminal.UsageError("your model may have been trained on the rows that would be held out, so it needs unseen rows. %w", advice.ChooseTestFile)
 	}
 	model.Ignore = nil // --ignore concerns only this node's model, and must not change which rows are hidden

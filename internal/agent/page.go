@@ -156,7 +156,7 @@ func (h *runner) setPlan(p *plan) {
 		return new(filepath.Base(path))
 	}
 	kind, params := "", map[string]string{}
-	if m.File+m.Upstream+m.LLM == "" {
+	if !m.IsPretrained() {
 		kind = card.Kind
 		maps.Copy(params, m.Params)
 	}

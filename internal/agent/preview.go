@@ -27,7 +27,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	if err := settings.Load(flags); err != nil {
 		return sheet, terminal.WithCode(terminal.ExitUsage, err)
 	}
-	if s.model.Upstream != "" || s.model.LLM != "" {
+	if s.model.IsExternal() {
 		return sheet, terminal.UsageError(`the report needs details from the model server. Start the node, and then run "caucus privacy"`)
 	}
 	if !flags.Changed("model") {

@@ -32,6 +32,12 @@ func (s Settings) Printable(name string) string {
 	return s[name]
 }
 
+// IsExternal reports whether m names a model that runs in another program.
+func (m Model) IsExternal() bool { return m.Upstream != "" || m.LLM != "" }
+
+// IsPretrained reports whether m names an existing model, so that the node trains none.
+func (m Model) IsPretrained() bool { return m.File != "" || m.IsExternal() }
+
 // StatesContract reports whether m has settings for an app that releases before 0.9.0 would ignore or print.
 func (m Model) StatesContract() bool {
 	isRequest := strings.HasPrefix(m.Upstream, "@") || curl.IsTemplate(m.Upstream)

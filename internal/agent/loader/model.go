@@ -30,11 +30,10 @@ import (
 // OpenModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
 // model server may lack column and label names: it gets them from the team.
 func (l Loader) OpenModel(ctx context.Context, m settings.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
-	other := m.File != "" || m.Upstream != "" || m.LLM != ""
 	if m.Upstream == "" && m.StatesContract() {
 		l.Terminal.Say("Note: the --reply settings have no effect without --upstream")
 	}
-	if !other || m.Data.File != "" {
+	if !m.IsPretrained() || m.Data.File != "" {
 		if t, err = l.OpenTable(m.Data); err != nil {
 			return nil, nil, err
 		}
@@ -42,7 +41,7 @@ func (l Loader) OpenModel(ctx context.Context, m settings.Model, joins bool) (mo
 	switch {
 	case m.File != "":
 		model, err = loadModel(ctx, m, t)
-	case other:
+	case m.IsExternal():
 		o := l.ServerOptions(m, t)
 		t = o.Table
 		model, err = l.openServer(ctx, m, o, t, joins)
