@@ -1,7 +1,7 @@
 package ml
 
-// Properties say what a node may do with a model. Some guard privacy, so each Boolean grants something, and the zero value
-// is the strictest: such a model is never copied, its messages are redacted, and its rows count as sent to another program.
+// Properties say what a node may do with a model. Some guard privacy, so the zero value is the strictest:
+// such a model is never copied, its messages are redacted, and its rows count as sent to another program.
 //
 // A model's code declares them. They are never stored or sent, and never read from a Card, which peers and files supply.
 type Properties struct {
@@ -12,10 +12,13 @@ type Properties struct {
 	// PublicReasons says that its reasons for abstaining quote nothing of the training data but rounded ranges.
 	PublicReasons bool
 
-	// Lendable says that its file contains no training row, and no model of another owner.
+	// Lendable says that its file contains no training row, and no model of another owner. Only a BuiltIn or
+	// Imported model can be written as such a file.
 	Lendable bool
 	// Imported says that another library wrote its file. A lent copy is that file, unchanged.
 	Imported bool
+	// Packed says that it contains the models of a whole team.
+	Packed bool
 
 	// Concurrency is how many calls of Predict the node runs at once; others wait in its queue. With 0, there is no queue.
 	Concurrency int

@@ -128,7 +128,7 @@ func TestPacksConform(t *testing.T) {
 		if packed.Missing != nil || len(packed.Members) != 2 {
 			t.Fatalf("the pack has %v, and lacks %v", packed.Members, packed.Missing)
 		}
-		checkModel(t, must(pack.Read(packed.File)), petals, ml.Properties{InProcess: true})
+		checkModel(t, must(pack.Read(packed.File)), petals, ml.Properties{InProcess: true, Packed: true})
 	})
 }
 
@@ -164,5 +164,36 @@ func TestACardGrantsNoProperty(t *testing.T) {
 	}
 	if !(node.Config{Model: undeclared}).PrivacyFacts().Server {
 		t.Error("the privacy report says that it sends no row to another program")
+	}
+}
+
+// declaring gives a model other properties.
+type declaring struct {
+	ml.Model
+	properties ml.Properties
+}
+
+func (m declaring) Properties() ml.Properties { return m.properties }
+
+func TestPackSaysWhyAModelIsLeftOut(t *testing.T) {
+	t.Parallel()
+	knn := must(train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"}))
+	for want, m := range map[string]ml.Model{
+		"knn stores training rows": knn,
+		"runs in another program":  declaring{knn, ml.Properties{}},
+		"Add --lend":               declaring{knn, ml.Properties{InProcess: true, Imported: true, Lendable: true}},
+		"support vectors":          declaring{knn, ml.Properties{InProcess: true, Imported: true}},
+		"belong to others":         declaring{knn, ml.Properties{InProcess: true, Packed: true}},
+		"this kind of model":       declaring{knn, ml.Properties{InProcess: true}},
+	} {
+		t.Run(want, func(t *testing.T) {
+			view := team.Build(team.Facts{
+				Self:  cluster.Member{ID: "ana", Name: "ana", Online: true},
+				Cards: map[identity.ID]*team.Profile{"ana": team.NewProfile(team.Card{Card: m.Card()}, 0, m)},
+			})
+			if _, err := pack.Write(view, nil, export.Policy{}); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("got %v", err)
+			}
+		})
 	}
 }

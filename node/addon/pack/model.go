@@ -45,7 +45,7 @@ func (m model) Card() ml.Card {
 
 // Properties implements ml.Declarer. A pack is not lendable: its models belong to others.
 func (model) Properties() ml.Properties {
-	return ml.Properties{InProcess: true}
+	return ml.Properties{InProcess: true, Packed: true}
 }
 
 // Predict returns the ensemble's prediction for each row.

@@ -229,7 +229,7 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy Policy) (c *team.Co
 	}
 	if own == nil {
 		switch properties := ml.PropertiesOf(m.Model); {
-		case properties.Imported:
+		case properties.Imported && properties.Lendable:
 			return nil, errors.New("its model file is not lent. Add --lend")
 		case !properties.InProcess:
 			return nil, errors.New("its model runs in another program. In a notebook, share it with lend=True")

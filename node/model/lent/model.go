@@ -50,8 +50,10 @@ func whyNotLent(m ml.Model) error {
 		return fmt.Errorf("this SVM stores training rows as support vectors, so it is not lent. %w", advice.ChooseLendable)
 	case ml.IsBuiltIn(m):
 		return fmt.Errorf("%s stores training rows, so it is not lent. %w", m.Card().Kind, advice.ChooseLendable)
+	case properties.Packed:
+		return errors.New("a packed team cannot be lent: its models belong to others")
 	}
-	return errors.New("a packed team cannot be lent: its models belong to others")
+	return fmt.Errorf("this kind of model cannot be lent. %w", advice.ChooseLendable)
 }
 
 // Limits on the memory and time that a teammate's model may use.
