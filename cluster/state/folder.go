@@ -52,8 +52,8 @@ type secret struct {
 
 const (
 	secretFile   = "secret.json"
-	folderFormat = 2 // the default format; needFormat raises it
-	newestFormat = 9 // began with 0.9.0
+	folderFormat = 2  // the default format; needFormat raises it
+	newestFormat = 10 // began with 0.10.0
 )
 
 // PrivacyFormat is the format that Protect sets.
