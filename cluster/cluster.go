@@ -81,6 +81,9 @@ type Config struct {
 	// To save traffic, this node then probes and gossips rarely, and relies on that member to notice who is offline.
 	Metered bool
 	Records RecordsConfig
+
+	// AvoidsOldTeam keeps a node from its known members until a link to another team has worked; see Cluster.released.
+	AvoidsOldTeam bool
 }
 
 // Cluster is this node's view of the cluster.

@@ -89,7 +89,9 @@ func (c *Cluster) join(ctx context.Context, w *wanted) {
 	if ctx.Err() != nil {
 		return
 	}
-	c.release()
+	if !result.IsPending || !c.config.AvoidsOldTeam {
+		c.release()
+	}
 	if !result.IsPending && c.config.OnJoined != nil {
 		c.config.OnJoined(ctx)
 	}

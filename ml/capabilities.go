@@ -38,8 +38,6 @@ type Nameless interface {
 // An External model runs in another process, which may go down while the node runs.
 type External interface {
 	Model
-	// Origin returns the URL of that process, without a path.
-	Origin() string
 	// Notes returns its status for the owner, such as the last error.
 	Notes() []string
 	// IsDown reports whether it was unreachable at the last request.

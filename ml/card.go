@@ -42,6 +42,8 @@ type Card struct {
 	Least int `json:"least,omitempty" description:"in a redacted card: categories with fewer rows than this are not listed"`
 
 	Dropped []string `json:"-"` // private columns, of which Redacted keeps only the name and the type
+
+	PersonCounts []map[string]int `json:"-"` // see CountingPersons
 }
 
 // A Column is one feature.
@@ -66,7 +68,7 @@ type Column struct {
 
 	// Hidden and Uses were added in release 0.4.0.
 	Hidden int `json:"hidden,omitempty" description:"number of categories not listed: too rare to share, or too many"`
-	// Uses maps each text in Values and Unknown to its number of training rows. It is never sent to other nodes, and is nil
+	// Uses maps each text in Values and Unknown to its number of training rows, or of stated persons. It is never sent to other nodes, and is nil
 	// if the training table is not known.
 	Uses map[string]int `json:"uses,omitempty" description:"number of training rows for each text in values and unknown; only for the node's owner"`
 

@@ -2,6 +2,7 @@ package ml
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -42,6 +43,51 @@ func (c Card) Redacted(minRows int) Card {
 		column.Hidden += before - len(column.Values) - len(column.Unknown)
 	}
 	return c.Rounded()
+}
+
+// CountPersons returns how many persons have each text in c.Uses. persons is equal for the rows of one person.
+func (c Column) CountPersons(persons []int32, cell func(row int) Value) map[string]int {
+	if c.Uses == nil {
+		return nil
+	}
+	type use struct {
+		text   string
+		person int32
+	}
+	seen := map[use]bool{}
+	counts := map[string]int{}
+	for text := range c.Uses {
+		counts[text] = 0
+	}
+	for row, person := range persons {
+		value := cell(row)
+		u := use{value.String(), person}
+		if value.IsUnknown() {
+			u.text = strings.TrimSpace(value.Original())
+		}
+		if _, isListed := counts[u.text]; isListed && !seen[u] {
+			seen[u] = true
+			counts[u.text]++
+		}
+	}
+	return counts
+}
+
+// CountingPersons returns c with the results of CountPersons, one for each column, in place of its row counts. Redacted
+// then hides the categories of few persons.
+func (c Card) CountingPersons(counts []map[string]int) Card {
+	if counts == nil {
+		return c
+	}
+	c.PersonCounts = counts
+	c.Columns = slices.Clone(c.Columns)
+	for j, column := range c.Columns[:min(len(c.Columns), len(counts))] {
+		c.Columns[j].Uses = maps.Clone(column.Uses)
+		for text, rows := range column.Uses {
+			c.Columns[j].Uses[text] = min(rows, counts[j][text])
+		}
+	}
+	return c
 }
 
 // removeValues deletes everything that c says about its training data, except how to parse a cell.
@@ -108,7 +154,7 @@ func (c Card) RareCategories(minRows int) (rare []string) {
 // Redactor returns a function that replaces private values in a message by "...". A category or number is private if the
 // full card c has it, but its redacted copy does not.
 func (c Card) Redactor(redacted Card) func(string) string {
-	secrets := c.RareCategories(redacted.Least)
+	secrets := c.CountingPersons(redacted.PersonCounts).RareCategories(redacted.Least)
 	for _, column := range c.HiddenRanges(redacted) {
 		r := column.rounded()
 		secrets = append(secrets, Number(r.Min).String(), Number(r.Max).String(), r.Example())

@@ -79,6 +79,10 @@ type Config struct {
 	// none).
 	RestartCommand func(setting, value string) string
 
+	PersonCounts  []map[string]int // see ml.Card.CountingPersons; nil unless persons are stated
+	ServerURL     string           // where an external model runs; the node leaves its port free
+	AvoidsOldTeam bool             // see cluster.Config
+
 	WasHere bool // the node last ran with Here, so labelled rows of releases before 0.9.0 stay local
 
 	privacy.Switches

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/url"
 	"os"
 	"slices"
 	"strconv"
@@ -14,7 +15,6 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/ml"
 )
 
 // listen opens the node's TCP port. If --listen names none, it tries the last run's port, so that teammates and tunnels
@@ -56,8 +56,8 @@ func listen(c Config) (net.Listener, error) {
 // callsLocalPort reports whether a port of this machine belongs to the node's model server, or to a node that it joins.
 func (c Config) callsLocalPort(port, lastPort string) bool {
 	called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool { return isOwnLink(l, c.Folder, lastPort) })
-	if server, ok := c.Model.(ml.External); ok {
-		called = append(called, identity.Link{URL: server.Origin()})
+	if server, err := url.Parse("http://" + strings.TrimPrefix(strings.TrimPrefix(c.ServerURL, "http://"), "https://")); err == nil {
+		called = append(called, identity.Link{URL: "http://" + server.Host})
 	}
 	hasPort := func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && c.Machine.IsLocal(l.URL) }
 	return slices.ContainsFunc(called, hasPort)

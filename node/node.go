@@ -152,6 +152,8 @@ func (n *Node) newTeam(c Config) (err error) {
 		Admin:    c.Admin,
 		Metered:  c.isRemoteStudent(),
 		Records:  consensus.Records(c.Here),
+
+		AvoidsOldTeam: c.AvoidsOldTeam,
 	})
 	if err != nil {
 		return err
@@ -239,6 +241,19 @@ func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Passw
 
 // Joined returns a channel that receives the result of the first attempt to join.
 func (n *Node) Joined() <-chan error { return n.joined }
+
+// IsJoining reports whether the node still tries its join links.
+func (n *Node) IsJoining() bool { return n.cluster.Joining().IsPending }
+
+// WhileJoining returns a context that also ends when IsJoining becomes false.
+func (n *Node) WhileJoining(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		defer cancel()
+		n.team.Await(ctx, func(*team.View) bool { return !n.IsJoining() })
+	}()
+	return ctx, cancel
+}
 
 // Failed returns a channel that receives an error if the HTTP server stops unexpectedly.
 func (n *Node) Failed() <-chan error { return n.port.failed }

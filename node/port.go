@@ -53,6 +53,7 @@ type Port struct {
 
 // A turn is one run of a node on a Port. Each restart begins a new turn.
 type turn struct {
+	isFirst  bool
 	handler  http.Handler
 	begun    chan struct{}  // is closed when there is a handler
 	inFlight sync.WaitGroup // the requests that a restart waits for
@@ -89,6 +90,7 @@ func OpenPort(c Config) (*Port, error) {
 		turn:         newTurn(),
 		inFlight:     new(sync.WaitGroup),
 	}
+	p.turn.isFirst = true
 	p.stopping, p.stop = context.WithCancel(context.Background())
 	p.http = server.NewHTTP(http.HandlerFunc(p.answer))
 	p.http.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
@@ -109,6 +111,10 @@ func (p *Port) serve(l net.Listener) {
 func (p *Port) address() *net.TCPAddr { return p.listeners[0].Addr().(*net.TCPAddr) }
 
 func (p *Port) isStopping() bool { return p.stopping.Err() != nil }
+
+// joinPaths are what a starting node asks of another. They fail until the first node runs, or two nodes that join each other
+// would both wait.
+var joinPaths = []string{"/gossip", "/hand-out", "/card"}
 
 // answer passes a request to the current node. Nobody waits for event streams, and the cluster closes /gossip itself. A restart
 // neither waits for /settings, /monitor and uploads, nor cuts them off.
@@ -140,6 +146,8 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	}
 	switch {
 	case !t.hasBegun() && server.AnswerProbe(w, r):
+	case t.isFirst && !t.hasBegun() && slices.Contains(joinPaths, path):
+		cutOff()
 	case t.awaitHandler(r.Context(), p.stopping):
 		t.handler.ServeHTTP(w, r)
 	default:

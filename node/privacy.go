@@ -22,10 +22,12 @@ import (
 
 // RedactedCard returns the model's card without rare categories, exact ranges and the values of dropped columns.
 func (c Config) RedactedCard() ml.Card {
-	card := c.Model.Card()
+	card := c.wholeCard()
 	card.Dropped = c.Policy.Dropped
 	return card.Redacted(c.MinRows)
 }
+
+func (c Config) wholeCard() ml.Card { return c.Model.Card().CountingPersons(c.PersonCounts) }
 
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
@@ -57,7 +59,7 @@ func (c Config) unlistedCategories() []string {
 // InCopy tells the owner what others can find out from the lent copy.
 func (c Config) InCopy() string {
 	if c.lendsModel() {
-		return privacy.InCopy(c.Model.Card(), c.unlistedCategories(), c.MinRows)
+		return privacy.InCopy(c.wholeCard(), c.unlistedCategories(), c.MinRows)
 	}
 	text := privacy.InAnswers(answers.Count(c.LentCopy))
 	if c.RowIDs != nil {
@@ -81,7 +83,7 @@ func (c Config) Export(key *identity.Key) ([]byte, error) {
 func (c Config) PrivacyFacts() privacy.Facts {
 	isServer := !ml.PropertiesOf(c.Model).InProcess
 	f := privacy.Facts{
-		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
+		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.wholeCard(),
 		RareLabels: privacy.RareLabels(c.Table, c.MinRows), Server: isServer, HasTable: c.Table != nil,
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version, Unlisted: c.unlistedCategories(),
@@ -126,7 +128,7 @@ func (n *Node) countSentRows(model ml.Model) {
 // sheet returns the report on what data leaves this node: f, updated with the current members and the counts of data sent.
 func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	v := n.team.Now()
-	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card()
+	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card().CountingPersons(f.Whole.PersonCounts)
 	f.Public = cmp.Or(n.public.URL(), f.Public)
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld

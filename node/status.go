@@ -92,6 +92,9 @@ func (n *Node) invitation(members []api.Member) string {
 // privacyFlags returns this node's privacy flags for the invitation, so that a teammate who pastes
 // it gets the same protection.
 func (c Config) privacyFlags() (flags string) {
+	if c.Table != nil { // a name that this table lacks would stop a release before 0.10.0
+		c.Drop = c.Table.Dropped
+	}
 	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
 		flags = " --drop " + shell.Quote("+"+shell.Columns(c.Drop))
 	}

@@ -34,7 +34,7 @@ type release struct {
 
 	// The next fields describe ana, the node whose state folder is stored.
 	model         string
-	settings      settings.Settings
+	settings      map[settings.Key]string
 	row           string // the row that she was asked about, in JSON
 	labelled      int    // rows
 	tested, right int    // labelled rows that her model file is tested on, and how many it gets right
@@ -46,33 +46,33 @@ type release struct {
 
 var releases = []release{
 	{
-		version: "0.2.0", models: 11, model: "depot-knn", settings: settings.Settings{"model": "knn", "drop": "price"},
+		version: "0.2.0", models: 11, model: "depot-knn", settings: map[settings.Key]string{"model": "knn", "drop": "price"},
 		row: `{"weight": 14, "discount": 10, "wrap": "box"}`, labelled: 24, tested: 24, right: 22,
 	},
 	{
-		version: "0.3.0", models: 15, model: "zone-linear", settings: settings.Settings{"model": "linear", "drop": "fare"},
+		version: "0.3.0", models: 15, model: "zone-linear", settings: map[settings.Key]string{"model": "linear", "drop": "fare"},
 		row: `[14, "10%", "2024-03-05 12:30", "city"]`, labelled: 24, tested: 24, right: 22,
 		hidden: "cargo", // the file does not say which words are rare
 	},
 	{
-		version: "0.4.0", models: 15, model: "shape-linear", settings: settings.Settings{"here": "true", "groups": "6", "drop": "minutes"},
+		version: "0.4.0", models: 15, model: "shape-linear", settings: map[settings.Key]string{"here": "true", "groups": "6", "drop": "minutes"},
 		row: `{"grams": 610, "flour": "rye", "baked": "2025-09-30"}`, labelled: 24, tested: 24, right: 21, hidden: "einkorn", told: "wheat",
 	},
 	{
-		version: "0.5.0", models: 15, model: "taste-linear", settings: settings.Settings{"groups": "6", "drop": "taster,minutes"},
+		version: "0.5.0", models: 15, model: "taste-linear", settings: map[settings.Key]string{"groups": "6", "drop": "taster,minutes"},
 		row: `{"heat": 83, "leaf": "green"}`, labelled: 20, tested: 20, right: 17, // ten are equal to rows of its table, by chance
 		hidden: "jasmine", told: "green",
 	},
 	{
-		version: "0.6.0", models: 15, model: "queen-linear", settings: settings.Settings{"groups": "6", "drop": "keeper,frames"},
+		version: "0.6.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
 		row: `{"mass": 45, "site": "forest"}`, labelled: 24, tested: 24, right: 24, hidden: "rooftop", told: "meadow",
 	},
 	{
-		version: "0.7.0", models: 15, model: "queen-linear", settings: settings.Settings{"groups": "6", "drop": "keeper,frames"},
+		version: "0.7.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
 		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
 	},
 	{
-		version: "0.8.0", models: 15, model: "queen-linear", settings: settings.Settings{"groups": "6", "drop": "keeper,frames"},
+		version: "0.8.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
 		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
 	},
 }
@@ -131,7 +131,12 @@ func (r release) checkReplies(t *testing.T) {
 func (r release) checkSettings(t *testing.T) {
 	l := settings.ReadLast(r.path("state/nodes/ana"))
 	target, _, _ := strings.Cut(r.model, "-")
-	if !contains(asJSON(l.Effective), asJSON(r.settings)) || l.Task.Target != target || !l.Labelled || len(l.Teammates) != 1 || len(l.TeamTasks()) != 1 {
+	for k, want := range r.settings {
+		if got := l.Effective.Text(k); got != want {
+			t.Errorf("--%s is %q, want %q", k, got, want)
+		}
+	}
+	if l.Task.Target != target || !l.Labelled || len(l.Teammates) != 1 || len(l.TeamTasks()) != 1 {
 		t.Errorf("got %+v", l)
 	}
 }
@@ -249,7 +254,7 @@ func TestFolderOfALaterRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	secret, _ := os.ReadFile(folder.Path("secret.json"))
-	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":2`), []byte(`"format":10`), 1)); err != nil {
+	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":2`), []byte(`"format":11`), 1)); err != nil {
 		t.Fatal(err)
 	}
 	folder.Close()

@@ -19,11 +19,11 @@ var directWrites = map[string]*regexp.Regexp{
 var mayWrite = map[string]string{
 	"internal/output/output.go":        "all files that users name",
 	"node/addon/batch/journal.go":      "a journal beside the predictions, never over another file",
-	"internal/settings/token.go":       "a new --token-file, never over another file",
+	"internal/agent/token.go":          "a new --token-file, never over another file",
 	"cluster/state/replace.go":         "the atomic write itself",
 	"cluster/machine/machine.go":       "state",
 	"internal/cli/probe.go":            "state",
-	"internal/settings/next.go":        "state",
+	"internal/settings/record.go":      "state",
 	"internal/output/checksums.go":     "state",
 	"node/api/running.go":              "state",
 	"node/addon/hiddentest/handout.go": "state",

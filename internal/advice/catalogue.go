@@ -7,6 +7,7 @@ var (
 	ChooseSheet    = Advice{Code: "choose_sheet", Text: "For another sheet: --sheet NAME"}
 	UseRegression  = Advice{Code: "use_regression", Text: "For regression: --as number"}
 	DetectTask     = Advice{Code: "detect_task", Text: "Omit --as to detect the task"}
+	ChoosePerson   = Advice{Code: "choose_person", Text: "Name their column with --person, or pass --person= if each row is another person"}
 	WithholdColumn = Advice{Code: "withhold_column", Text: "To withhold some, use --drop"}
 )
 

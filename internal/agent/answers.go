@@ -13,7 +13,6 @@ import (
 	"slices"
 
 	"caucus/internal/advice"
-	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/tablefile"
 	"caucus/node/model/answers"
@@ -21,9 +20,9 @@ import (
 )
 
 // copyAnswers returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
-func (h *Host) copyAnswers(ctx context.Context, d *draft, wanted settings.Model) ([]byte, error) {
-	if d.parent.lentRows > 0 {
-		file, err := h.predictRows(ctx, d, d.parent.lentRows, parentID, d.parent.lentBatches(d.Model.Card()))
+func (h *Host) copyAnswers(ctx context.Context, d *draft, wanted spec) ([]byte, error) {
+	if d.parent.lentCount > 0 {
+		file, err := h.predictRows(ctx, d, d.parent.lentCount, parentID, d.parent.lentBatches(d.Model.Card()))
 		if err != nil {
 			return nil, fmt.Errorf("cannot lend your predictions: %w", err)
 		}

@@ -3,12 +3,11 @@ package agent
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"caucus/cluster"
-	"caucus/cluster/session"
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -18,12 +17,30 @@ import (
 	"caucus/node"
 )
 
+// A spec has the settings of one start, and what they replace.
+type spec struct {
+	loader.Spec
+	given settings.Settings // those that the user has just stated
+	last  *settings.Last    // the node's last start; nil for a command that starts no node
+}
+
+func specOf(d resume.Decision) spec {
+	return spec{Spec: loader.Spec{Settings: d.Settings, Optional: d.Optional, TeamAs: d.Last.As}, given: d.Change.Given()}
+}
+
+// hasDialog reports whether the user is changing the test in the web UI, where a question does not stop the node.
+func (s spec) hasDialog() bool {
+	return s.given.Source(settings.Test) == settings.FromSet || s.given.Source(settings.HandOut) == settings.FromSet
+}
+
 // A draft is a node's configuration with the model loaded. assemble completes it.
 type draft struct {
 	node.Config
 	parent  fromParent // what a notebook has sent, if the model comes from one
 	notes   []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
 	notLent error      // why the model cannot be lent, although the user asked for it
+
+	lacksPersons bool // the stated persons are not found, so no centroids may leave
 }
 
 // note adds notes to d, and prints them unless a notebook will.
@@ -36,11 +53,12 @@ func (h *Host) note(d *draft, notes ...string) {
 
 // openDraft loads or trains a node's model, and opens its hidden test, if any. config.Folder must be set. If the user named
 // no training table or target column, it tries to get them from the team.
-func (h *Host) openDraft(ctx context.Context, config node.Config, model settings.Model, parent fromParent) (draft, error) {
+func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, parent fromParent) (draft, error) {
 	if err := config.CheckFounder(); err != nil {
 		return draft{}, terminal.WithCode(terminal.ExitUsage, err)
 	}
-	config.WasHere = resume.WasHere(config.Folder, config.Here || model.HereUnsaved) // before Protect changes the format
+	mayHaveBeenHere := config.Here || model.given.Has(settings.Here) || h.isChild
+	config.WasHere = resume.WasHere(model.last, config.Folder, mayHaveBeenHere) // before Protect changes the format
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
 			return draft{}, err
@@ -80,14 +98,14 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model settings
 
 // assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its
 // privacy report shows what the node would really send.
-func (h *Host) assemble(d draft, wanted settings.Model) node.Config {
+func (h *Host) assemble(d draft, wanted settings.Settings) node.Config {
 	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
 	d.Events, d.DrainTimeout, d.MetricsToken = h.events, h.service.DrainTimeout, h.metricsToken
 	d.Stop = h.stop
 	d.Params = wanted.Params
 	d.MinRows, d.Version, d.Drop = wanted.Groups, h.Version, wanted.Drop
 	if d.Table != nil {
-		d.Drop = d.Table.Dropped // use the file's spelling of the column names
+		d.Drop = slices.Concat(d.Table.Dropped, d.Table.NotDropped) // use the file's spelling of the column names
 	}
 	d.Groups = d.groups(wanted.Groups)
 	if d.Model.Card().TakesFile() { // this model needs picture files, so it cannot be evaluated on the table's embeddings
@@ -98,8 +116,8 @@ func (h *Host) assemble(d draft, wanted settings.Model) node.Config {
 
 // groups clusters the model's rows into groups of at least minRows. It returns nil if minRows is 0, or there are no rows.
 func (d *draft) groups(minRows int) *groups.Set {
-	switch card := d.Model.Card(); {
-	case minRows <= 0:
+	switch card := d.Model.Card().CountingPersons(d.PersonCounts); {
+	case minRows <= 0 || d.lacksPersons:
 	case d.parent.rows != nil:
 		return d.groupsOfParent(card.Columns, minRows)
 	case d.Table != nil:
@@ -111,7 +129,7 @@ func (d *draft) groups(minRows int) *groups.Set {
 // fewCentroidsNote warns if a table of many rows has so few persons that its centroids say little about teammates.
 func (d *draft) fewCentroidsNote(minRows int) []string {
 	const enough = 10
-	if minRows <= 0 || d.Table == nil || d.Table.Persons == nil {
+	if minRows <= 0 || d.lacksPersons || d.Table == nil || d.Table.Persons == nil {
 		return nil
 	}
 	count := len(cmp.Or(d.groups(minRows), &groups.Set{}).Rows)
@@ -145,20 +163,8 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
 		return values
 	}
 	set := groups.OfRows(columns, len(rows), row, minRows, persons)
-	if set != nil && len(kept) < len(all) {
+	if set != nil && (len(kept) < len(all) || d.PersonCounts != nil) {
 		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
 	}
 	return set
-}
-
-// awaitJoin waits for the node's first attempt to join. problem is a failure that the node will retry; err is a fatal one.
-func awaitJoin(ctx context.Context, n *node.Node) (problem, err error) {
-	select {
-	case problem = <-n.Joined():
-	case <-ctx.Done():
-	}
-	if errors.Is(problem, session.ErrToken) {
-		return nil, terminal.WithCode(terminal.ExitNotJoined, problem)
-	}
-	return problem, nil
 }

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"caucus/cluster/identity"
 	"caucus/internal/advice"
 	"caucus/internal/agent/loader"
@@ -23,11 +21,10 @@ import (
 	"caucus/node/server"
 )
 
-// A change is a request from the web UI to change the node's settings.
+// A change is a request to change the node's settings.
 type change struct {
-	to        api.Settings
-	confirmed bool
-	done      chan error
+	server.Change
+	done chan error
 }
 
 // errTableLeft aborts a settings change if a member first downloaded the table of --hand-out while the change was being
@@ -35,18 +32,18 @@ type change struct {
 var errTableLeft = errors.New("a member has just downloaded your table. Try the change again")
 
 // setup returns the callbacks behind GET and PATCH /settings. A PATCH that is still queued when ctx ends gets an error.
-func (h *runner) setup(ctx context.Context) server.Setup {
+func (h *runner) setup(ctx context.Context, fixed string) server.Setup {
 	now := func() api.Setup {
 		shown := *h.shown.Load()
 		shown.Progress = h.progress.Load()
 		return shown
 	}
-	ask := func(to api.Settings, confirmed bool) error {
+	ask := func(asked server.Change) error {
 		if !h.changing.TryLock() {
 			return api.NewProblem(http.StatusLocked, "your node is busy with another change. Try again when that is done")
 		}
 		defer h.changing.Unlock()
-		c := change{to, confirmed, make(chan error, 1)}
+		c := change{asked, make(chan error, 1)}
 		select {
 		case h.changes <- c:
 			return <-c.done
@@ -54,13 +51,13 @@ func (h *runner) setup(ctx context.Context) server.Setup {
 			return api.NewProblem(http.StatusServiceUnavailable, "your node is stopping. Restart it, and then change it")
 		}
 	}
-	return server.Setup{Now: now, Change: ask}
+	return server.Setup{Fixed: fixed, Now: now, Change: ask}
 }
 
 // watch prints status updates and applies changes from the web UI, until ctx ends or the node fails.
 func (h *runner) watch(ctx context.Context) error {
 	for {
-		c, err := h.screen.watch(ctx, h.changes)
+		c, err := h.awaitChange(ctx)
 		if c == nil {
 			return err
 		}
@@ -87,8 +84,8 @@ func (h *runner) watch(ctx context.Context) error {
 // change restarts the node with new settings. The old node runs until the new model is ready, and is restarted if the new
 // node fails. If that restart fails too, h.node is nil.
 func (h *runner) change(ctx context.Context, c change) error {
-	old, sent := h.plan, hiddentest.LastSent(h.selected.Folder)
-	if !c.confirmed {
+	sent := hiddentest.LastSent(h.folder)
+	if !c.IsConfirmed {
 		h.asked = ""
 	}
 	next, err := h.prepare(ctx, c)
@@ -100,96 +97,116 @@ func (h *runner) change(ctx context.Context, c change) error {
 	if err != nil {
 		return err
 	}
-	if err := h.node.CheckLinks(ctx, next.config); err != nil {
-		return node.WithoutRetry(err)
+	if c.To.Join != nil {
+		if err := h.node.CheckLinks(ctx, next.config); err != nil {
+			return node.WithoutRetry(err)
+		}
 	}
-	card := next.config.Model.Card()
-	resume.AddNames(next.next.Settings, next.config, card)
-	commit, clean, err := next.next.Stage(h.selected.Folder, settings.TaskOf(card))
+	return h.replace(ctx, next, sent)
+}
+
+// replace stops the node, and starts it with another plan. sent is hiddentest.LastSent from before that was made.
+func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
+	old := h.plan
+	joins := next.Change.Typed.Has(settings.Join)
+	next.Record = h.owner.record(next, next.config.Model.Card())
+	commit, clean, err := next.Record.Stage(h.folder)
 	defer clean()
 	if err != nil {
 		return err
 	}
+	undoJoin := h.saveJoin(next.Record)
 	if h.node.JoinProblem() == nil { // the node is not trying to join a team, so forget its invitation links
 		old.config.Join = nil
 	}
-	if c.to.Join == nil {
+	if !joins {
 		next.config.Join = old.config.Join
+		next.config.AvoidsOldTeam = next.config.AvoidsOldTeam || old.config.AvoidsOldTeam
 	}
 	old.config.Admin = false // it has founded its team already, and may have left that since
 	h.node.Close()
-	if hiddentest.LastSent(h.selected.Folder) != sent {
+	if hiddentest.LastSent(h.folder) != sent {
 		h.node, err = nil, errTableLeft
-	} else if err = h.start(ctx, next); err == nil && c.to.Join != nil {
-		awaitJoin(ctx, h.node) // CheckLinks has just passed; if joining fails now, the node reports it and retries
+	} else if err = h.start(ctx, next); err == nil && joins {
+		_ = awaitJoin(ctx, h.node) // CheckLinks has just passed; if joining fails now, the node reports it and retries
 		err = ctx.Err()
 	}
 	if err == nil {
-		err = commitContest(next.config, commit)
+		err = h.commit(next, commit)
 	}
 	if err != nil {
 		next.config.HiddenTest.Gate.Decide(false)
 		if h.node != nil {
 			h.node.Close()
 		}
-		err = errors.Join(err, h.start(ctx, old))
-		h.screen.Node = h.node
-		return err
-	}
-	if back := h.selected.Last.NoLongerDropped(next.next.AsLast(h.selected.Folder), card); back != nil {
-		note := fmt.Sprintf("%s is no longer dropped, so others can see data about it", strings.Join(back, ", "))
-		h.Terminal.Say("Note: %s", note)
-		next.notes = append(next.notes, note)
+		undoJoin()
+		return errors.Join(err, h.start(ctx, old))
 	}
 	h.setPlan(next)
-	h.announce()
-	return nil
+	return h.owner.announce(ctx)
 }
 
 // prepare builds the configuration and the model for a node with the changed settings, as Serve does for a command line.
 func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
-	var s Command
-	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	s.SettingFlags(flags)
-	if err := h.setFlags(flags, c.to); err != nil {
+	typed, err := h.typedBy(c.To)
+	if err != nil {
 		return nil, err
 	}
-	asked, err := h.configure(&s.node)
-	if err != nil && c.to.Join != nil && !strings.Contains(*c.to.Join, "#join=") {
-		return nil, fmt.Errorf("%.60q is not a join link. Paste the whole line that you were sent, including #join=", *c.to.Join)
-	} else if err != nil {
-		return nil, err
-	}
-	typed, last := settings.Given(flags), h.plan.next.AsLast(h.selected.Folder)
-	h.files.Use(slices.Concat(h.plan.files(), s.model.With, []string{typed["data"], typed["test"]})...)
-	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
-	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, loader.LoadModel)}
-	if data, isTyped := typed["data"]; isTyped && data == "" && h.node.CanTakeTable() {
-		if err := h.node.FetchTable(ctx); err != nil {
+	if c.MustLast {
+		if err := h.plan.Stored.CheckLasting(typed, h.command); err != nil {
 			return nil, err
 		}
-	} else if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.confirmed {
-		return nil, api.NewProblem(http.StatusConflict, question)
 	}
-	if len(typed) > 0 { // no flag is set if the change only joins a team or adopts its table; those print their own messages
-		h.Terminal.Say("\nChange from the web UI:%s", resume.AsTyped(typed))
+	asked := settings.Change{FrontEnd: settings.API, Typed: typed}
+	if err := h.owner.admit(asked); err != nil {
+		return nil, err
 	}
-	_, otherTask := request.ChangesTask(last)
-	next, notes := last.Repeat(flags, typed, otherTask)
-	if drop := pastedDrop.FindStringSubmatch(*cmp.Or(c.to.Join, new(""))); drop != nil && typed["drop"] == "" {
-		notes = append(notes, "your team drops these columns, so exclude them when you upload your table: "+drop[1][1:])
+	asked.Typed = typed.Without(settings.Name) // --name selects the state directory, which stays
+	last := settings.ReadLast(h.folder.Path(""))
+	last.Record = h.plan.Record
+	last.Notes = nil
+	last = resume.CancelJoin(last, asked)
+	if asked.OtherTask, err = h.checkTask(ctx, c, asked.Typed, last); err != nil {
+		return nil, err
 	}
-	next.Script, next.Name, next.KeepsName = last.Script, h.node.Name(), true
-	if c.to.Name != nil && *c.to.Name != "" {
-		next.Name = *c.to.Name
+	d := resume.Decide(last, asked)
+	if shown := typed.Without(settings.Join).Merge(d.Invited); !shown.IsEmpty() {
+		h.Terminal.Say("\nChanging:%s", shown.Flags())
 	}
-	h.selected.Last, s.model.Yes = last, h.asked // like --yes CODE: the user agrees only to the warning that the web UI showed last
-	s.model.HasDialog = c.to.Test != nil || c.to.HandOut != nil
-	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
-	if err == nil {
-		p.typed = typed
+	if d.Invited.Has(settings.Drop) && !d.Settings.HasTable() {
+		d.Notes = append(d.Notes, "your team drops these columns, and so will your node: "+d.Invited.Text(settings.Drop))
 	}
-	return p, err
+	d.Change.Typed = typed
+	d.Settings.Yes = h.asked // the user agrees only to the warning that was shown last
+	if !h.isChild {
+		d.Record.Name = cmp.Or(typed.Name, h.node.Name())
+		d.Record.KeepsName = d.Record.KeepsName || typed.Name != "" || !c.MustLast // a student tries many models
+	}
+	if onlyReweights(d.Change) {
+		return h.reweightedPlan(d)
+	}
+	return h.makePlan(ctx, d)
+}
+
+// checkTask reports whether a change may make the node predict something else. It fails with a question if that, or a link,
+// would leave something behind.
+func (h *runner) checkTask(ctx context.Context, c change, typed settings.Settings, last *settings.Last) (otherTask bool, err error) {
+	asked, err := h.configure(typed)
+	if err != nil && c.To.Join != nil && !strings.Contains(*c.To.Join, "#join=") {
+		return false, fmt.Errorf("%.60q is not a join link. Paste the whole line that you were sent, including #join=", *c.To.Join)
+	} else if err != nil {
+		return false, err
+	}
+	h.files.Use(slices.Concat(h.plan.files(), typed.Files())...)
+	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, loader.LoadModel)}
+	if typed.Has(settings.Data) && typed.Data == "" && h.node.CanTakeTable() {
+		err = h.node.FetchTable(ctx)
+	} else if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.IsConfirmed {
+		err = api.NewProblem(http.StatusConflict, question)
+	}
+	_, otherTask = request.ChangesTask(last)
+	return otherTask, err
 }
 
 func (h *runner) setProgress(what string, part float64) {
@@ -218,7 +235,7 @@ func (h *runner) leftBehind(ctx context.Context, request settings.Request, links
 	case left == nil:
 	case slices.ContainsFunc(links, leadsAway):
 		warning := "This link leads to another team. That may leave " + what + " behind. "
-		if h.mayLeaveCopy(ctx, h.selected.Folder, links) {
+		if h.mayLeaveCopy(ctx, h.folder, links) {
 			warning += copyStays + ". To take it back, first switch off lending while a teammate is online. "
 		}
 		return warning + "Join it anyway?"

@@ -45,7 +45,7 @@ func testALessonNeedsOnlyThePage(t *simulation.T) {
 	name := *teacher.settings().Name
 	teacher.want(200, "It predicts Survived with tree", "PATCH /settings", `{"data":"ship.csv","label":"Survived","drop":["Secret"],"model":"tree"}`)
 	teacher.want(200, "rows leave this machine", "PATCH /settings", `{"hand-out":true}`)
-	teacher.shows("Change from the web UI: --hand-out")
+	teacher.shows("Changing: --hand-out")
 	if now := teacher.members().Members[0].Name; now != name {
 		t.Errorf("%s has become %s", name, now)
 	}
@@ -102,7 +102,7 @@ func testAPastedLineBringsTheProtectionsOfItsTeam(t *simulation.T) {
 	if line := bo.members().Invitation; !strings.Contains(line, ` --drop "+Fare,A Secret" --groups 20 --here --members-only `) {
 		t.Error(line)
 	}
-	newPerson(t, "pat").start().want(200, "upload your table: A Secret", "PATCH /settings", joining(ana, "cy"))
+	newPerson(t, "pat").start().want(200, "so will your node: A Secret", "PATCH /settings", joining(ana, "cy"))
 }
 
 func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {

@@ -2,158 +2,34 @@ package agent
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
-	"io"
+	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
-	"time"
 
+	"caucus/cluster/state"
+	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
-	"caucus/ml/dataset"
-	"caucus/ml/rowmatch"
-	"caucus/ml/table"
-	"caucus/ml/tablefile"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/export"
 	"caucus/node/privacy"
-	"caucus/node/question"
-	"caucus/node/scoring/heldout"
 )
 
-// parentSends says which lines of JSON the parent process (such as a notebook) writes to standard input, in this order.
-type parentSends struct {
-	rows, answers, ids, persons, file bool
-	lentRows                          int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
-	heldOut                           bool // the out-of-fold predictions arrive later, while the node runs
-}
-
-// fromParent is the data that the parent process sends on standard input.
-type fromParent struct {
-	rows    []ml.Row   // the model's training rows
-	answers []ml.Value // the target of each row: a label from the card, or a number
-	ids     []string   // the id of each row; nil without --id
-	persons []int32    // the person of each row, counted from 1; nil unless the user has stated them
-	file    []byte     // an exported model file that predicts like the parent's model
-
-	lentRows int           // the number of rows whose predictions are lent
-	parts    chan []ml.Row // those rows, in batches
-}
-
-func (p fromParent) lends() bool { return p.file != nil || p.lentRows > 0 }
-
-func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
-	line := func(comes bool, to any) error {
-		if !comes {
-			return nil
-		}
-		text, err := stdin.ReadBytes('\n')
-		if err != nil {
-			return err
-		}
-		return json.Unmarshal(text, to)
-	}
-	err = cmp.Or(line(s.rows, &p.rows), line(s.answers, &p.answers), line(s.ids, &p.ids), line(s.persons, &p.persons), line(s.file, &p.file))
-	if err == nil && s.ids && len(p.ids) != len(p.rows) {
-		err = fmt.Errorf("there are %d rows, but %d ids", len(p.rows), len(p.ids))
-	}
-	if err == nil && s.persons && len(p.persons) != len(p.rows) {
-		err = fmt.Errorf("there are %d rows, but persons for %d", len(p.rows), len(p.persons))
-	}
-	return p, err
-}
-
-// table builds a data set from the rows and answers. It goes through CSV, so unusable columns are dropped as for a file.
-func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error) {
-	if len(p.answers) != len(p.rows) {
-		return nil, fmt.Errorf("there are %d rows, but %d target values", len(p.rows), len(p.answers))
-	}
-	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Drop: drop, Layout: tablefile.Layout{Clean: true}}
-	if card.Number != nil {
-		o.As = dataset.AsNumber
-	}
-	lines := [][]string{append(ml.Names(card.Columns), o.Label)}
-	for i, row := range p.rows {
-		var cells []string
-		for _, value := range row {
-			cells = append(cells, value.String())
-		}
-		lines = append(lines, append(cells, p.answers[i].String()))
-	}
-	var file bytes.Buffer
-	if err := csv.NewWriter(&file).WriteAll(lines); err != nil {
-		return nil, err
-	}
-	return dataset.Read(&file, o)
-}
-
-// addParentTable makes the parent's training data the table of d, without the dropped columns.
-func (h *Host) addParentTable(d *draft, drop []string) {
-	if d.parent.answers == nil {
-		return
-	}
-	var err error
-	dropped := export.Model{Model: d.Model, Table: d.Table}.DroppedFeatures(drop)
-	if d.Table, err = d.parent.table(d.Model.Card(), dropped); err != nil {
-		h.Terminal.Say("Note: the team cannot be evaluated on your rows: %v", err)
-		return
-	}
-	if d.parent.persons != nil {
-		d.Table.Persons, _ = rowmatch.FirstRows(table.Pick(d.parent.persons, d.Table.InFile))
-		d.Table.Units = dataset.JoinPersons(d.Table.Persons, d.Table.Units)
-		d.Table.StatesPersons = true
-	}
-	for _, name := range drop { // labelled rows can have columns that the model lacks
-		if ml.FindName(d.Table.Dropped, name) < 0 {
-			d.Table.Dropped = append(d.Table.Dropped, name)
-		}
-	}
-}
-
-// readParts reads batches of rows, one JSON list per line, and sends them to parts. It closes parts at the first empty or
-// invalid batch.
-func readParts(stdin *bufio.Reader, parts chan<- []ml.Row) {
-	defer close(parts)
-	for {
-		var rows []ml.Row
-		if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &rows) != nil || len(rows) == 0 {
-			return
-		}
-		parts <- rows
-	}
-}
-
-// parentID names the id in the lent rows of a parent. The id column may also be a feature, under its own name.
-const parentID = "the id of the row"
-
-// lentBatches returns a function that yields the rows whose predictions are lent, and then io.EOF. If the parent sends ids,
-// each row ends with one.
-func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
-	names, missing := question.NamesOf(card.Columns), p.lentRows
-	if p.ids != nil {
-		names.Add(parentID)
-	}
-	return func() (question.Rows, error) {
-		part, ok := <-p.parts
-		missing -= len(part)
-		switch {
-		case ok:
-			return question.Rows{Names: names, Values: part}, nil
-		case missing != 0:
-			return question.Rows{}, fmt.Errorf("%d of %d rows were not received", missing, p.lentRows)
-		}
-		return question.Rows{}, io.EOF
-	}
+// A notebook is the owner of a node that a parent process has started.
+type notebook struct {
+	*runner
+	folderName string
+	leftBehind []string // see childStarted
+	hasStarted bool     // the parent has got childStarted
 }
 
 // childStarted is the line of JSON that tells the parent process that the node has started.
@@ -170,148 +46,204 @@ type childStarted struct {
 
 	Name       string   `json:"name"`
 	LeftBehind []string `json:"left_behind,omitempty"` // stopped notebook nodes with teammates, which the user may want to resume
+	Teammates  []string `json:"teammates,omitempty"`
+
+	Kept    api.Settings `json:"kept"`    // the saved settings that the call has omitted
+	Reset   api.Settings `json:"reset"`   // their defaults
+	Invited api.Settings `json:"invited"` // what the invitation has tightened
 }
 
-// shownName is the state file with the name that teammates see for a notebook's node. The default is the folder's name.
+// shownName is the state file with the first name of a node that was shared without one, such as ana-SVC.
 const shownName = "shown-name"
 
-// openChildFolder opens the state directory of a notebook's node. If that starts a new team, it returns the names of the
-// stopped notebook nodes that already have teammates, so that the user can go back to one.
-func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, err error) {
-	before, _ := os.ReadDir(config.StateRoot) // the folder does not exist before the first start
-	if config.Folder, err = config.OpenFolder(); err != nil {
-		return nil, err
+// serveChild runs a node for a parent process. It reads the training rows and an exported model, if the parent sends them.
+// After the first attempt to join, it prints childStarted. given has only the settings of the command.
+func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) error {
+	if s := c.Change.Given(); s.HandOut || s.Test != "" {
+		return terminal.UsageError("a notebook cannot hand out a table. Start a node for that in a terminal: caucus serve FILE --hand-out")
 	}
-	folder := config.Folder
+	h.isChild = true
+	before, _ := os.ReadDir(given.StateRoot) // the folder does not exist before the first start
+	folder, err := given.OpenFolder()
+	if err != nil {
+		return err
+	}
+	defer folder.Close()
+	n := &notebook{runner: h.newRunner(folder, c.Change), folderName: folder.Name()}
+	n.owner = n
 	isNew := !slices.ContainsFunc(before, func(f os.DirEntry) bool { return strings.EqualFold(f.Name(), folder.Name()) })
-	if name := cmp.Or(h.Machine.Owner, "node") + "-" + folder.Name(); isNew && unnamed && len(name) <= 60 {
+	if name := cmp.Or(h.Machine.Owner, "node") + "-" + folder.Name(); isNew && c.Parent.Unnamed && len(name) <= 60 {
 		_ = folder.Write(shownName, []byte(name)) // ignore the error: the node is then named after its folder
 	}
-	if name, _ := os.ReadFile(folder.Path(shownName)); len(name) > 0 {
-		folder.Rename(string(name))
+	if isNew && len(given.Join) == 0 && given.Token == nil {
+		n.leftBehind = h.stoppedNotebooks(given.StateRoot, before)
 	}
-	if !isNew || len(config.Join) > 0 || config.Token != nil {
-		return nil, nil
+	stdin := bufio.NewReader(os.Stdin)
+	if n.parent, err = c.Parent.read(stdin); err != nil {
+		return err
 	}
+	ctx = n.parent.follow(ctx, stdin, c.Parent.HeldOut)
+	c.Change.Typed = n.parent.arguments(c.Change.Typed)
+	n.parent.person = c.Change.Typed.Person
+	return n.run(ctx, resume.Decide(resume.CancelJoin(settings.ReadLast(folder.Path("")), c.Change), c.Change))
+}
+
+// arguments returns the settings of a call of share: its flags, and what its data imply.
+func (p fromParent) arguments(typed settings.Settings) settings.Settings {
+	keys := typed.Keys()
+	if p.persons != nil {
+		typed.Person = cmp.Or(typed.Person, settings.UnnamedPersons)
+		keys = append(keys, settings.Person)
+	}
+	if p.lends() {
+		typed.Lend = true
+		keys = append(keys, settings.Lend)
+	}
+	return typed.Stating(settings.FromShare, keys...)
+}
+
+// stoppedNotebooks returns the stopped notebook nodes that have teammates, so that the user can go back to one.
+func (h *Host) stoppedNotebooks(root string, folders []os.DirEntry) (names []string) {
 	running, _ := api.FindRunning(h.Machine) // ignore the error: at worst, running nodes are listed too
-	for _, f := range before {
-		l := settings.ReadLast(filepath.Join(config.StateRoot, f.Name()))
+	for _, f := range folders {
+		l := settings.ReadLast(filepath.Join(root, f.Name()))
 		runs := func(r api.Running) bool { return r.Password == l.Password }
 		if len(l.Teammates) > 0 && !l.WasServed() && !slices.ContainsFunc(running, runs) {
-			leftBehind = append(leftBehind, f.Name())
+			names = append(names, f.Name())
 		}
 	}
-	return leftBehind, nil
+	return names
 }
 
-// withStdin returns a context that is cancelled when standard input closes, which happens even if the parent is killed. It
-// first passes the next lines of input to lentRows and then to heldOut, unless these are nil.
-func withStdin(ctx context.Context, stdin *bufio.Reader, lentRows chan<- []ml.Row, heldOut chan<- heldout.ExternalVotes) context.Context {
-	ctx, stop := context.WithCancel(ctx)
-	go func() {
-		if lentRows != nil {
-			readParts(stdin, lentRows)
-		}
-		if heldOut != nil {
-			var given heldout.ExternalVotes
-			if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &given) != nil {
-				given.Votes = nil
-			}
-			heldOut <- given
-		}
-		_, _ = io.Copy(io.Discard, stdin) // treat any error like EOF
-		stop()
-		time.Sleep(3 * time.Second)
-		os.Exit(1) // the graceful shutdown has timed out
-	}()
-	return ctx
+const changeInNotebook = "This node was started by a notebook or a script. Change it there, in caucus.share."
+
+// admit refuses a change that needs the notebook's model or data.
+func (n *notebook) admit(c settings.Change) error {
+	refused := c.Typed.Without(settings.KeysWith(settings.Restriction, settings.Weighting)...).Without(settings.Name)
+	if n.parent.lends() || !refused.Lend {
+		refused = refused.Without(settings.Lend)
+	}
+	if refused.IsEmpty() {
+		return nil
+	}
+	return api.NewProblem(http.StatusForbidden, fmt.Sprintf("%s cannot change while it runs. %s", refused.Keys()[0], changeInNotebook))
 }
 
-// serveChild runs a node for a parent process, such as a notebook. It reads the training rows and an exported model, if the
-// parent sends them. After the first attempt to join, it prints childStarted as one line of JSON.
-func (h *Host) serveChild(ctx context.Context, config node.Config, model settings.Model, sends parentSends, leftBehind []string) error {
-	stdin := bufio.NewReader(os.Stdin)
-	sent, err := sends.read(stdin)
-	if err != nil {
-		return err
+func (n *notebook) complete(p *plan, out *Host) {
+	p.config.Setup.Fixed = changeInNotebook
+	if n.node == nil {
+		p.config.DisplayName = n.firstName(p)
+	} else {
+		p.config.DisplayName = cmp.Or(p.Change.Typed.Name, n.node.Name())
 	}
-	var heldOut chan heldout.ExternalVotes
-	if sends.heldOut {
-		heldOut = make(chan heldout.ExternalVotes, 1)
+	if n.parent.rows == nil || n.hasStarted { // at the start, a parent that sends rows says that itself
+		out.showWhatLeaves(p.config, p.notLent)
 	}
-	if sends.lentRows > 0 {
-		sent.lentRows, sent.parts = sends.lentRows, make(chan []ml.Row)
+	if n.parent.rows != nil {
+		p.printed = append(p.printed, p.warnings...)
 	}
-	ctx = withStdin(ctx, stdin, sent.parts, heldOut)
-	model.HereUnsaved = true
-	h.isChild = true
-	own, err := h.openDraft(ctx, config, model, sent)
-	if err != nil {
-		return err
-	}
-	if sent.parts != nil {
-		for range sent.parts { // nothing has read them if the export policy refuses the copy
-		}
-	}
-	own.HeldOut = heldOut
-	config = h.assemble(own, model)
-	config.Setup.Fixed = "This node was started by a notebook or a script. Change it there, in caucus.share."
-	if !sends.rows { // tell the user which data leaves the machine; a parent that sends rows does that itself
-		h.showWhatLeaves(config, own.notLent)
-	}
-	return h.runChild(ctx, config, own, leftBehind)
 }
 
-// runChild starts a notebook's node, tells the parent how that went, and waits for the end.
-func (h *Host) runChild(ctx context.Context, config node.Config, own draft, leftBehind []string) error {
-	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.MinRows)}
-	if own.HeldOut != nil && own.Table != nil {
-		started.Units = own.Table.Units
+// firstName returns the name that teammates see. A generated one has the current model type.
+func (n *notebook) firstName(p *plan) string {
+	generated, _ := os.ReadFile(n.folder.Path(shownName)) // most nodes have none
+	if len(generated) == 0 {
+		return p.config.ShownName()
 	}
-	if own.notLent != nil {
-		started.NotLent = own.notLent.Error()
-		started.ByPolicy = own.Policy.CheckModel() != nil
-	} else if config.LentCopy != nil {
-		started.InCopy = config.InCopy()
+	owner := strings.TrimSuffix(string(generated), n.folderName)
+	number := folderNumber.FindString(n.folderName)
+	if name := owner + p.config.Model.Card().Kind + number; state.CheckName(name) == nil {
+		return name
 	}
-	// Teammates will get a copy of this model. It may have been trained on the hidden test rows of an earlier competition, and
-	// so reveal them. Record that in the contest's saved state before the node starts.
-	if config.LentCopy != nil {
-		if err := commitContest(config, func() error { return nil }); err != nil {
-			return err
+	return string(generated)
+}
+
+// folderNumber matches the suffix that tells two running nodes of one name apart.
+var folderNumber = regexp.MustCompile(`-\d+$`)
+
+// record keeps the task of "caucus serve", whose table stays saved. Otherwise the node's card has it.
+func (n *notebook) record(p *plan, _ ml.Card) settings.Record {
+	r := p.Record
+	if !p.Last.WasServed() {
+		r.Task = settings.Task{}
+	}
+	return r
+}
+
+func (n *notebook) save(p *plan) {
+	write := p.Record.Write
+	if settings.ReadBeforeJoin(p.Last.Path).Saved().Flags() == p.Record.Saved().Flags() {
+		write = p.Record.WriteJoin
+	}
+	if err := write(n.folder); err != nil {
+		p.warnings = append(p.warnings, fmt.Sprintf("saving the settings failed, so repeat them next time: %v", err))
+	}
+}
+
+// announce tells the parent how the first start went.
+func (n *notebook) announce(ctx context.Context) error {
+	if n.hasStarted {
+		return nil
+	}
+	n.hasStarted = true
+	p := n.plan
+	team := n.node.Members(ctx)
+	started := childStarted{
+		Page:       n.node.PageLink(),
+		Name:       n.node.Name(),
+		Notes:      n.startNotes(team),
+		RareLabels: privacy.RareLabels(p.config.Table, p.config.MinRows),
+		LeftBehind: n.leftBehind,
+		Kept:       ToAPI(p.Kept),
+		Reset:      ToAPI(p.Kept.Reset()),
+		Invited:    ToAPI(p.Invited),
+	}
+	for _, m := range slices.Concat(team.Members[1:], team.Absent) {
+		if !m.FromFile && !n.node.HasNotJoined() {
+			started.Teammates = append(started.Teammates, m.Name)
 		}
 	}
-	n, err := node.Start(ctx, config)
-	if err != nil {
-		return err
+	if n.parent.heldOut != nil && p.config.Table != nil {
+		started.Units = p.config.Table.Units
 	}
-	defer n.Close()
-	switch problem, err := awaitJoin(ctx, n); {
-	case err != nil || ctx.Err() != nil:
-		return err
-	case problem != nil && n.HasNotJoined():
-		started.Notes = []string{"NOT joined: " + problem.Error()}
-	case problem != nil:
-		started.Notes = []string{"You are still in your team, but " + problem.Error()}
+	if p.notLent != nil {
+		started.NotLent = p.notLent.Error()
+		started.ByPolicy = p.config.Policy.CheckModel() != nil
+	} else if p.config.LentCopy != nil {
+		started.InCopy = p.config.InCopy()
+	}
+	return json.NewEncoder(terminal.Data(os.Stdout)).Encode(started)
+}
+
+func (n *notebook) startNotes(team api.Members) (notes []string) {
+	switch {
+	case team.JoinProblem == "":
+		notes = append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
+	case n.node.HasNotJoined():
+		notes = []string{"NOT joined: " + team.JoinProblem}
 	default:
-		team := n.Members(ctx)
-		started.Notes = append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
+		notes = []string{"You are still in your team, but " + team.JoinProblem}
 	}
-	started.Notes = append(started.Notes, own.notes...)
-	if rows := n.WithheldLabels(); rows > 0 {
-		started.Notes = append(started.Notes, describe.Withheld(rows, "caucus", n.URL()))
+	if len(n.plan.Record.Joining) > 0 && !n.plan.Change.Typed.Has(settings.Join) {
+		notes = append(notes, `your last join is still pending. To cancel it, pass join=""`)
 	}
-	if note := n.TunnelNote(); note != "" {
-		started.Notes = append(started.Notes, note)
+	notes = slices.Concat(notes, n.plan.Notes, n.plan.warnings)
+	if rows := n.node.WithheldLabels(); rows > 0 {
+		notes = append(notes, describe.Withheld(rows, "caucus", n.node.URL()))
 	}
-	started.Page, started.Name, started.LeftBehind = n.PageLink(), n.Name(), leftBehind
-	if err := json.NewEncoder(terminal.Data(os.Stdout)).Encode(started); err != nil {
-		return err
+	if note := n.node.TunnelNote(); note != "" {
+		notes = append(notes, note)
 	}
+	return notes
+}
+
+func (n *notebook) await(ctx context.Context) (*change, error) {
 	select {
 	case <-ctx.Done():
-		return nil
-	case err := <-n.Failed():
-		return err
+		return nil, nil
+	case err := <-n.node.Failed():
+		return nil, err
+	case c := <-n.changes:
+		return &c, nil
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"caucus/cluster/state"
 	"caucus/internal/advice"
 	"caucus/internal/settings"
 	"caucus/node/export"
@@ -16,8 +15,7 @@ import (
 // applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentCopy). Every copy of the user's
 // model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.notLent says why.
 // The error is a *hiddentest.Question if the node must not start before the user has answered.
-func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted settings.Model, past history) (err error) {
-	wanted.Lend = wanted.Lend || d.parent.lends()
+func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
 	request := h.exportRequest(d, wanted, past)
 	if d.Policy, err = export.NewPolicy(ctx, request); err != nil {
 		return err
@@ -32,7 +30,7 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted settings.
 }
 
 // exportRequest describes d to package export, which cannot import the settings.
-func (h *Host) exportRequest(d *draft, wanted settings.Model, past history) *export.Request {
+func (h *Host) exportRequest(d *draft, wanted spec, past history) *export.Request {
 	test := export.OwnTest{Config: d.HiddenTest, WasHandedOut: past.state.HandsOut}
 	if !d.Here {
 		test.File = wanted.Test
@@ -44,34 +42,34 @@ func (h *Host) exportRequest(d *draft, wanted settings.Model, past history) *exp
 			File:        d.File,
 			Sheet:       wanted.Sheet,
 			Rows:        d.parent.rows,
-			IsLoaded:    wanted.File != "",
+			IsLoaded:    wanted.ModelFile != "",
 			IsHandedOut: wanted.IsForeign,
 		},
 		Consent: export.Consent{
 			Code:      wanted.Yes,
 			ToAll:     wanted.Yes == settings.YesToAll,
-			HasDialog: wanted.HasDialog,
+			HasDialog: wanted.hasDialog(),
 		},
 		Test:       test,
 		Drop:       wanted.Drop,
 		Lend:       wanted.Lend,
-		Nodes:      func() []export.Node { return h.exportNodes(d.Folder) },
+		Nodes:      func() []export.Node { return h.exportNodes(wanted.last) },
 		IsSameFile: settings.IsSameFile,
 		Note:       func(text string) { h.note(d, text) },
 	}
 }
 
-// exportNodes returns the user's saved nodes, and last the one in own, which may be nil.
-func (h *Host) exportNodes(own *state.Folder) (nodes []export.Node) {
+// exportNodes returns the user's saved nodes, and last own, which may be nil.
+func (h *Host) exportNodes(own *settings.Last) (nodes []export.Node) {
 	for _, l := range h.savedNodes() {
-		if own == nil || filepath.Clean(own.Path("")) != l.Path {
+		if own == nil || own.Path != l.Path {
 			nodes = append(nodes, exportNode(l))
 		}
 	}
 	if own == nil {
 		return nodes
 	}
-	self := exportNode(settings.ReadLast(own.Path("")))
+	self := exportNode(own)
 	self.IsSelf = true
 	return append(nodes, self)
 }
@@ -80,27 +78,27 @@ func exportNode(l *settings.Last) export.Node {
 	n := export.Node{
 		Name:     l.NameAmong(nil),
 		Path:     l.Path,
-		Data:     l.Effective["data"],
-		Sheet:    l.Effective["sheet"],
-		Drops:    l.Drops,
-		Lends:    l.Effective["lend"] == "true",
-		HandsOut: l.Effective["hand-out"] == "true",
+		Data:     l.Effective.Data,
+		Sheet:    l.Effective.Sheet,
+		Drops:    l.Effective.Drops,
+		Lends:    l.Effective.Lend,
+		HandsOut: l.Effective.HandOut,
 		HasTeam:  len(l.Teammates) > 0,
 	}
-	if l.Effective["here"] != "true" {
-		n.Test = l.Effective["test"]
+	if !l.Effective.Here {
+		n.Test = l.Effective.Test
 	}
 	return n
 }
 
 // makeCopy sets d.LentCopy to the model or its predictions, if d.Policy allows that.
-func (h *Host) makeCopy(ctx context.Context, d *draft, wanted settings.Model) (err error) {
+func (h *Host) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) {
 	switch {
 	case !wanted.Lend && wanted.Answers != "":
 		d.notLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(wanted.Answers), advice.Lend)
 	case !wanted.Lend:
-	case wanted.Answers == "" && d.parent.lentRows == 0:
-		d.LentCopy, d.notLent = d.copyModel(ctx, wanted.File)
+	case wanted.Answers == "" && d.parent.lentCount == 0:
+		d.LentCopy, d.notLent = d.copyModel(ctx, wanted.ModelFile)
 	default:
 		d.notLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckAnswers())
 		if d.notLent == nil {

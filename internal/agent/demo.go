@@ -13,11 +13,11 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -36,13 +36,14 @@ const defaultDemoNodes = 3
 
 // A Demo has the settings of "caucus up".
 type Demo struct {
-	Data   settings.Data
-	Nodes  int         // 0 means the default
-	Common node.Config // all nodes get its fixed weights and trusted members
+	settings.Settings
+	Nodes int // 0 means the default
+
+	common node.Config // all nodes get its fixed weights and trusted members
 }
 
 // planSharedTable plans nodes that are all trained on one table.
-func (h *Host) planSharedTable(data settings.Data, count int) (team []demoNode, err error) {
+func (h *Host) planSharedTable(data loader.Spec, count int) (team []demoNode, err error) {
 	t, err := h.Loader().OpenTable(data)
 	if err != nil {
 		return nil, err
@@ -58,17 +59,17 @@ func (h *Host) planSharedTable(data settings.Data, count int) (team []demoNode, 
 
 // openTeam plans nodes that share one table or, if the data are a folder, one node for each file in it.
 func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
-	data := demo.Data
+	data := loader.Spec{Settings: demo.Settings}
 	list, open := os.ReadDir, h.Loader().OpenTable
-	if isExample(data.File) && !state.Exists(data.File) {
-		data.File, list, open = dataset.FlowersDir, dataset.Flowers.ReadDir, openExample
-	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
+	if isExample(data.Data) && !state.Exists(data.Data) {
+		data.Data, list, open = dataset.FlowersDir, dataset.Flowers.ReadDir, openExample
+	} else if info, err := os.Stat(data.Data); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.Data, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
 		return h.planSharedTable(data, cmp.Or(demo.Nodes, defaultDemoNodes))
 	}
 	if demo.Nodes > 0 {
-		return nil, terminal.UsageError("each file in the folder %s gets its own node, so leave out --nodes", demo.Data.File)
+		return nil, terminal.UsageError("each file in the folder %s gets its own node, so leave out --nodes", demo.Data)
 	}
-	files, err := list(data.File)
+	files, err := list(data.Data)
 	if err != nil {
 		return nil, err
 	}
@@ -79,10 +80,10 @@ func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 			continue
 		}
 		if len(team) == maxDemoNodes {
-			return nil, fmt.Errorf("%s has more than %d files. Each gets its own node, which is too many for one machine", data.File, maxDemoNodes)
+			return nil, fmt.Errorf("%s has more than %d files. Each gets its own node, which is too many for one machine", data.Data, maxDemoNodes)
 		}
 		one := data
-		one.File, one.InTeam = filepath.Join(data.File, file.Name()), true
+		one.Data, one.InTeam = filepath.Join(data.Data, file.Name()), true
 		t, err := open(one, printed...)
 		if err != nil {
 			return nil, err
@@ -91,7 +92,7 @@ func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 		team = append(team, demoNode{name, DemoKinds[len(team)%defaultDemoNodes], t})
 	}
 	if len(team) == 0 {
-		return nil, fmt.Errorf("%s has no files", data.File)
+		return nil, fmt.Errorf("%s has no files", data.Data)
 	}
 	return team, nil
 }
@@ -104,8 +105,8 @@ func isExample(name string) bool {
 }
 
 // openExample reads a table of the built-in example folder. It has the signature of OpenTable.
-func openExample(data settings.Data, _ ...string) (*dataset.Dataset, error) {
-	text, err := dataset.Flowers.ReadFile(filepath.ToSlash(data.File))
+func openExample(data loader.Spec, _ ...string) (*dataset.Dataset, error) {
+	text, err := dataset.Flowers.ReadFile(filepath.ToSlash(data.Data))
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +115,10 @@ func openExample(data settings.Data, _ ...string) (*dataset.Dataset, error) {
 
 // Up runs the nodes of "caucus up" until ctx ends, or one of them is told to stop. Once all have joined, it calls ready
 // with the last node and the node count.
-func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, count int) error) error {
+func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, count int) error) (err error) {
+	if demo.common, err = h.configure(demo.Settings); err != nil {
+		return err
+	}
 	team, err := h.openTeam(demo)
 	if err != nil {
 		return err
@@ -157,7 +161,7 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 
 // demoConfig trains the model of a demo node, and opens its state directory.
 func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port string) (node.Config, error) {
-	m, err := h.Loader().FitModel(ctx, s.table, settings.Fit{Kind: s.kind}, train.Options{})
+	m, err := h.Loader().FitModel(ctx, s.table, settings.Settings{Model: s.kind}, train.Options{})
 	if err != nil {
 		return node.Config{}, err
 	}
@@ -167,15 +171,15 @@ func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port
 		Table:     s.table,
 		For:       api.ForAnyone,
 		StateRoot: filepath.Join(root, "up"),
-		Weights:   demo.Common.Weights,
-		Trust:     demo.Common.Trust,
+		Weights:   demo.common.Weights,
+		Trust:     demo.common.Trust,
 		IsDemo:    true,
 	}
 	if demo.Nodes != 0 && demo.Nodes != defaultDemoNodes { // or a smaller demo would miss the members of a larger one
 		config.StateRoot += fmt.Sprint("-", demo.Nodes)
 	}
-	config.Setup.Fixed = `"caucus up" is only a demo. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
-	config = h.assemble(draft{Config: config}, settings.Model{Groups: groups.MinRows})
+	config.Setup.Fixed = `"caucus up" is only a demo. For a node of your own, press Ctrl-C and run: ` + resume.Command("")
+	config = h.assemble(draft{Config: config}, settings.Defaults())
 	if config.Folder, err = config.OpenFolder(); err != nil {
 		return config, err
 	}

@@ -376,17 +376,6 @@ func TestTeacherAndStudentsSeeWhatHasChanged(t *testing.T) {
 	})
 }
 
-func TestASecondHandOutOfOneFileIsWarnedOf(t *testing.T) {
-	simulation.Run(t, func(t *simulation.T) {
-		teacher := newPerson(t, "teacher")
-		file := teacher.garden(1)
-		if text := teacher.serve(file, "--model=bayes", "--hand-out").Terminal(); strings.Contains(text, "may hand out") {
-			t.Error(text)
-		}
-		teacher.start(file, "--model=bayes", "--hand-out", "--name=second").shows("this new node may hand out its rows")
-	})
-}
-
 func TestEditsOfATestFileAreSummarised(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, test := newPerson(t, "teacher"), plants(500)

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/internal/agent/resume"
@@ -19,32 +17,33 @@ import (
 )
 
 // Export returns the file of "caucus export". It opens no port, and leaves no state behind.
-func (h *Host) Export(ctx context.Context, s *Command, flags *pflag.FlagSet, defaultName string) ([]byte, error) {
-	if err := settings.Load(flags); err != nil {
-		return nil, terminal.WithCode(terminal.ExitUsage, err)
-	}
-	if s.model.Data.File+s.model.File+s.model.Upstream == "" {
+func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string) ([]byte, error) {
+	given := c.Given()
+	if given.Data == "" && !given.IsPretrained() {
 		return nil, terminal.UsageError("pass your table, for example: caucus export site.csv --save north.caucus")
 	}
-	if !flags.Changed("model") {
-		s.model.Kind = train.Auto
+	var none settings.Last
+	c.SameTable = none.OthersWithTable(given, h.savedNodes())
+	decided := resume.Decide(&none, c)
+	if !decided.Inherited.IsEmpty() {
+		h.Terminal.Say("Using the settings of your node with this table:%s", decided.Inherited.Flags())
 	}
-	if taken := new(settings.Last).Inherit(flags, settings.Given(flags), h.savedNodes()); len(taken) > 0 {
-		h.Terminal.Say("Using the settings of your node with this table:%s", resume.AsTyped(taken))
-	}
-	config, err := h.configure(&s.node)
+	wanted := specOf(decided)
+	wanted.Model = cmp.Or(given.Model, train.Auto)
+	wanted.Name = cmp.Or(given.Name, defaultName)
+	wanted.Lend = true
+	config, err := h.configure(wanted.Settings)
 	if err != nil {
 		return nil, err
 	}
-	config.Name, s.model.Lend = cmp.Or(config.Name, defaultName), true
 	if err := state.CheckName(config.Name); err != nil {
 		return nil, fmt.Errorf("%w. Choose one with --name", err)
 	}
-	d, err := h.openModelAndTest(ctx, draft{Config: config}, s.model, history{}, false)
+	d, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, history{}, false)
 	if err := cmp.Or(err, d.notLent); err != nil {
 		return nil, err
 	}
-	config = h.assemble(d, s.model)
+	config = h.assemble(d, wanted.Settings)
 	h.Terminal.Printf("%s\n", strings.Join(describe.About(d.Model.Card(), d.Model, describe.LeftOut{Columns: config.Drop}), "\n"))
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
@@ -61,6 +60,3 @@ func (h *Host) savedNodes() []*settings.Last {
 	}
 	return settings.ReadAll(root)
 }
-
-// ExportFlags declares the settings of "caucus export".
-func (s *Command) ExportFlags(flags *pflag.FlagSet) { settings.ExportFlags(flags, &s.model, &s.node) }

@@ -16,7 +16,7 @@ import (
 // StartFile starts a temporary node for a model file on the loopback interface, and returns the link to its page. It moves
 // h.Machine's home to a temporary folder, so that other commands do not see the node.
 func (h *Host) StartFile(ctx context.Context, path string) (link string, stop func(), err error) {
-	model, err := loader.LoadModel(settings.Model{File: path})
+	model, err := loader.LoadModel(path)
 	if err != nil {
 		return "", nil, err
 	}
@@ -26,7 +26,7 @@ func (h *Host) StartFile(ctx context.Context, path string) (link string, stop fu
 	}
 	h.Machine.Home, h.Machine.Owner = root, "file"
 	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), DrainTimeout: time.Millisecond}
-	n, err := node.Start(ctx, h.assemble(draft{Config: config}, settings.Model{}))
+	n, err := node.Start(ctx, h.assemble(draft{Config: config}, settings.Settings{}))
 	if err != nil {
 		os.RemoveAll(root)
 		return "", nil, err

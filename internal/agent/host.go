@@ -1,11 +1,11 @@
 // Package agent starts a node, and starts it again whenever its settings change. The terminal, the web UI and the
 // simulated teams of package simulation all start nodes through it.
 //
-//	flags, environment, serve.yaml ──┐
-//	                                 ├─> settings ─> makePlan ──> node.Start ──> the screen
-//	PATCH /settings ──> flags ───────┘               trains the model
+//	a command, a notebook ──┐
+//	                        ├─> settings.Change ─> resume.Decide ─> makePlan ──> node.Start ──> the screen
+//	PATCH /settings ────────┘                                       trains the model
 //
-// serve.go reads a command line, runner.go starts the node, and change.go replaces it. Package loader opens its
+// serve.go selects the node, runner.go starts it, and change.go replaces it. Package loader opens its
 // model, hiddentest.go opens its test, and assemble.go puts them together. copy.go decides which copy of
 // the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the web UI.
 // child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.
@@ -33,7 +33,7 @@ type Host struct {
 	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
 
 	// Serve sets these on its own copy of the Host; see service.go.
-	service      settings.Service
+	service      settings.Settings
 	metricsToken string
 	serviceLog   *slog.Logger // nil without --log-format and --log-level
 	events       *event.Stream

@@ -10,13 +10,12 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/internal/agent/loader"
-	"caucus/internal/settings"
 	"caucus/node"
 	"caucus/node/addon/lend"
 )
 
 // openMailed reads the teammates' model files that --with names.
-func (h *Host) openMailed(ctx context.Context, d *draft, wanted settings.Model) error {
+func (h *Host) openMailed(ctx context.Context, d *draft, wanted spec) error {
 	for _, path := range wanted.With {
 		file, err := loader.ReadMail(path)
 		if err != nil {

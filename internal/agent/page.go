@@ -2,22 +2,15 @@ package agent
 
 import (
 	"cmp"
-	"encoding/csv"
 	"errors"
-	"maps"
 	"path/filepath"
 	"reflect"
-	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"caucus/cluster/state"
-	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal/describe"
-	"caucus/ml"
 	"caucus/node/api"
 )
 
@@ -31,102 +24,71 @@ var switches = map[string]string{
 	"tunnel": "Anyone on the Internet can reach this node through srv.us, which sees guests' inputs and predictions.",
 }
 
-// pageFields returns a pointer to each field of s, by the name of its flag.
-func pageFields(s *api.Settings) map[string]any {
-	fields := map[string]any{}
+// apiFields returns the fields of s, which are pointers, by the name of their setting.
+func apiFields(s *api.Settings) map[settings.Key]reflect.Value {
+	fields := map[settings.Key]reflect.Value{}
 	for field, value := range reflect.ValueOf(s).Elem().Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		fields[name] = value.Addr().Interface()
+		fields[settings.Key(name)] = value
 	}
 	return fields
 }
 
-// setFlags sets flags from a PATCH /settings body. File names refer to uploads, so the web UI cannot name other local files.
-func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
-	now, typed := h.shown.Load().Settings, settings.Settings{}
-	if to.Join != nil {
-		h.addInvitedPrivacy(typed, *to.Join)
-	}
-	for name, field := range pageFields(&to) {
-		if text, ok := field.(**string); ok && *text != nil && name != "name" { // a new name is applied by h.prepare, not as a flag
-			typed[name] = **text
-		} else if on, ok := field.(**bool); ok && *on != nil {
-			typed[name] = strconv.FormatBool(**on)
+// ToAPI returns the stated settings that the HTTP API has with the same type.
+func ToAPI(s settings.Settings) (to api.Settings) {
+	for k, field := range apiFields(&to) {
+		value := s.Value(k)
+		if !s.Has(k) || value.Addr().Type() != field.Type() {
+			continue
 		}
-	}
-	if to.Tunnel != nil {
-		typed["tunnel"] = map[bool]string{true: cmp.Or(h.plan.config.Tunnel, h.PageTunnel)}[*to.Tunnel]
-	}
-	if to.Drop != nil {
-		typed["drop"] = withCommas(*to.Drop)
-	}
-	if to.Ignore != nil {
-		typed["ignore"] = withCommas(*to.Ignore)
-	}
-	if to.With != nil {
-		var err error
-		if typed["with"], err = h.withFlag(*to.With); err != nil {
-			return err
+		switch { // JSON's null would mean omitted
+		case value.Kind() == reflect.Slice && value.IsNil():
+			value.Set(reflect.MakeSlice(value.Type(), 0, 0))
+		case value.Kind() == reflect.Map && value.IsNil():
+			value.Set(reflect.MakeMap(value.Type()))
 		}
+		field.Set(value.Addr())
 	}
-	if to.Params != nil {
-		var pairs []string
-		for name, value := range *to.Params {
-			pairs = append(pairs, name+"="+cmp.Or(value, "None"))
-		}
-		typed["params"] = withCommas(pairs)
-	}
-	if typed["label"] == *now.Label && typed["data"]+*now.Data == "" { // no data file: a table from a teammate brings its own target
-		delete(typed, "label")
-	}
-	for name, text := range typed {
-		var err error
-		if settings.IsFile(name) && text != "" {
-			text, err = h.files.Path(text)
-		}
-		if err = cmp.Or(err, flags.Set(name, text)); err != nil {
-			return err
-		}
-	}
-	return cmp.Or(h.clearAbsentPerson(flags), checkJoin(to, *now.Name))
+	return to
 }
 
-// clearAbsentPerson ends --person if a new table lacks that column, since the web UI has no control for it.
-func (h *runner) clearAbsentPerson(flags *pflag.FlagSet) error {
-	given, person := settings.Given(flags), h.plan.model.Person
-	if person == "" || given["data"] == "" || ml.FindName(resume.ColumnsOf(given["data"], given["sheet"]), person) >= 0 {
-		return nil
+// typedBy returns the settings in a PATCH /settings body.
+func (h *runner) typedBy(to api.Settings) (s settings.Settings, err error) {
+	for k, field := range apiFields(&to) {
+		switch {
+		case field.IsNil():
+			continue
+		case k == settings.Join:
+			s.Join = []string{*to.Join}
+		case k != settings.Tunnel:
+			s.Value(k).Set(field.Elem())
+		case *to.Tunnel:
+			s.Tunnel = cmp.Or(h.plan.config.Tunnel, h.PageTunnel)
+		}
+		s = s.Stating(settings.FromSet, k)
 	}
-	h.Terminal.Say("Note: the new table has no column %s, so its centroids may describe single persons", person)
-	return flags.Set("person", "")
+	for name, value := range s.Params {
+		s.Params[name] = cmp.Or(value, "None")
+	}
+	now := h.shown.Load().Settings
+	if s.Label == *now.Label && s.Data+*now.Data == "" { // no data file: a table from a teammate brings its own target
+		s = s.Without(settings.Label)
+	}
+	err = cmp.Or(h.findUploads(&s), checkJoin(to, *now.Name))
+	return s, err
 }
 
-// These patterns find flags in a pasted invitation. Chat programs may have changed its quotes.
-var (
-	pastedGroups = regexp.MustCompile(` --groups (\d+)`)
-	pastedDrop   = regexp.MustCompile(` --drop ["'“]?(\+.+?)["'”]? --`)
-	pastedPerson = regexp.MustCompile(` --person[ =]["'“]?(.+?)["'”]? --`)
-)
-
-// addInvitedPrivacy copies privacy flags from a pasted join command into the settings, if they make this node share less.
-func (h *runner) addInvitedPrivacy(typed settings.Settings, line string) {
-	minRows := h.plan.model.Groups
-	for _, name := range []string{"members-only", "here"} {
-		if strings.Contains(line, " --"+name) {
-			typed[name] = "true"
+// findUploads replaces the names of uploads by their paths. So a request cannot name other local files.
+func (h *runner) findUploads(s *settings.Settings) (err error) {
+	for _, k := range settings.KeysWith(settings.Path) {
+		if name, isOne := s.Value(k).Addr().Interface().(*string); isOne && *name != "" {
+			if *name, err = h.files.Path(*name); err != nil {
+				return err
+			}
 		}
 	}
-	if found := pastedGroups.FindStringSubmatch(line); found != nil && minRows > 0 {
-		if asked, err := strconv.Atoi(found[1]); err == nil && (asked == 0 || asked > minRows) {
-			typed["groups"] = found[1]
-		}
-	}
-	if found := pastedDrop.FindStringSubmatch(line); found != nil && h.plan.files()[0] != "" {
-		typed["drop"] = found[1]
-	}
-	if found := pastedPerson.FindStringSubmatch(line); found != nil && h.plan.model.Person == "" {
-		typed["person"] = found[1]
-	}
+	s.With, err = h.mailedPaths(s.With)
+	return err
 }
 
 // checkJoin rejects an empty join link or an invalid new node name in a PATCH /settings body. name is the current name.
@@ -140,62 +102,111 @@ func checkJoin(to api.Settings, name string) error {
 	return state.CheckName(*to.Name)
 }
 
-func withCommas(items []string) string {
-	var line strings.Builder
-	_ = csv.NewWriter(&line).WriteAll([][]string{items}) // writing to a Builder cannot fail
-	return strings.TrimSuffix(line.String(), "\n")
-}
-
 // setPlan records p as the node's current model and configuration, and builds the reply of GET /settings from it.
 func (h *runner) setPlan(p *plan) {
-	c, m, card := p.config, p.model, p.config.Model.Card()
-	name := func(path string) *string {
-		if !filepath.IsAbs(path) {
-			return new("")
-		}
-		return new(filepath.Base(path))
-	}
-	kind, params := "", map[string]string{}
-	if !m.IsPretrained() {
-		kind = card.Kind
-		maps.Copy(params, m.Params)
-	}
-	command := maps.Clone(p.next.Settings)
-	for name, value := range p.typed {
-		if value == "" && h.plan.next.Effective[name] != "" { // the restart command must clear this flag, or its saved value returns
-			command[name] = ""
-		}
-	}
-	delete(command, "name")
-	if len(c.Join) > 0 {
-		command["join"] = c.Join[0].String()
-	}
-	_, mailed := p.mailed()
+	c := p.config
 	shown := &api.Setup{
-		Settings: api.Settings{
-			Data: name(p.files()[0]), Test: name(p.files()[1]), Label: new(cmp.Or(p.label, card.Target)),
-			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name, Tunnel: new(c.Tunnel != ""),
-			Ignore: new(p.ignored()), With: &mailed,
-		},
-		Flowers: p.hasFlowers(), Command: resume.Restart(h.selected.Name, command),
-		About: describe.About(card, c.Model, p.leftOut()), Notes: p.notes, Kinds: describe.Kinds(), Switches: p.switchTexts(), LendsAnswers: m.Answers != "",
+		Settings:     p.shownSettings(),
+		Values:       p.values(),
+		Fixed:        c.Setup.Fixed,
+		Flowers:      p.hasFlowers(),
+		Unnamed:      c.DisplayName != p.Stored.Saved().Name && h.isDefaultName(c.DisplayName),
+		Command:      p.command(),
+		About:        describe.About(c.Model.Card(), c.Model, p.leftOut()),
+		Notes:        p.printed,
+		Kinds:        describe.Kinds(),
+		Switches:     p.switchTexts(),
+		LendsAnswers: p.Settings.Answers != "",
+		Advice:       append(describe.Advice(c.Model, p.leftOut()), p.advice...),
+		TableEdits:   c.HiddenTest.Edits,
+		NotDropped:   p.notDropped(),
 	}
-	shown.Advice = append(describe.Advice(c.Model, p.leftOut()), p.advice...)
-	for name, field := range pageFields(&shown.Settings) { // the remaining fields show the values of their flags
-		value := p.flags.Lookup(name).Value.String()
-		if text, ok := field.(**string); ok && *text == nil && name != "join" {
-			*text = &value
-		} else if on, ok := field.(**bool); ok && *on == nil && !settings.IsForOneStart(name) {
-			*on = new(value == "true")
-		}
-	}
-	shown.Unnamed = p.next.Name != p.next.Settings["name"] && h.isDefaultName(p.next.Name)
-	shown.TableEdits = c.HiddenTest.Edits
 	if t := c.HiddenTest.Taken; t != nil {
 		shown.Taken = t.KeeperName
 	}
 	h.plan = p
 	h.shown.Store(shown)
+}
+
+// shownSettings returns the settings as the web UI names them: uploads without a path, and columns as the table spells them.
+func (p *plan) shownSettings() api.Settings {
+	s := p.Settings.Absolute()
+	card := p.config.Model.Card()
+	for _, path := range []*string{&s.Data, &s.Test} {
+		if filepath.IsAbs(*path) {
+			*path = filepath.Base(*path)
+		} else {
+			*path = ""
+		}
+	}
+	_, s.With = p.mailed()
+	s.Label = cmp.Or(p.label, card.Target)
+	s.Drop = slices.Concat(p.dropped(), p.notDropped())
+	s.Ignore = p.ignored()
+	s.Name = p.config.DisplayName
+	s.For = p.config.For
+	s.Model = card.Kind
+	if s.IsPretrained() {
+		s = s.Without(settings.Model, settings.Params)
+	}
+	shown := ToAPI(s.Stating(settings.FromLastStart, settings.All()...).Without(settings.KeysWith(settings.OneStart)...))
+	shown.Tunnel = new(s.Tunnel != "")
+	return shown
+}
+
+// values returns the stated settings with their sources, and all others that "caucus set" can change.
+func (p *plan) values() (values []api.SettingValue) {
+	s := p.Settings.Absolute().Without(settings.KeysWith(settings.OneStart)...)
+	if s.Name != p.config.DisplayName {
+		s.Name = p.config.DisplayName
+		s = s.Stating(settings.Implied, settings.Name)
+		if p.Record.KeepsName || p.Change.Typed.Source(settings.Name) == settings.FromSet {
+			s = s.Stating(settings.FromSet, settings.Name)
+		}
+	}
+	if s.Source(settings.Upstream) == settings.FromShare { // the notebook's own address, which is secret
+		s = s.Without(settings.Upstream)
+	}
+	s.For = p.config.For
+	s.Model = p.config.Model.Card().Kind
+	s = s.Stating(settings.Implied, slices.DeleteFunc(settings.KeysOf("set"), s.Has)...)
+	for _, k := range s.Keys() {
+		values = append(values, api.SettingValue{Name: string(k), Value: s.Printable(k), Source: string(s.Source(k))})
+	}
+	return values
+}
+
+// command returns the command line that starts the node with these settings, or "" for a notebook's node.
+func (p *plan) command() string {
+	if p.config.RestartCommand == nil {
+		return ""
+	}
+	typed := p.Change.Typed
+	cleared := typed.Where(func(k settings.Key) bool { return typed.Text(k) == "" && p.Last.Effective.IsOn(k) })
+	command := p.config.RestartCommand("", "") + p.Record.Saved().Merge(cleared).Without(settings.Name).Flags()
+	if links := p.config.Join; len(links) > 0 {
+		command += settings.Join.Flag(links[0].String())
+	}
+	return command
+}
+
+// dropped returns the columns of --drop that the table has, as it spells them.
+func (p *plan) dropped() []string {
+	if p.config.Table == nil {
+		return p.config.Drop
+	}
+	return p.config.Table.Dropped
+}
+
+// notDropped returns the other names in --drop.
+func (p *plan) notDropped() []string {
+	switch {
+	case p.hasFlowers():
+		return p.Settings.Drop
+	case p.config.Table == nil:
+		return nil
+	}
+	return p.config.Table.NotDropped
 }
 
 // leftOut returns which flag to suggest for leaving out columns. That is --ignore for a table that a teacher handed out,

@@ -3,7 +3,6 @@ package agent
 import (
 	"fmt"
 
-	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -17,7 +16,7 @@ const idNeedsConsent = "rows are not matched by id, because of your privacy sett
 	"your prediction for it. To match them anyway, add --allow-guessing"
 
 // addRowIDs checks the setting --id, and sets d.RowIDs if it applies. The model and the table of d must be open.
-func (h *Host) addRowIDs(d *draft, wanted settings.Model) error {
+func (h *Host) addRowIDs(d *draft, wanted spec) error {
 	column, card := wanted.ID, d.Model.Card()
 	switch {
 	case column == "":

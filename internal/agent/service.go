@@ -17,7 +17,7 @@ import (
 //
 // With a log format, the console is muted, and not converted: its messages have the join link and the password, and can quote
 // cells of the table.
-func (h Host) asService(s settings.Service) (*Host, error) {
+func (h Host) asService(s settings.Settings) (*Host, error) {
 	if err := s.CheckLog(); err != nil {
 		return nil, terminal.WithCode(terminal.ExitUsage, err)
 	}

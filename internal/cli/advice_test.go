@@ -114,7 +114,7 @@ func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
 		line := strings.Replace(commands[i], "COLUMN", "ward", 1)
 		commands = slices.Delete(commands, i, i+1)
 		out, err := o.command(line).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), "-tree runs. Stop it first") || !strings.Contains(string(out), line) {
+		if err == nil || !strings.Contains(string(out), "-tree runs. To change it") || !strings.Contains(string(out), strings.Replace(line, " serve ", " set ", 1)) {
 			t.Fatalf("%s, beside its node: %v, %s", line, err, out)
 		}
 		stop()

@@ -13,7 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/internal/settings"
+	"caucus/internal/agent/loader"
+	"caucus/internal/cli/flags"
 	"caucus/ml"
 	"caucus/node/model/upstream/curl"
 )
@@ -23,7 +24,7 @@ const irisFeatures = 4
 const howToAggregate = "Write the URLs and the numbers like this: localhost:5001 localhost:5002 5.1 3.5 1.4 0.2"
 
 func aggregateCommand() *cobra.Command {
-	var wanted settings.Model
+	var given flags.Set
 	cmd := &cobra.Command{
 		Use:   "aggregate [URL...] [NUMBER... | NAME=VALUE...]",
 		Short: "Take a majority vote of model servers, without a node",
@@ -37,10 +38,10 @@ and those numbers. To enter the numbers first, type one at the first prompt.`,
   caucus aggregate localhost:5001 localhost:5002 Sex=female Age=29`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			defer exitOnInterrupt(cmd.Context())()
-			return aggregate(cmd.Context(), wanted, args, bufio.NewReader(os.Stdin))
+			return aggregate(cmd.Context(), loader.Spec{Settings: given.Typed}, args, bufio.NewReader(os.Stdin))
 		},
 	}
-	wanted.ProbeFlags(cmd.Flags())
+	declareProbeFlags(cmd, &given)
 	return cmd
 }
 
@@ -49,7 +50,7 @@ var isNamedValue = regexp.MustCompile(`^[^=?:@]+=`).MatchString
 
 // aggregate prompts for the URLs and numbers that args lack, and prints the majority vote. The prompts match, word for word,
 // those of the script that this command replaces.
-func aggregate(ctx context.Context, wanted settings.Model, args []string, in *bufio.Reader) error {
+func aggregate(ctx context.Context, wanted loader.Spec, args []string, in *bufio.Reader) error {
 	var urls, names, pairs []string
 	var row ml.Row
 	for _, arg := range args {

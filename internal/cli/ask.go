@@ -15,7 +15,7 @@ import (
 	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/internal/settings"
+	"caucus/internal/cli/flags"
 	"caucus/node/api"
 )
 
@@ -94,7 +94,7 @@ func namesModel(arg string) bool {
 	case ".caucus", ".onnx": // accept a missing file too, so that a typo gets the right error
 		return state.Exists(arg) || !strings.Contains(arg, "=")
 	}
-	return settings.NamesModel(arg)
+	return flags.NamesModel(arg)
 }
 
 // ask sends one request to the node, and shows the reply to people or prints it as JSON.

@@ -145,7 +145,7 @@ votes into one prediction.`,
 			root.AddCommand(c)
 		}
 	}
-	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(), psCommand(), stopCommand(),
+	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(), asking(setCommand), psCommand(), stopCommand(),
 		asking(inviteCommand), asking(removeCommand), leaveCommand())
 	add("ask", "Predict:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
 	add("learn", "Evaluate:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
@@ -157,7 +157,9 @@ votes into one prediction.`,
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())
-	root.SetGlobalNormalizationFunc(settings.FlagAliases)
+	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		return pflag.NormalizedName(settings.Unalias(name))
+	})
 	root.SetFlagErrorFunc(withAdvice)
 	formatFlags(root)
 	return root

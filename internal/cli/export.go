@@ -8,14 +8,21 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/internal/agent"
+	"caucus/internal/cli/flags"
 	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/ml"
 )
 
+var exportHelp = map[string]string{
+	"data":         "Train on `FILE`: CSV, Excel, Parquet and others, or a folder of images",
+	"name":         "`NAME` that teammates see (default: that of the saved file)",
+	"answers":      "Export predictions for the rows of `FILE` instead of the model",
+	"members-only": "Refuse predictions to clients without a password on teammates' nodes",
+}
+
 func exportCommand() *cobra.Command {
-	var s agent.Command
+	var given flags.Set
 	var save string
 	cmd := &cobra.Command{
 		Use:   "export FILE --save NAME.caucus",
@@ -26,12 +33,16 @@ The file has the same content as a lent model, and no training rows. A teammate 
 		Example: `  caucus export site.csv --label diagnosis --save north.caucus
   caucus privacy north.caucus
   caucus serve mine.csv --with north.caucus,south.caucus --here`,
-		Args: parseArgs,
+		Args: parseArgs(&given),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if filepath.Ext(save) != ".caucus" {
 				return usageError("give a file to write, with the extension .caucus: --save north.caucus")
 			}
-			inputs := settings.Files(cmd.Flags())
+			change, err := changeOf(&given)
+			if err != nil {
+				return err
+			}
+			inputs := change.Given().Files()
 			out := outputFile(save, output.Export, inputs...)
 			if _, isOwn := checksums().Compare(save, inputs...); isOwn { // --with *.caucus includes the user's own export
 				out.Protected = nil
@@ -39,7 +50,7 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			if unprotected := (output.File{Path: save, Kind: output.Export}); unprotected.Check() != nil {
 				return out.Check() // before the training. saveExport decides about an earlier export
 			}
-			file, err := thisHost.Export(cmd.Context(), &s, cmd.Flags(), strings.TrimSuffix(filepath.Base(save), ".caucus"))
+			file, err := thisHost.Export(cmd.Context(), change, strings.TrimSuffix(filepath.Base(save), ".caucus"))
 			if err != nil {
 				return err
 			}
@@ -53,7 +64,12 @@ The file has the same content as a lent model, and no training rows. A teammate 
 			return nil
 		},
 	}
-	s.ExportFlags(cmd.Flags())
+	given.Declare(cmd.Flags(), settings.KeysOf("export")...)
+	for name, usage := range exportHelp {
+		cmd.Flags().Lookup(name).Usage = usage
+	}
+	// An export only inherits --here, from the user's node with the same table. With it, --answers needs --allow-guessing.
+	cmd.Flags().Lookup("here").Hidden = true
 	cmd.Flags().StringVar(&save, "save", "", "Write the model to this `FILE.caucus`")
 	return cmd
 }

@@ -58,7 +58,7 @@ func showTeamHints(team api.Members, name string) {
 		fmt.Println("They need Caucus first: send them the binary, or its download link.")
 	}
 	if strings.HasPrefix(team.JoinLink, "http://") {
-		showLine("For teammates in other networks, run ngrok, or restart with a tunnel:", resume.Restart(name, settings.Settings{"tunnel": "srv.us"}))
+		showLine("For teammates in other networks, run ngrok, or restart with a tunnel:", resume.Restart(name, settings.Tunnel.Flag("srv.us")))
 	}
 	if phone := team.Members[0].URL; strings.HasPrefix(phone, "https://") {
 		showLine("Web UI for a phone:", phone)

@@ -11,7 +11,6 @@ import (
 	"sync"
 
 	"caucus/internal/agent/loader"
-	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream"
@@ -45,7 +44,7 @@ func classicPoll(o upstream.Options, row ml.Row) poll {
 }
 
 // namedPoll returns the poll for NAME=VALUE pairs, which are the features unless the options have some.
-func namedPoll(o upstream.Options, wanted settings.Model, pairs []string) (poll, error) {
+func namedPoll(o upstream.Options, wanted loader.Spec, pairs []string) (poll, error) {
 	p := poll{options: o, isTypedOrder: o.Columns == nil}
 	for _, pair := range pairs {
 		name, value, _ := strings.Cut(pair, "=")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/internal/agent"
+	"caucus/internal/cli/flags"
 	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/node/api"
@@ -19,7 +19,7 @@ import (
 
 func privacyCommand() *cobra.Command {
 	var a asker
-	var s agent.Command
+	var given flags.Set
 	var save string
 	cmd := &cobra.Command{
 		Use:   "privacy [FILE]",
@@ -32,25 +32,29 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 		Example: `  caucus privacy
   caucus privacy north.caucus
   caucus privacy lab.csv --label diagnosis --groups 20 --save privacy.html`,
-		Args: parseArgs,
+		Args: parseArgs(&given),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
 				return usageError("--save %s: the privacy report is HTML. Use a file name such as privacy.html", save)
 			}
-			get, given := a.privacyReport, settings.Given(cmd.Flags())
-			delete(given, "json")
-			delete(given, "save")
-			if given["data"]+given["model-file"]+given["config"] != "" {
-				get = func(ctx context.Context) (api.Sheet, error) { return thisHost.Preview(ctx, &s, cmd.Flags()) }
-			} else if len(given) > 0 {
-				return usageError(`these flags need a table, such as lab.csv. To change your node, pass them to "caucus serve"`)
+			get := a.privacyReport
+			var inputs []string
+			if typed := given.Typed; typed.Data+typed.ModelFile+typed.Config != "" {
+				change, err := changeOf(&given)
+				if err != nil {
+					return err
+				}
+				inputs = change.Given().Files()
+				get = func(ctx context.Context) (api.Sheet, error) { return thisHost.Preview(ctx, change) }
+			} else if !typed.Without(settings.KeysWith(settings.OneStart)...).IsEmpty() {
+				return usageError(`these flags need a table, such as lab.csv. To change your node, pass them to "caucus set"`)
 			}
 			report, err := get(cmd.Context())
 			switch {
 			case err != nil:
 				return err
 			case save != "":
-				return savePrivacyReport(report, outputFile(save, output.PrivacyReport, settings.Files(cmd.Flags())...))
+				return savePrivacyReport(report, outputFile(save, output.PrivacyReport, inputs...))
 			case a.json:
 				return printJSON(report)
 			}
@@ -60,7 +64,7 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 	}
 	cmd.Flags().StringVar(&save, "save", "", "Write a printable report to this `FILE.html`")
 	a.flags(cmd)
-	s.SettingFlags(cmd.Flags())
+	declareServeFlags(cmd, &given)
 	return cmd
 }
 

@@ -4,24 +4,24 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"caucus/cluster/state"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
+	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
 	"caucus/node/api/shell"
 	"caucus/node/model/upstream"
 )
 
 func probeCommand() *cobra.Command {
-	var wanted settings.Model
+	var given flags.Set
+	wanted := &given.Typed
 	cmd := &cobra.Command{
 		Use:   "probe URL",
 		Short: "Test a model server, and print the command that serves it",
@@ -46,21 +46,26 @@ URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
 			if info, err := os.Stat(wanted.Upstream); err == nil && !info.IsDir() {
 				return usageError("%s is a file. If it has the request, write @%[1]s. For a table, add --data", wanted.Upstream)
 			}
-			return probe(cmd.Context(), wanted, cmd.Flags())
+			return probe(cmd.Context(), loader.Spec{Settings: *wanted})
 		},
 	}
 	cmd.Flags().StringVar(&wanted.Upstream, "upstream", "", "The `URL`, in place of the argument")
-	wanted.ProbeFlags(cmd.Flags())
+	declareProbeFlags(cmd, &given)
 	return cmd
 }
 
+func declareProbeFlags(cmd *cobra.Command, given *flags.Set) {
+	given.Declare(cmd.Flags(), settings.KeysOf("probe")...)
+	cmd.Flags().Lookup("data").Usage = "Take the features and classes from the training table in `FILE`"
+}
+
 // appOptions describes a model server by the flags of "caucus probe" or "caucus aggregate".
-func appOptions(m settings.Model) (upstream.Options, error) {
-	if m.Data.File == "" {
+func appOptions(m loader.Spec) (upstream.Options, error) {
+	if m.Data == "" {
 		return thisHost.Loader().ServerOptions(m, nil), nil
 	}
 	m.IsQuiet = m.Label != "" // apart from the choice of the target, the notes are about training
-	t, err := thisHost.Loader().OpenTable(m.Data)
+	t, err := thisHost.Loader().OpenTable(m)
 	if err != nil {
 		return upstream.Options{}, err
 	}
@@ -68,8 +73,8 @@ func appOptions(m settings.Model) (upstream.Options, error) {
 }
 
 // inspect opens a model server as a node would, and tests it.
-func inspect(ctx context.Context, m settings.Model, o upstream.Options) (*upstream.Server, upstream.Report, error) {
-	o.Reply = m.Reply
+func inspect(ctx context.Context, m loader.Spec, o upstream.Options) (*upstream.Server, upstream.Report, error) {
+	o.Reply = m.Contract()
 	server, err := upstream.Open(ctx, m.Upstream, o)
 	if err != nil {
 		return nil, upstream.Report{}, err
@@ -80,7 +85,7 @@ func inspect(ctx context.Context, m settings.Model, o upstream.Options) (*upstre
 	return server, server.Inspect(ctx), ctx.Err()
 }
 
-func probe(ctx context.Context, m settings.Model, flags *pflag.FlagSet) error {
+func probe(ctx context.Context, m loader.Spec) error {
 	options, err := appOptions(m)
 	if err != nil {
 		return err
@@ -92,7 +97,7 @@ func probe(ctx context.Context, m settings.Model, flags *pflag.FlagSet) error {
 	}
 	proposals, toDo := report.Suggestions, ""
 	if len(proposals) > 0 {
-		m.Reply = proposals[0].Settings
+		m.SetContract(proposals[0].Settings)
 		toDo = proposals[0].ToDo
 	}
 	if len(proposals) > 0 && toDo == "" {
@@ -112,11 +117,10 @@ func probe(ctx context.Context, m settings.Model, flags *pflag.FlagSet) error {
 	if !server.Card().Predicts() {
 		return errors.New("the task is unknown. " + nameTheTask)
 	}
-	given := settings.Given(flags)
-	if addBetterOrders(given, server) {
+	if addBetterOrders(&m.Settings, server) {
 		toDo = strings.TrimSpace(toDo + " The command has the proposed order, so check it.")
 	}
-	command, err := serveLine(m, given)
+	command, err := serveLine(m.Settings)
 	if err != nil {
 		return err
 	}
@@ -125,33 +129,32 @@ func probe(ctx context.Context, m settings.Model, flags *pflag.FlagSet) error {
 }
 
 // addBetterOrders adds the flags that the server's warnings propose to given, and reports whether there are any.
-func addBetterOrders(given settings.Settings, server *upstream.Server) bool {
+func addBetterOrders(given *settings.Settings, server *upstream.Server) bool {
 	features, classes := server.BetterOrders()
 	if features != nil {
-		given["feature-names"] = shell.Columns(features)
+		given.FeatureNames = strings.Split(shell.Columns(features), ",")
+		*given = given.Stating(settings.FromFlag, settings.FeatureNames)
 	}
 	if classes != nil {
-		given["label-names"] = strings.Join(classes, ",")
+		given.LabelNames = classes
+		*given = given.Stating(settings.FromFlag, settings.LabelNames)
 	}
 	return features != nil || classes != nil
 }
 
 // serveLine returns the command that starts a node with the probed settings. A request with credentials is saved in a
 // file, to which the command refers.
-func serveLine(m settings.Model, given settings.Settings) (string, error) {
-	maps.DeleteFunc(given, func(name, _ string) bool { return strings.HasPrefix(name, "reply") })
-	if m.Data.File != "" {
-		given["data"] = m.Data.File // as it was typed
-	}
-	given["upstream"] = m.Upstream
-	if given.HasSecrets("upstream") || clean(m.Upstream) != m.Upstream {
+func serveLine(m settings.Settings) (string, error) {
+	m = m.Stating(settings.FromFlag, settings.Upstream)
+	given := m.Where(func(k settings.Key) bool { return !k.Is(settings.OfReply) })
+	if given.HasSecrets(settings.Upstream) || clean(m.Upstream) != m.Upstream {
 		path, err := saveRequest(m.Upstream)
 		if err != nil {
 			return "", err
 		}
-		given["upstream"] = "@" + path
+		given.Upstream = "@" + path
 	}
-	return strings.TrimSpace(resume.Command(given) + " " + m.Reply.Flags()), nil
+	return strings.TrimSpace(resume.Command(given.Flags()) + " " + m.Contract().Flags()), nil
 }
 
 // saveRequest writes a request into the state directory, where only the user can read it.

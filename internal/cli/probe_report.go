@@ -9,17 +9,17 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"caucus/internal/settings"
+	"caucus/internal/agent/loader"
 	"caucus/ml"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/sniff"
 )
 
 // probeError adds the likely cause to the reason why an app does not vote.
-func probeError(r upstream.Report, card ml.Card, m settings.Model) error {
+func probeError(r upstream.Report, card ml.Card, m loader.Spec) error {
 	fmt.Println()
 	showNotes(r.Warnings)
-	needsSelector := r.IsPage && r.Status == http.StatusOK && m.Reply.Prediction == ""
+	needsSelector := r.IsPage && r.Status == http.StatusOK && m.Reply == ""
 	if needsSelector { // the node's error would refer to this command
 		r.Err = errors.New("no text of the page looks like a prediction")
 	}
@@ -27,7 +27,7 @@ func probeError(r upstream.Report, card ml.Card, m settings.Model) error {
 	case r.IsConstant && r.Redirect != "":
 		return errors.New("every test row is redirected to the same page. " +
 			"If that is a login page, log in, and copy the request again")
-	case r.IsConstant && m.Data.File == "":
+	case r.IsConstant && m.Data == "":
 		const text = "%w\nAll made-up rows get the same reply. Add the app's training table with --data, or state --reply"
 		return fmt.Errorf(text, r.Err)
 	case r.IsConstant:
@@ -35,7 +35,7 @@ func probeError(r upstream.Report, card ml.Card, m settings.Model) error {
 			"If the result needs a second request, use a function in caucus.share", r.Err)
 	case needsSelector:
 		return fmt.Errorf(`%w. Select it with a regular expression, as in --reply 'Result: (\w+)'`, r.Err)
-	case r.Status != 0 && m.Data.File == "" && card.IsIris():
+	case r.Status != 0 && m.Data == "" && card.IsIris():
 		const text = "%w\nThe test rows were Iris flowers. For another task, add its training table with --data"
 		return fmt.Errorf(text, r.Err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 )
@@ -151,10 +152,18 @@ A setting comes from the first of these that has it:
 4. The node's last start, which is saved in its state directory.
 5. The default, which is empty or false unless stated.
 
-An empty flag, as in --tunnel=, clears a saved value. These settings are never saved: %s.
+"caucus set" prints a running node's settings with their sources.
 
-Changing --data resets the saved values of %s.
-In an interactive terminal, dropped columns that the new table also has stay dropped.
+## What is saved
+
+- Flags are saved, and so are changes by "caucus set" or the web UI. An empty flag, as in --tunnel=, clears a value.
+- The file and the environment are read again at each start, so deleting an entry ends it. Of the variables, only those for the name, table and model are saved.
+- These last for one start: %s. A join that has not succeeded yet [stays pending](../guides/team.md).
+- Changing --data resets %s.
+- **Omitting a restriction never lifts it:** %s. The one exception: a non-interactive "serve" or a "PATCH /settings" that replaces one table by another ends --drop, with a warning.
+- A kept column that the table lacks stays saved. If that is --person, no centroids leave until you name another column, or clear it.
+- An invitation only tightens restrictions. It never replaces your --person, or your --groups 20 by 0. Restrictions beside --join count as invited, except for a --drop without "+".
+- "caucus.share" saves and restores only the restrictions, and the weighting that "set" or the web UI has changed. Its other arguments last for one call.
 
 ## Formats
 
@@ -174,23 +183,22 @@ const otherVariables = `
 `
 
 func settingFlags() *pflag.FlagSet {
-	serveFlags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	settings.Flags(serveFlags, new(settings.Model), new(settings.Node))
-	return serveFlags
+	var cmd cobra.Command
+	declareServeFlags(&cmd, new(flags.Set))
+	return cmd.Flags()
 }
 
 func settingsReference() string {
 	serveFlags := settingFlags()
-	unsaved, perTable := []string{"--join"}, []string{}
-	for _, f := range visibleFlags(serveFlags) {
-		if settings.IsForOneStart(f.Name) {
-			unsaved = append(unsaved, "--"+f.Name)
+	list := func(keys []settings.Key) string {
+		var names []string
+		for _, k := range keys {
+			names = append(names, "--"+string(k))
 		}
-		if settings.IsPerTable(f.Name) {
-			perTable = append(perTable, "--"+f.Name)
-		}
+		return strings.Join(names, ", ")
 	}
-	page := generated + withCode(fmt.Sprintf(settingsIntro, strings.Join(unsaved, ", "), strings.Join(perTable, ", ")))
+	perTable := slices.DeleteFunc(settings.KeysWith(settings.PerTable), func(k settings.Key) bool { return k.Is(settings.Restriction) })
+	page := generated + withCode(fmt.Sprintf(settingsIntro, list(settings.KeysWith(settings.OneStart)), list(perTable), list(settings.KeysWith(settings.Restriction))))
 	for _, group := range flagGroups(serveCommand()) {
 		page += "\n## " + group.title + "\n\n| Flag | Environment variable | Description |\n| --- | --- | --- |\n"
 		for _, f := range visibleFlags(group.flags) {

@@ -2,13 +2,11 @@ package cli
 
 import (
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -37,11 +35,11 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 	}
 	for _, node := range settings.ReadAll(root) {
 		role := "a table of your node " + cmp.Or(node.Name, node.Folder)
-		for _, setting := range []string{"data", "test", "answers"} {
-			files = append(files, output.Protected{Path: node.Effective[setting], Role: role})
+		s := node.Effective
+		for _, path := range []string{s.Data, s.Test, s.Answers} {
+			files = append(files, output.Protected{Path: path, Role: role})
 		}
-		with, _ := csv.NewReader(strings.NewReader(node.Effective["with"])).Read() // fails if there are none
-		files = append(files, teammateFiles(cmp.Or(node.Name, node.Folder), with)...)
+		files = append(files, teammateFiles(cmp.Or(node.Name, node.Folder), s.With)...)
 	}
 	running, _ := api.SavedRunning(thisHost.Machine) // fails only without a home folder
 	for _, node := range running {                   // settings from a notebook or the environment are not saved

@@ -7,15 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/agent/loader"
+	"caucus/internal/cli/flags"
 	"caucus/internal/output"
 	"caucus/internal/settings"
-	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml/train"
 )
 
 func trainCommand() *cobra.Command {
-	var wanted settings.Model
+	var given flags.Set
 	var save string
 	cmd := &cobra.Command{
 		Use:   "train [FILE]",
@@ -23,24 +24,23 @@ func trainCommand() *cobra.Command {
 		Long:  "Train, evaluate and save a model, without a node.\n\nModel types (--model) and their hyperparameters (--params):\n" + describe.KindsHelp(),
 		Example: `  caucus train titanic.csv --label Survived --save titanic.model
   caucus serve titanic.model`,
-		Args: parseArgs,
+		Args: parseArgs(&given),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := settings.Load(cmd.Flags()); err != nil {
-				return terminal.WithCode(terminal.ExitUsage, err)
+			change, err := changeOf(&given)
+			if err != nil {
+				return err
 			}
-			if !cmd.Flags().Changed("model") {
-				wanted.Kind = settings.Given(cmd.Flags()).DefaultKind()
-			}
-			out := outputFile(save, output.Model, settings.Files(cmd.Flags())...)
+			wanted := settings.Apply(settings.Stored{}, change).Settings
+			out := outputFile(save, output.Model, wanted.Files()...)
 			if err := out.Check(); err != nil {
 				return err
 			}
-			t, err := thisHost.Loader().OpenTable(wanted.Data)
+			t, err := thisHost.Loader().OpenTable(loader.Spec{Settings: wanted})
 			if err != nil {
 				return err
 			}
 			dropped := t.Dropped // copied here, so that a large t can be garbage-collected during training
-			m, err := thisHost.Loader().FitModel(cmd.Context(), t, wanted.Fit, train.Options{Save: save != ""})
+			m, err := thisHost.Loader().FitModel(cmd.Context(), t, wanted, train.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ func trainCommand() *cobra.Command {
 			return out.Save(m.Save)
 		},
 	}
-	wanted.TrainFlags(cmd.Flags())
+	given.Declare(cmd.Flags(), settings.KeysOf("train")...)
 	cmd.Flags().StringVar(&save, "save", "", "Write the model to `FILE`")
 	return cmd
 }

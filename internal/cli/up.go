@@ -12,6 +12,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/internal/agent"
+	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
@@ -20,8 +21,7 @@ import (
 )
 
 func upCommand() *cobra.Command {
-	var model settings.Model
-	var wanted settings.Node
+	var given flags.Set
 	var noBrowser bool
 	var nodes int
 	cmd := &cobra.Command{
@@ -36,19 +36,16 @@ If --data is a folder, each file in it gets its own node. The built-in folder
   caucus up --nodes 8
   caucus up titanic.csv --label Survived
   caucus up --data flowers`,
-		Args: parseArgs,
+		Args: parseArgs(&given),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := settings.Load(cmd.Flags()); err != nil {
-				return terminal.WithCode(terminal.ExitUsage, err)
-			}
-			common, err := wanted.Config(thisHost.Machine)
+			change, err := changeOf(&given)
 			if err != nil {
-				return terminal.WithCode(terminal.ExitUsage, err)
+				return err
 			}
 			if cmd.Flags().Changed("nodes") && (nodes < 1 || nodes > len(agent.DemoKinds)) {
 				return usageError("--nodes %d: use 1 to %d, since each node gets another model type", nodes, len(agent.DemoKinds))
 			}
-			demo := agent.Demo{Data: model.Data, Nodes: nodes, Common: common}
+			demo := agent.Demo{Settings: change.Given(), Nodes: nodes}
 			return thisHost.Up(cmd.Context(), demo, func(n *node.Node, count int) error {
 				err := showExample(cmd.Context(), n, count)
 				if err == nil && !noBrowser && hasBrowser() {
@@ -58,7 +55,7 @@ If --data is a folder, each file in it gets its own node. The built-in folder
 			})
 		},
 	}
-	settings.UpFlags(cmd.Flags(), &model, &wanted)
+	given.Declare(cmd.Flags(), settings.KeysOf("up")...)
 	cmd.Flags().IntVar(&nodes, "nodes", 0, "Start `N` nodes, each with another model type; at most 8, or 7 in regression (default: 3)")
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "Do not open the web UI in a browser")
 	return cmd

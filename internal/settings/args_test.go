@@ -1,12 +1,14 @@
 package settings_test
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 
+	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
 )
 
@@ -23,13 +25,21 @@ func TestArgumentsMeanTheSameBesideALink(t *testing.T) {
 		{"join team", "", ""},
 	} {
 		fs, words := pflag.NewFlagSet("caucus", pflag.ContinueOnError), strings.Fields(c.line)
-		settings.Flags(fs, new(settings.Model), new(settings.Node))
+		var set flags.Set
+		set.Declare(fs, settings.All()...)
 		if err := fs.Parse(words[1:]); err != nil {
 			t.Fatal(err)
 		}
-		err := settings.ParseArgs(fs, fs.Args(), words[0] == "join")
-		if given := settings.Given(fs); err != nil || filepath.Base(given["data"]) != filepath.Base(c.data) || given["model"] != c.model || !fs.Changed("join") {
+		err := set.ParseArgs(fs.Args(), words[0] == "join")
+		if given := set.Typed; err != nil || filepath.Base(given.Data) != filepath.Base(c.data) || given.Model != c.model || !given.Has(settings.Join) {
 			t.Errorf("%s: %v, %v", c.line, given, err)
 		}
+	}
+}
+
+func putFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
 	}
 }

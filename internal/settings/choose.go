@@ -1,13 +1,10 @@
 package settings
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/train"
 )
 
 // A Task is a model's target column and feature columns. Unknown fields are empty.
@@ -52,7 +49,7 @@ type Request struct {
 	Dropped     bool   // the user dragged a table file onto the program's icon
 	InScript    bool   // the command runs non-interactively
 	Node        string // the value of --node: start this existing node, never a new one
-	OnlyPrivacy bool   // the command line only changes privacy settings
+	OnlyAdjusts bool   // see Change.OnlyAdjusts
 }
 
 // Choose returns the saved node that "caucus serve" should start, or nil if a new one is needed. nodes must be sorted
@@ -62,7 +59,7 @@ func Choose(nodes []*Last, r Request) *Last {
 	if r.Node != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == r.Node }, func(l *Last) bool { return l.NameAmong(nodes) == r.Node })
 	}
-	if name := r.Given["name"]; name != "" {
+	if name := r.Given.Name; name != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == name }, func(l *Last) bool { return l.KeepsName && l.Name == name })
 	}
 	if r.Bare && !r.AsksForNew() && len(nodes) > 0 {
@@ -97,7 +94,7 @@ func first(nodes []*Last, tests ...func(*Last) bool) *Last {
 	return nil
 }
 
-func unnamed(l *Last) bool { return l.Effective["name"] == "" }
+func unnamed(l *Last) bool { return l.Effective.Name == "" }
 func anyNode(*Last) bool   { return true }
 
 // invites reports whether one of the join links has the token of l's team.
@@ -107,8 +104,8 @@ func (r Request) invites(l *Last) bool {
 
 // fits reports whether the saved node l last ran with the requested table and model.
 func (r Request) fits(l *Last) bool {
-	for _, name := range namesWith(selectsNode) {
-		if r.Given[name] != "" && !r.Given.agrees(l.Effective, name) {
+	for _, k := range KeysWith(selectsNode) {
+		if r.Given.IsOn(k) && !r.Given.agrees(l.Effective, k) {
 			return false
 		}
 	}
@@ -128,8 +125,8 @@ func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTe
 // ChangesTask reports whether the request changes what the saved node l predicts. If the old or the new model is a file or
 // server whose target column is unknown, perhaps can be true while certainly is false. certainly implies perhaps.
 func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
-	after := r.Given.over(l.Effective)
-	if len(after.differences(l.Effective, definesTask)) == 0 {
+	after := r.Given.Over(l.Effective)
+	if len(after.Differences(l.Effective, KeysWith(definesTask)...)) == 0 {
 		return false, false
 	}
 	old, wanted := l.Task, r.TaskOf(after, l.TeamLabels())
@@ -137,7 +134,7 @@ func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 		old = r.TaskOf(l.Effective, nil)
 	}
 	certainly = old.differs(wanted)
-	return certainly, certainly || old.Target == "" && l.Effective["data"] == "" || wanted.Target == "" && after["data"] == ""
+	return certainly, certainly || old.Target == "" && l.Effective.Data == "" || wanted.Target == "" && after.Data == ""
 }
 
 // adoptsTeamTask reports whether the request corrects the saved node l: the node joined with the default Iris data or a
@@ -145,100 +142,7 @@ func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 func (r Request) adoptsTeamTask(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Effective.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
-	after := r.Given.over(l.Effective)
+	after := r.Given.Over(l.Effective)
 	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(r.TaskOf(after, l.TeamLabels())) }
 	return mistaken && !l.Labelled && !after.HasFlowers() && r.OtherTask(l) && slices.ContainsFunc(team, mayFit)
-}
-
-// NameAmong returns the value of --node that selects l among all: its name, or its folder's name if the name is ambiguous.
-func (l *Last) NameAmong(all []*Last) string {
-	shares := func(other *Last) bool {
-		return other.Folder != l.Folder && (other.Name == l.Name || other.Folder == l.Name)
-	}
-	if l.Name == "" || slices.ContainsFunc(all, shares) {
-		return l.Folder
-	}
-	return l.Name
-}
-
-// CalledBy returns the settings that make "caucus serve" start l, and not another of the saved nodes.
-func (l *Last) CalledBy(all []*Last) Settings {
-	// Suggest --config only if the user typed no model or name for this node: the file would override them.
-	if path := l.Effective["config"]; path != "" && !l.typed.hasAny(namesWith(definesModel)) && l.typed["name"] == "" {
-		return Settings{"config": path}
-	}
-	if !unnamed(l) {
-		return Settings{"name": l.Effective["name"]}
-	}
-	source, model := l.Effective.Model()
-	if l.Effective.HasSecrets(source) {
-		return Settings{"node": l.NameAmong(all)}
-	}
-	if l.Effective["data"] == "" && source != "model" {
-		return Settings{source: model}
-	}
-	s := Settings{"data": l.Effective.value("data")}
-	if source == "model-file" { // --data alone would clear --model-file
-		s[source] = model
-	}
-	for _, other := range all {
-		if other.Folder == l.Folder || other.Effective.value("data") != s["data"] {
-			continue
-		}
-		if other.Effective[source] != model {
-			s[source] = model
-		} else if l.Task.differs(other.Task) {
-			s["label"] = l.Task.Target
-		}
-	}
-	return s
-}
-
-// tookTable reports whether the node trained on a table received from a teammate (--hand-out). Such a node has no --data,
-// which normally means the Iris data, so it is recognised by having no Iris columns.
-func (l *Last) tookTable() bool {
-	isOfIris := func(column string) bool {
-		return strings.HasPrefix(column, "sepal_") || strings.HasPrefix(column, "petal_")
-	}
-	return l.Effective.HasFlowers() && l.Task.Target != "" && !slices.ContainsFunc(l.Task.Columns, isOfIris)
-}
-
-// withKindUsed returns a copy of l whose settings name the algorithm that was really used. For a table received from a
-// teammate, the default is auto, not knn.
-func (l *Last) withKindUsed() *Last {
-	used := *l
-	if l.tookTable() && l.kind != "" && l.Effective["params"] == "" {
-		used.Effective = Settings{"model": train.Auto}.over(l.Effective)
-	}
-	return &used
-}
-
-// Changes compares the table and model of a node's previous start, l, with those of its current start. It returns the
-// changed settings, and the settings that would undo the change.
-func (l *Last) Changes(now *Last) (changed, back Settings) {
-	l, now = l.withKindUsed(), now.withKindUsed()
-	if !l.WasServed() || len(l.Effective.differences(now.Effective, selectsNode)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
-		return nil, nil
-	}
-	changed, back = Settings{}, Settings{}
-	for _, name := range l.Effective.differences(now.Effective, definesModel|sharing) {
-		if now.Effective[name] != "" {
-			changed[name] = now.Effective[name]
-		}
-		if old := l.Effective[name]; old != "" || name == "data" && l.Effective.HasFlowers() && !l.tookTable() {
-			back[name] = cmp.Or(old, l.Effective.value(name))
-		}
-	}
-	if changed["label"] != "" {
-		back["label"] = cmp.Or(back["label"], l.Task.Target)
-		delete(changed, "as") // not worth listing: it changes along with --label
-	}
-	// Add to back the settings that would still differ after applying it.
-	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) {
-		back[name] = cmp.Or(l.Effective[name], back[name])
-	}
-	if value, ok := back["as"]; ok && value == "" { // regression always saves --as, so empty means classification
-		back["as"] = "labels"
-	}
-	return changed, back
 }

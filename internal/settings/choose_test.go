@@ -10,12 +10,12 @@ import (
 	"caucus/internal/settings"
 )
 
-// settings reads "data=ship model=svm".
+// parseSettings reads "data=ship model=svm".
 func parseSettings(text string) settings.Settings {
 	s := settings.Settings{}
 	for word := range strings.FieldsSeq(text) {
-		if name, value, ok := strings.Cut(word, "="); ok {
-			s[name] = value
+		if name, value, ok := strings.Cut(word, "="); ok && settings.Key(name).Exists() {
+			_ = s.Parse(settings.Key(name), settings.FromFlag, value)
 		}
 	}
 	return s
@@ -31,8 +31,8 @@ func taskOf(s settings.Settings, _ []string) settings.Task {
 		"age":   {Columns: []string{"age"}},
 		"one":   {Columns: []string{"feature0"}},
 		"two":   {Columns: []string{"feature0", "feature1"}},
-	}[cmp.Or(s["model-file"], s["data"], "iris")]
-	task.Target = cmp.Or(s["label"], task.Target)
+	}[cmp.Or(s.ModelFile, s.Data, "iris")]
+	task.Target = cmp.Or(s.Label, task.Target)
 	return task
 }
 
@@ -92,10 +92,14 @@ func TestWhichNodeStarts(t *testing.T) {
 		var nodes []*settings.Last
 		for text := range strings.FieldsFuncSeq(c.nodes, func(r rune) bool { return r == ',' }) {
 			s := parseSettings(text)
-			l := &settings.Last{Folder: s["name"], Effective: s, Task: taskOf(s, nil), Running: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
+			l := &settings.Last{Folder: s.Name, Running: strings.Contains(text, "runs")}
+			l.Effective = s
+			l.Task = taskOf(s, nil)
+			l.Labelled = strings.Contains(text, "labels")
+			_, ofTeam, _ := strings.Cut(text, "team=")
 			var team []settings.Task
-			if l.TeamTasks = func() []settings.Task { return team }; s["team"] != "" {
-				l.Teammates, team = []settings.Teammate{{Name: "ben"}}, []settings.Task{taskOf(settings.Settings{"data": s["team"]}, nil)}
+			if l.TeamTasks = func() []settings.Task { return team }; ofTeam != "" {
+				l.Teammates, team = []settings.Teammate{{Name: "ben"}}, []settings.Task{taskOf(parseSettings("data="+ofTeam), nil)}
 			}
 			if strings.Contains(text, "invited") {
 				l.Token = token

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
@@ -13,14 +14,14 @@ import (
 	"caucus/cluster/state"
 )
 
-// entry is one setting of a file.
-type entry struct {
-	values []string // a single value, or the items of a list
-	line   int
+// An Entry is one setting of a file.
+type Entry struct {
+	Values []string // a single value, or the items of a list
+	Line   int
 }
 
-// readFile reads a YAML file with one "name: value" on each line.
-func readFile(path string) (map[string]entry, error) {
+// ReadFile reads a YAML file with one "name: value" on each line.
+func ReadFile(path string) (map[string]Entry, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -29,7 +30,7 @@ func readFile(path string) (map[string]entry, error) {
 	if err != nil {
 		return nil, atLine(path, err)
 	}
-	found := map[string]entry{}
+	found := map[string]Entry{}
 	for _, doc := range tree.Docs {
 		if doc.Body == nil {
 			continue
@@ -40,19 +41,19 @@ func readFile(path string) (map[string]entry, error) {
 		}
 		for it := settings.MapRange(); it.Next(); {
 			key := it.Key().GetToken()
-			e := entry{line: key.Position.Line, values: make([]string, 1)}
+			e := Entry{Line: key.Position.Line, Values: make([]string, 1)}
 			if it.Value().Type() == ast.SequenceType {
-				err = yaml.NodeToValue(it.Value(), &e.values)
+				err = yaml.NodeToValue(it.Value(), &e.Values)
 			} else {
-				err = yaml.NodeToValue(it.Value(), &e.values[0])
+				err = yaml.NodeToValue(it.Value(), &e.Values[0])
 			}
 			if err != nil {
 				return nil, atLine(path, err)
 			}
-			if len(e.values) == 1 {
-				e.values[0] = resolvePath(path, key.Value, e.values[0])
+			if len(e.Values) == 1 {
+				e.Values[0] = resolvePath(path, Key(key.Value), e.Values[0])
 			}
-			if name := string(FlagAliases(nil, key.Value)); name == key.Value || found[name].values == nil { // the real name wins
+			if name := Unalias(key.Value); name == key.Value || found[name].Values == nil { // the real name wins
 				found[name] = e
 			}
 		}
@@ -61,12 +62,15 @@ func readFile(path string) (map[string]entry, error) {
 }
 
 // resolvePath resolves a relative path from a settings file: first in the working directory, then next to that file.
-func resolvePath(settings, name, value string) string {
-	if path, ok := requestFile(name, value); ok {
-		return "@" + resolvePath(settings, "data", path)
+func resolvePath(settings string, k Key, value string) string {
+	if path, isFile := strings.CutPrefix(value, "@"); isFile && k == Upstream {
+		return "@" + resolvePath(settings, Data, path)
+	}
+	if !k.Exists() || !k.Is(Path) {
+		return value
 	}
 	beside := filepath.Join(filepath.Dir(settings), value)
-	if !IsFile(name) || value == "" || filepath.IsAbs(value) || state.Exists(value) || !state.Exists(beside) {
+	if value == "" || filepath.IsAbs(value) || state.Exists(value) || !state.Exists(beside) {
 		return value
 	}
 	return beside
@@ -78,4 +82,13 @@ func atLine(path string, err error) error {
 		return fmt.Errorf("%s:%d: %s", path, e.GetToken().Position.Line, e.GetMessage())
 	}
 	return fmt.Errorf("%s: %w", path, err)
+}
+
+func readTexts(path string) (texts, error) {
+	file, err := ReadFile(path)
+	all := texts{}
+	for name, e := range file {
+		all[Key(name)] = strings.Join(e.Values, ",")
+	}
+	return all, err
 }

@@ -1,18 +1,13 @@
 package settings
 
 import (
-	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
-
-	"github.com/goccy/go-yaml"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
@@ -21,63 +16,33 @@ import (
 
 // Last is what a node's state directory says about its last start.
 type Last struct {
-	Folder    string   // the name of the state directory
-	Path      string   // the path of the state directory
-	Name      string   // the name that teammates saw; empty before 0.5.0
-	KeepsName bool     // Name stays the same when the model changes
-	Effective Settings // all settings in effect, including the --config file and the default kind of model
-	Privacy   Settings // the privacy settings of that start, without later edits of its --config file
-	Task      Task
-	Labelled  bool // the node has stored labelled rows
+	Record
+	Folder  string   // the name of the state directory
+	Path    string   // the path of the state directory
+	Privacy Settings // the restrictions of that start, without later edits of its --config file
+	As      string   // the implied --as: "labels" if the folder is from release 0.1.0, which had no regression
+	Notes   []string // warnings about files that could not be read
+	Running bool     // the node is running; set by a caller that finds the folder locked
+	Port    string
+	Membership
+}
+
+// Membership is what a state directory says about the node's team.
+type Membership struct {
 	Token     identity.Token
 	Password  string // the web UI's password; also used to find this node in the list of running nodes
+	Labelled  bool   // the node has stored labelled rows
 	Teammates []Teammate
 	TeamTasks func() []Task // loads what each teammate predicts; lazy, because that is slow in a large team
-	Running   bool          // the node is running; set by a caller that finds the folder locked
-	Port      string
-	Script    Script
-	As        string // the implied --as: "labels" if the folder is from release 0.1.0, which had no regression
-
-	typed   Settings
-	file    Settings // the current content of the node's --config file
-	ended   Settings // entries of the --config file that were overridden; see found.Ended
-	kind    string   // the default kind of model, if the user chose none
-	started time.Time
-	notes   []string // warnings about files that could not be read
 }
 
 // WasServed reports whether the node was started by "caucus serve" rather than by a notebook.
-func (l *Last) WasServed() bool { return !l.started.IsZero() }
+func (l *Last) WasServed() bool { return !l.served.IsZero() }
 
 // A Teammate is a member that a node has met.
 type Teammate struct {
 	ID, Name string
 	Typed    []string // those of its URLs that the user has typed
-}
-
-// Files in a node's state directory.
-const (
-	lastFile  = "serve.yaml"
-	oldFile   = "serve.json" // release 0.1.0 saved its settings here: ["--model=svm","--name=ana"]
-	foundFile = "found.json"
-)
-
-// found is the content of foundFile: facts that the node derived at its start, as opposed to settings that the user typed.
-type found struct {
-	Task
-	Script
-	Kind string `json:"kind,omitempty"` // the default kind of model, if the user chose none
-
-	// Since 0.5.0.
-	Name   string   `json:"name,omitempty"`
-	Backup Settings `json:"spare"` // backup of the privacy settings; see Last.restore
-
-	// Since 0.6.0.
-	KeepsName bool     `json:"keeps_name,omitempty"`
-	Ended     Settings `json:"ended"` // overridden entries of the --config file; an entry applies again once it is edited
-
-	// Since 0.7.0.
-	Pending string `json:"pending,omitempty"` // new content of lastFile that is not written yet; takes precedence over that file
 }
 
 // ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
@@ -93,103 +58,68 @@ func ReadAll(root string) (nodes []*Last) {
 	for _, l := range nodes {
 		isTeammate := func(other *Last) bool { return other != l && other.Token == l.Token && unnamed(other) }
 		if l.Script.Lines == nil && slices.ContainsFunc(nodes, isTeammate) {
-			l.Script.Lines = []string{lineOf(l.typed, false)}
+			l.Script.Lines = []string{lineOf(l.Saved(), false)}
 		}
 	}
-	slices.SortStableFunc(nodes, func(a, b *Last) int { return b.started.Compare(a.started) })
+	slices.SortStableFunc(nodes, func(a, b *Last) int { return b.served.Compare(a.served) })
 	return nodes
 }
 
 var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 
-// ReadLast reads a state directory, which may be empty or in use by a running node.
+// ReadLast reads a state directory, which may be empty or in use by a running node. While a join is pending, the settings
+// are those that came with it.
 func ReadLast(folder string) *Last {
-	l := &Last{Folder: filepath.Base(folder), Path: filepath.Clean(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
 	var f found
-	old := readJSON(folder, foundFile, &f) != nil
-	unread := l.readTyped(folder, f.Pending)
-	l.notes = ignoredNote("the saved settings", unread)
-	damaged := unread != nil || !old && len(l.typed) == 0
-	if old && l.WasServed() {
-		f.Lines = []string{lineOf(l.typed, false)}
+	if readJSON(folder, joiningFile, &f) != nil || f.Pending == "" {
+		return ReadBeforeJoin(folder)
 	}
-	if old && l.typed["data"] != "" && l.typed["model-file"] == "" {
-		delete(l.typed, "feature-names") // releases before 0.3.0 saved these two flags, but ignored them when training on a table
-		delete(l.typed, "label-names")
-	}
-	if l.typed["model"] == f.Kind {
-		delete(l.typed, "model")
-	}
-	var lost error
-	if path := l.typed["config"]; path != "" {
-		l.file, lost = readSettings(path)
-		l.notes = append(l.notes, ignoredNote("the config file", lost)...)
-	}
-	l.restore(f.Backup, damaged, lost != nil)
+	return read(folder, joiningFile)
+}
+
+// ReadBeforeJoin is like ReadLast, but ignores a pending join.
+func ReadBeforeJoin(folder string) *Last { return read(folder, foundFile) }
+
+func read(folder, file string) *Last {
+	l := &Last{Folder: filepath.Base(folder), Path: filepath.Clean(folder)}
+	l.readRecord(file)
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // ignore the error: the port is only used to match join links
-	l.Effective, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
-	l.ended = f.Ended
-	l.Privacy = f.Backup
-	l.KeepsName = f.KeepsName && state.CheckName(f.Name) == nil
-	if !l.Effective.hasAny(sources) {
-		l.kind = cmp.Or(f.Kind, defaultModel)
-		l.Effective["model"] = l.kind
-	}
+	l.Port = string(port)
 	if unnamed(l) && !unnamedFolder.MatchString(l.Folder) { // the node's name came from the environment
-		l.Effective["name"] = l.Folder
+		l.Effective = l.Effective.Merge(Settings{Name: l.Folder}.Stating(Implied, Name))
 	}
+	l.TeamTasks = func() []Task { return nil }
 	l.readTeam(folder)
 	return l
 }
 
-// merge returns the settings in effect: the valid entries of the --config file, overridden by the typed settings.
-func (f found) merge(typed, file Settings) Settings {
-	if f.Ended == nil { // releases before 0.6.0 did not record which entries of the file were overridden
-		all := typed.over(file)
-		if _, has := all["drop"]; !has && file["drop"] != "" && f.Backup["drop"] != "" {
-			all["drop"] = f.Backup["drop"]
-		}
-		return all
-	}
-	all := Settings{}
-	maps.Copy(all, file)
-	maps.DeleteFunc(all, func(name, value string) bool { return f.Ended[name] == value && value != "" })
-	if all["drop"] != "" && typed["label"] != "" {
-		all["drop"] = withoutColumn(all["drop"], typed["label"])
-	}
-	drop, minRows := all["drop"], all["groups"]
-	maps.Copy(all, typed)
-	if drop != "" { // stricter privacy settings in the file win over settings typed earlier
-		all["drop"] = withColumns(drop, all["drop"])
-	}
-	if isStricter(minRows, all["groups"]) {
-		all["groups"] = minRows
-	}
-	return all
+// IsInTeamOf reports whether the node has teammates, and none of the links has another team's token.
+func (l *Last) IsInTeamOf(links []string) bool {
+	found, _ := identity.FindLinks(strings.Join(links, ",")) // the start reports an invalid link
+	isForeign := func(link identity.Link) bool { return link.Token != nil && *link.Token != l.Token }
+	return len(l.Teammates) > 0 && !slices.ContainsFunc(found, isForeign)
 }
 
-func (l *Last) readTyped(folder, pending string) error {
-	if info, err := os.Stat(filepath.Join(folder, foundFile)); err == nil && pending != "" {
-		l.started = info.ModTime()
-		return yaml.Unmarshal([]byte(pending), &l.typed)
+// WithoutJoin returns the node as it was before its pending join. Restrictions that the owner has stated since then stay.
+func (l *Last) WithoutJoin() *Last {
+	before := ReadBeforeJoin(l.Path)
+	own := l.Saved().Where(func(k Key) bool {
+		return k == Drop || l.Effective.Source(k) != FromInvitation // an invitation only adds to the owner's columns
+	})
+	before.Effective = before.Effective.Merge(before.Effective.tighteningBy(own))
+	return before
+}
+
+// OthersWithTable returns the settings of the other nodes that have the table which l gets from given. It returns none if
+// l has that table already.
+func (l *Last) OthersWithTable(given Settings, others []*Last) (found []Settings) {
+	now := given.Over(l.Effective)
+	for _, other := range others {
+		if other.Effective.HasTableOf(now) && !l.Effective.HasTableOf(now) {
+			found = append(found, other.Effective)
+		}
 	}
-	if info, err := os.Stat(filepath.Join(folder, lastFile)); err == nil {
-		l.started = info.ModTime()
-		l.typed, err = readSettings(filepath.Join(folder, lastFile))
-		return err
-	}
-	info, err := os.Stat(filepath.Join(folder, oldFile))
-	if err != nil {
-		return nil // the node has never run
-	}
-	l.started, l.As = info.ModTime(), "labels"
-	var args []string
-	err = readJSON(folder, oldFile, &args)
-	for _, arg := range args {
-		name, value, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
-		l.typed[name] = value
-	}
-	return err
+	return found
 }
 
 // readTeam loads the token, the teammates and whether there are labelled rows. node.Start reports damaged files.
@@ -263,21 +193,4 @@ func readJSON(folder, file string, to any) error {
 		return err
 	}
 	return json.Unmarshal(text, to)
-}
-
-func readSettings(path string) (Settings, error) {
-	file, err := readFile(path)
-	s := Settings{}
-	for name, e := range file {
-		s[name] = absolute(name, strings.Join(e.values, ","))
-	}
-	return s, err
-}
-
-// ignoredNote returns a note saying that a saved file or setting is ignored because of err. It returns nil if err is nil.
-func ignoredNote(what string, err error) []string {
-	if err == nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("ignoring %s of the last start: %v", what, err)}
 }

@@ -3,7 +3,6 @@ package settings_test
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,37 +12,55 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/state"
+	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
 )
 
-// start starts a node as "caucus serve" does, in a folder that remembers it. It returns all settings that count.
-func start(t *testing.T, folder, command string) (all string, notes []string) {
+// command returns the change of "caucus serve" in a script.
+func command(t *testing.T, line string) settings.Change {
 	t.Helper()
+	var given flags.Set
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	settings.Flags(fs, new(settings.Model), new(settings.Node))
-	if err := fs.Parse(strings.Fields(command)); err != nil {
+	given.Declare(fs, settings.All()...)
+	if err := fs.Parse(strings.Fields(line)); err != nil {
 		t.Fatal(err)
 	}
-	typed := settings.Typed(fs)
-	if err := settings.Load(fs); err != nil {
-		t.Fatal(err)
-	}
-	again, notes := settings.ReadLast(filepath.Join(folder, "node")).Repeat(fs, typed, false)
-	state, err := state.OpenFolder(folder, "node")
+	change, err := given.Change()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer state.Close()
-	if err := again.Write(state, settings.Task{}); err != nil {
+	change.FrontEnd = settings.Shell
+	return change.Absolute()
+}
+
+func openFolder(t *testing.T, root string) *state.Folder {
+	t.Helper()
+	unsynced := state.Disk(func(path string, data []byte) error { return os.WriteFile(path, data, 0o600) })
+	folder, err := unsynced.OpenFolder(root, "node")
+	if err != nil {
 		t.Fatal(err)
 	}
-	given := settings.Given(fs)
-	delete(given, "config")
-	for _, name := range slices.Sorted(maps.Keys(given)) {
-		value := filepath.ToSlash(given[name])
-		all += " " + name + "=" + value[strings.LastIndex(value, "/")+1:]
+	return folder
+}
+
+// start starts a node as "caucus serve" does, in a folder that remembers it. It returns all settings that count.
+func start(t *testing.T, root, line string) (all string, notes []string) {
+	t.Helper()
+	folder := openFolder(t, root)
+	defer folder.Close()
+	last := settings.ReadLast(folder.Path(""))
+	result := settings.Apply(last.Stored, command(t, line))
+	if err := (settings.Record{Stored: result.Stored}).Write(folder); err != nil {
+		t.Fatal(err)
 	}
-	return strings.TrimSpace(all), notes
+	s := result.Settings
+	for _, k := range slices.Sorted(slices.Values(s.Keys())) {
+		if k != settings.Config && !k.Is(settings.OneStart) && s.Source(k) != settings.Implied {
+			value := filepath.ToSlash(s.Text(k))
+			all += " " + string(k) + "=" + value[strings.LastIndex(value, "/")+1:]
+		}
+	}
+	return strings.TrimSpace(all), append(last.Notes, result.Notes...)
 }
 
 func TestTheNextDay(t *testing.T) {
@@ -195,8 +212,8 @@ func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
 func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
 	t.Chdir(t.TempDir())
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	settings.Flags(fs, new(settings.Model), new(settings.Node))
-	values := map[string]string{"bool": "true", "int": "7", "duration": "7s", "stringToString": "C=3"}
+	new(flags.Set).Declare(fs, settings.All()...)
+	values := map[string]string{"bool": "true", "int": "7", "time.Duration": "7s", "map[string]string": "C=3"}
 	fs.VisitAll(func(f *pflag.Flag) {
 		putFile(t, "c.yaml", f.Name+": "+cmp.Or(values[f.Value.Type()], "x"))
 		for _, typed := range []string{"--data t.csv --label ill --model tree --tunnel ngrok", "--model-file f.onnx"} {
@@ -266,28 +283,28 @@ func TestKindThatNobodyNames(t *testing.T) {
 
 func TestAStudentGetsBackToTheTableThatWasHandedOut(t *testing.T) {
 	credit := settings.Task{Target: "Status", Columns: []string{"Income"}}
-	started := func(next settings.Settings, task settings.Task) *settings.Last {
+	started := func(line string, task settings.Task) *settings.Last {
 		folder, err := state.OpenFolder(t.TempDir(), "ana")
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer folder.Close()
-		if err := (settings.Next{Settings: next}).Write(folder, task); err != nil {
+		if err := (settings.Record{Stored: settings.Stored{Effective: parseSettings(line)}, Task: task}).Write(folder); err != nil {
 			t.Fatal(err)
 		}
 		return settings.ReadLast(folder.Path(""))
 	}
-	student := started(settings.Settings{"name": "ana"}, credit)
+	student := started("name=ana", credit)
 	for _, c := range []struct {
 		now  *settings.Last
-		back settings.Settings
+		back string
 	}{
-		{student, nil},
-		{started(settings.Settings{"name": "ana", "model": "tree"}, credit), settings.Settings{"model": "auto"}},
-		{started(settings.Settings{"name": "ana", "model": "auto", "data": "/photos"}, settings.Task{Target: "label"}), settings.Settings{"data": ""}},
+		{student, ""},
+		{started("name=ana model=tree", credit), " --model auto"},
+		{started("name=ana model=auto data=/photos", settings.Task{Target: "label"}), " --data="},
 	} {
-		if _, back := student.Changes(c.now); !maps.Equal(back, c.back) {
-			t.Errorf("back from %v: got %v, want %v", c.now.Effective, back, c.back)
+		if _, back := student.Changes(c.now); back.Flags() != c.back {
+			t.Errorf("back from %v: got %v, want %v", c.now.Effective.Flags(), back.Flags(), c.back)
 		}
 	}
 }

@@ -22,9 +22,9 @@ const maxLines = 10
 // team, but not the join link, which may change daily.
 func lineOf(s Settings, joins bool) string {
 	line := url.Values{}
-	for _, name := range append(namesWith(definesModel|selectsNode), "name", "listen") {
-		if s[name] != "" {
-			line.Set(name, s.value(name))
+	for _, k := range append(KeysWith(definesModel, selectsNode), Name, Listen) {
+		if s.IsOn(k) {
+			line.Set(string(k), s.meaning(k))
 		}
 	}
 	if joins {
@@ -51,7 +51,9 @@ func (r Request) started(l *Last) bool {
 }
 
 // AsksForNew reports whether the command names a table, a model or a join link, rather than just resuming a saved node.
-func (r Request) AsksForNew() bool { return r.Given.hasAny(namesWith(selectsNode)) || len(r.Links) > 0 }
+func (r Request) AsksForNew() bool {
+	return slices.ContainsFunc(KeysWith(selectsNode), r.Given.IsOn) || len(r.Links) > 0
+}
 
 // withoutReserved returns the saved nodes that r may resume. If a script runs several nodes side by side, each of its command
 // lines must get its own node back. So the nodes that another line has started are left out. A script that runs one node at

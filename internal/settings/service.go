@@ -6,7 +6,6 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"time"
 )
 
 // Values of --log-format.
@@ -15,16 +14,8 @@ const (
 	LogJSON = "json"
 )
 
-// Service has the settings for running a node unattended. They hold for the whole process, and are not saved.
-type Service struct {
-	LogFormat        string
-	LogLevel         string
-	DrainTimeout     time.Duration
-	MetricsTokenFile string
-}
-
 // CheckLog validates the log format and the log level.
-func (s Service) CheckLog() error {
+func (s Settings) CheckLog() error {
 	switch {
 	case s.LogFormat != "" && s.LogFormat != LogText && s.LogFormat != LogJSON:
 		return fmt.Errorf("--log-format %.40q: use text or json", s.LogFormat)
@@ -35,7 +26,7 @@ func (s Service) CheckLog() error {
 }
 
 // Level returns the log level. The default is info.
-func (s Service) Level() (level slog.Level) {
+func (s Settings) Level() (level slog.Level) {
 	_ = level.UnmarshalText([]byte(s.LogLevel)) // CheckLog reports an invalid one
 	return level
 }
@@ -43,7 +34,7 @@ func (s Service) Level() (level slog.Level) {
 var bearerToken = regexp.MustCompile(`^[\w.~+/=-]+$`)
 
 // MetricsToken returns the token of --metrics-token-file, or "" without that flag.
-func (s Service) MetricsToken() (string, error) {
+func (s Settings) MetricsToken() (string, error) {
 	if s.MetricsTokenFile == "" {
 		return "", nil
 	}

@@ -39,7 +39,8 @@ type Dataset struct {
 	StatesPersons bool    // Persons are no guess
 	PersonColumn  string  // the column of Options.Person
 
-	Unused []UnusedColumn // the named columns that were left out without the user's asking
+	NotDropped []string       // the optional names in Options.Drop that the table lacks
+	Unused     []UnusedColumn // the named columns that were left out without the user's asking
 
 	LegacyNames map[string]string // see the function LegacyNames
 
@@ -103,6 +104,7 @@ type file struct {
 	options  Options
 	id       *table.Column   // the column options.ID, which is never a feature; may be nil
 	unwanted []string        // the names of the columns of options.Drop
+	absent   []string        // see Dataset.NotDropped
 	first    *table.Column   // the file's first column, even if it is dropped
 	dropped  []*table.Column // dropped columns that may identify persons; still used to keep a person's rows in one fold
 
@@ -144,6 +146,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	all, kept = slices.DeleteFunc(all, isIndex), slices.DeleteFunc(kept, isIndex)
 	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: rowmatch.FileHashes(f.Rows, kept, label)}
 	t.LegacyNames = f.LegacyNames
+	t.NotDropped = f.absent
 	for i := 0; len(t.InFile) < f.Rows; i++ {
 		if f.Totals == nil || !f.Totals[i] {
 			t.InFile = append(t.InFile, i)
@@ -168,6 +171,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	if f.selectFeatures(t); len(t.Columns) == 0 {
 		return nil, errors.New("no usable feature is left")
 	}
+	t.countPersons()
 	t.scoreColumns()
 	t.Units = f.groupRows(t)
 	f.noteDates(t)
@@ -218,10 +222,16 @@ func (f *file) noteDates(t *Dataset) {
 	}
 }
 
+// isSpelling returns a test for the spellings of a name. A name with several in one table is ambiguous, and not absent.
+func isSpelling(name string) func(string) bool {
+	return func(other string) bool { return ml.ColumnKey(other) == ml.ColumnKey(name) }
+}
+
 // drop removes the columns named in Options.Drop. The --drop flag splits its value at commas, so the pieces of a column name
 // that contains commas are joined again. "a and b" counts as two names, since users may copy a list that Caucus printed.
 func (f *file) drop() error {
 	unwanted := map[*table.Column]bool{}
+	optional := slices.Clone(f.options.Optional)
 	known := append(f.names(), slices.Sorted(maps.Keys(f.LegacyNames))...)
 	for names := f.options.Drop; len(names) > 0; {
 		name := names[0]
@@ -244,7 +254,13 @@ func (f *file) drop() error {
 		case err == nil || names[0] == "":
 			unwanted[c], names = true, names[pieces:]
 		case len(two) == 2:
+			if slices.Contains(optional, names[0]) {
+				optional = append(optional, two...)
+			}
 			names = append(two, names[1:]...)
+		case slices.Contains(optional, names[0]) && !slices.ContainsFunc(known, isSpelling(names[0])):
+			f.absent = append(f.absent, names[0])
+			names = names[1:]
 		default:
 			return err
 		}

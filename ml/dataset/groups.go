@@ -75,7 +75,7 @@ func (f *file) persons(t *Dataset, answers *table.Column, originals []int32) (_ 
 			continue
 		}
 		first, distinct := rowmatch.FirstRows(namesIn(c))
-		if distinct < max(minPersons, 2*len(t.Labels)) || 10*distinct > 6*t.Len() {
+		if distinct < max(MinPersons, 2*len(t.Labels)) || 10*distinct > 6*t.Len() {
 			continue
 		}
 		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // rows with close values are alike, so c is no id

@@ -11,8 +11,8 @@ import (
 	"caucus/ml/table"
 )
 
-// minPersons gives each fold of a cross-validation one person.
-const minPersons = 5
+// MinPersons gives each fold of a cross-validation one person.
+const MinPersons = 5
 
 // findPersons sets f.person and f.personIDs from Options.Person. Call it before columns are dropped or parsed.
 func (f *file) findPersons() error {
@@ -21,7 +21,9 @@ func (f *file) findPersons() error {
 		return nil
 	}
 	var err error
-	if f.person, err = f.find(name); err != nil {
+	if f.person, err = f.find(name); err != nil && slices.Contains(f.options.Optional, name) {
+		return nil
+	} else if err != nil {
 		return fmt.Errorf("--person: %w (--person= clears the setting)", err)
 	}
 	for cell := range f.person.RawCells() {
@@ -44,14 +46,24 @@ func (f *file) setStatedPersons(t *Dataset, target *table.Column) error {
 		return fmt.Errorf("%s is missing in row %d. Fill it in, since each row needs its person (--person)", name, 1+t.InFile[i])
 	}
 	persons, count := rowmatch.FirstRows(f.personIDs)
-	if count < minPersons {
-		return fmt.Errorf("cross-validation needs %d persons, but %s has %d. Name another column (--person)", minPersons, name, count)
+	if count < MinPersons {
+		return fmt.Errorf("cross-validation needs %d persons, but %s has %d. Name another column (--person)", MinPersons, name, count)
 	}
 	t.Persons = persons
 	t.StatesPersons = true
 	t.PersonColumn = name
 	f.note("%s has %d persons. Each stays in one fold, and no centroid is one person's.", name, count)
 	return nil
+}
+
+// countPersons makes the counts of categories those of stated persons. Five visits of one patient must not list a diagnosis.
+func (t *Dataset) countPersons() {
+	if !t.StatesPersons {
+		return
+	}
+	for j, c := range t.Columns {
+		t.Columns[j].Uses = c.CountPersons(t.Persons, t.cells[j].Cell)
+	}
 }
 
 // JoinPersons returns the groups that keep both persons and duplicates together. Both arguments give each row the index of

@@ -67,7 +67,7 @@ func mayListPictures(path string, info os.FileInfo) bool {
 
 // fromPictures builds a dataset with one row per readable image. The features are the image's embedding.
 func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
-	if o.Person != "" {
+	if o.Person != "" && !slices.Contains(o.Optional, o.Person) {
 		return nil, errors.New("images cannot be grouped by person (--person= clears the setting)")
 	}
 	files, unlabelled := picture.WithLabel(files)

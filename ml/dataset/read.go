@@ -23,6 +23,7 @@ type Options struct {
 	Layout tablefile.Layout // where the table is in its file
 	InTeam bool             // teammates have tables too, so don't warn if this one has a single label
 
+	Optional   []string // the names in Drop and Person that the table may lack
 	IsForeign  bool     // the file came from a teammate, so never open local images that its cells name
 	TeamLabels []string // the team's target columns; if Label is empty, the first one found in the table is used
 }

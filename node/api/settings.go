@@ -1,6 +1,12 @@
 package api
 
-import "caucus/internal/advice"
+import (
+	"context"
+	"net/http"
+	"strconv"
+
+	"caucus/internal/advice"
+)
 
 // Settings are the flags of "caucus serve" that the web UI can change; each JSON name is the name of a flag. GET
 // /settings returns all but Join, NewContest and Admin. PATCH /settings treats an omitted field like a flag omitted from the
@@ -26,12 +32,19 @@ type Settings struct {
 	With       *[]string `json:"with,omitempty" description:"all exported model files that vote here: uploads, or names from GET /settings (since 0.7.0)"`
 	NewContest *bool     `json:"new-contest,omitempty" description:"start a new competition with an empty leaderboard; only in requests (since 0.7.0)"`
 	Admin      *bool     `json:"admin,omitempty" description:"found a new team, with a new join link, as its administrator; only in requests (since 0.9.0)"`
+
+	Person     *string   `json:"person,omitempty" description:"the column that says whose row each is; empty means detect it (since 0.10.0)"`
+	Groups     *int      `json:"groups,omitempty" description:"the fewest rows in a shared centroid; 0 shares none (since 0.10.0)"`
+	For        *string   `json:"for,omitempty" description:"whose rows this node predicts: me, anyone, or empty to decide per row (since 0.10.0)"`
+	LabelsFrom *[]string `json:"labels-from,omitempty" description:"the members whose labelled rows count for the weights (since 0.10.0)"`
+	Weights    *[]string `json:"weights,omitempty" description:"all fixed vote weights, as NAME=WEIGHT; empty means learned ones (since 0.10.0)"`
+	Trust      *[]string `json:"trust,omitempty" description:"all trusted members (since 0.10.0)"`
 }
 
-// Setup is the reply of GET and PATCH /settings. If Fixed is set, all other fields are empty.
+// Setup is the reply of GET and PATCH /settings. If nothing can be changed, it has only Fixed.
 type Setup struct {
 	Settings Settings          `json:"settings" description:"the current settings"`
-	Fixed    string            `json:"fixed" description:"why the settings cannot be changed from here; if set, all other fields are empty"`
+	Fixed    string            `json:"fixed" description:"why the table and model cannot be changed from here; without values, nothing can, and all other fields are empty"`
 	Flowers  bool              `json:"flowers" description:"the model was trained on the built-in Iris data"`
 	Unnamed  bool              `json:"unnamed" description:"the node's name looks like a generated one (since 0.7.0)"`
 	Taken    string            `json:"taken" description:"name of the teammate who handed out this node's training table"`
@@ -46,6 +59,26 @@ type Setup struct {
 
 	Advice     []advice.Advice `json:"advice,omitempty" description:"The advice in about and notes, for clients that word it themselves."`
 	TableEdits string          `json:"table_edits,omitempty" description:"What the last change did to the handed-out table and its hidden test."`
+
+	Values     []SettingValue `json:"values,omitempty" description:"the settings as flags, with their sources (since 0.10.0)"`
+	NotDropped []string       `json:"not_dropped,omitempty" description:"the names in drop that the table lacks (since 0.10.0)"`
+}
+
+// A SettingValue is one line of "caucus set".
+type SettingValue struct {
+	Name   string `json:"name" description:"name of the flag"`
+	Value  string `json:"value" description:"its value, as it would be typed"`
+	Source string `json:"source" description:"where that comes from, such as default, environment, config file or invitation"`
+}
+
+// Setup returns the node's settings.
+func (c *Client) Setup(ctx context.Context) (Setup, error) {
+	return call[Setup](ctx, c, http.MethodGet, "/settings", nil)
+}
+
+// Set changes the node's settings for good. A Problem with status 409 is a question: repeat the call to confirm it.
+func (c *Client) Set(ctx context.Context, to Settings, confirms bool) (Setup, error) {
+	return call[Setup](ctx, c, http.MethodPatch, "/settings?lasting=true&confirm="+strconv.FormatBool(confirms), to)
 }
 
 // A ModelKind is a model type that Caucus can train.

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"crypto/subtle"
 	"fmt"
 	"net"
@@ -46,7 +47,11 @@ func (s *Server) authorize(access Access) gin.HandlerFunc {
 			const text = "this route works only on the node's own machine, and not through a tunnel or proxy"
 			sendProblem(c, problem(http.StatusForbidden, text))
 		case access == LocalOwner:
-			if reason := s.whyReadOnly(c.Request); reason != "" {
+			reason := s.whyReadOnly(c.Request)
+			if c.FullPath() != "/settings" { // a notebook's node takes no uploads
+				reason = cmp.Or(s.Setup.Fixed, reason)
+			}
+			if reason != "" {
 				sendProblem(c, problem(http.StatusForbidden, reason))
 				return
 			}

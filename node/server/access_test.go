@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"github.com/gin-gonic/gin"
-
-	"caucus/node/api"
 )
 
 func TestAccessRules(t *testing.T) {
@@ -28,7 +26,7 @@ func TestAccessRules(t *testing.T) {
 	} {
 		s := &Server{Password: func() string { return "secret" }}
 		s.MembersOnly = c.membersOnly
-		s.Setup.Change = func(api.Settings, bool) error { return nil }
+		s.Setup.Change = func(Change) error { return nil }
 		called := false
 		s.Route("GET /new", c.access, func(*gin.Context) (any, error) { called = true; return "ok", nil })
 		handler := gin.New()

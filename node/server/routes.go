@@ -110,7 +110,8 @@ func (s *Server) addCoreRoutes() {
 		"Get this node's settings, or why they cannot be changed. They are shown only on the node's own machine.")
 	s.Route("PATCH /settings", LocalOwner, s.changeSetup).Doc(api.Settings{}, api.Setup{},
 		"Restart this node with other settings; only from its own machine. "+
-			"Status 409 asks for confirmation, at most twice: repeat the request with ?confirm=true.")
+			"Status 409 asks for confirmation, at most twice: repeat the request with ?confirm=true. "+
+			"With ?lasting=true, it refuses what a variable or the config file would undo at the next start.")
 	s.Route("GET /credentials", Owner, s.credentials).Doc(nil, api.Credentials{},
 		"Get the node's password, and its read-only token for /metrics.")
 	s.Route("POST /credentials/rotate", Owner, s.rotateCredentials).Doc(nil, api.Credentials{},

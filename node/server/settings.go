@@ -13,9 +13,16 @@ import (
 
 // Setup lets a node's owner read and change its settings in the web UI.
 type Setup struct {
-	Fixed  string // reason why the web UI cannot change the node; used if Change is nil
+	Fixed  string // why the web UI cannot change the node's table and model; if Change is nil, nothing can change
 	Now    func() api.Setup
-	Change func(to api.Settings, confirmed bool) error // restarts the node, and returns when it runs again
+	Change func(Change) error // restarts the node, and returns when it runs again
+}
+
+// A Change is a request of PATCH /settings.
+type Change struct {
+	To          api.Settings
+	IsConfirmed bool
+	MustLast    bool // refuse it if a variable or the --config file would undo it at the next start
 }
 
 // whyReadOnly returns why the request may not change this node's settings, or "" if it may.
@@ -44,7 +51,8 @@ func (s *Server) changeSetup(c *gin.Context) (any, error) {
 	if err := body.Decode(&to); err != nil {
 		return nil, fmt.Errorf(`invalid settings: %w. Send JSON such as {"model": "tree"}; GET /settings lists the fields`, err)
 	}
-	if err := s.Setup.Change(to, c.Query("confirm") == "true"); err != nil {
+	change := Change{To: to, IsConfirmed: c.Query("confirm") == "true", MustLast: c.Query("lasting") == "true"}
+	if err := s.Setup.Change(change); err != nil {
 		return nil, err
 	}
 	return s.Setup.Now(), nil

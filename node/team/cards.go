@@ -176,7 +176,7 @@ func (t *Team) IsCardOutdated() bool {
 // UnredactedCard returns the full model card of this node's model m, with its out-of-fold diagnostics. Redact it before
 // sending.
 func (t *Team) UnredactedCard(m ml.Model) ml.Card {
-	card := m.Card()
+	card := m.Card().CountingPersons(t.personCounts)
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
 	card.Dropped = t.dropped
 	return card

@@ -39,6 +39,7 @@ type Team struct {
 
 	heldOutFacts atomic.Pointer[ml.Facts] // diagnostics of an external model, added to its model card by SetFacts
 	dropped      []string                 // see ml.Card.Dropped
+	personCounts []map[string]int         // see ml.Card.CountingPersons
 
 	mu    sync.Mutex
 	facts Facts
@@ -48,6 +49,7 @@ type Team struct {
 // New makes the team of a node that votes with this model. Call it before the cluster starts.
 func New(c *cluster.Cluster, folder *state.Folder, log *slog.Logger, model ml.Model, own Card) *Team {
 	t := &Team{Cluster: c, Folder: folder, Log: log, dropped: own.Dropped, changed: make(chan struct{}, 1)}
+	t.personCounts = own.PersonCounts
 	t.ctx, t.stop = context.WithCancel(context.Background())
 	t.Queue = queue.New(t.ctx)
 	t.facts.queue = t.Queue

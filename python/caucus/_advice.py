@@ -8,7 +8,7 @@ from typing import Any
 
 PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
-PLAIN |= {"--live": "live=True", "--weights": "weights="}
+PLAIN |= {"--person=": 'person=""', "--live": "live=True", "--weights": "weights="}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust|person"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@,-]*\w))?)(?![\w-])')
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
@@ -21,7 +21,7 @@ told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
 def in_python(text: str) -> str:
     """Write for_="me" in place of --for me. A text may come from a teammate, so it loses its escape codes."""
     text = TERMINAL_ONLY.sub("", CONTROL.sub("", text))
-    text = SERVE_WITH.sub(r"caucus.share(model, X, y, with_=\1)", text)
+    text = SERVE_WITH.sub(r"caucus.share(model, X, y, with_=\1, name=NAME)", text)
     return FLAG.sub(_argument, text)
 
 

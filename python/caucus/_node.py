@@ -7,6 +7,7 @@ import re
 import urllib.error
 import urllib.parse
 import urllib.request
+import warnings
 from html import escape
 from typing import Any
 
@@ -15,6 +16,7 @@ from ._advice import forget, in_python
 from ._copies import save
 from ._scoreboard import Scoreboard, question_of
 from ._secrets import Secret, is_pickling_for_worker, look_up, withhold
+from ._settings import keywords_of, request_of
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
 # Uses no proxy. It is built once, since each new opener loads all TLS root certificates.
@@ -146,6 +148,33 @@ class Node(contextlib.AbstractContextManager):
         """
         save(self, file, self._unnamed, self._not_lent, self._inputs)
 
+    def set(self, **settings: Any) -> dict[str, Any]:
+        """Change the settings of the running node, like `caucus set`.
+
+        Parameters
+        ----------
+        **settings
+            `here`, `members_only`, `groups`, `drop`, `person`, `weights`, `trust`, `for_` and `labels_from` are
+            saved for the next `share` under this name. `name` and `lend` last until then.
+            A list or dict replaces the earlier one, and an empty one clears it.
+
+        Returns
+        -------
+        dict
+            The current values of these settings.
+        """
+        request = request_of(settings)
+        before = now = self.ask("/settings")
+        if "values" not in before:
+            raise RuntimeError(before["fixed"] or "this node is too old for set(): update Caucus there")
+        if request:
+            now = json.loads(self._request("/settings?lasting=true", json.dumps(request).encode(), None, "", "PATCH"))
+        for note in now["notes"]:
+            if note not in before["notes"]:
+                warnings.warn(in_python(note), stacklevel=2)
+        self.name = now["settings"]["name"]
+        return keywords_of(now["settings"])
+
     def close(self):
         """Stop the node. Sharing under the same name again rejoins its team."""
         if self in shared:
@@ -185,14 +214,16 @@ class Node(contextlib.AbstractContextManager):
             self._fingerprint = ""
         return self._request(path, body, timeout, content_type)
 
-    def _request(self, path: str, body: bytes | None, timeout: float | None, content_type: str) -> bytes:
+    def _request(
+        self, path: str, body: bytes | None, timeout: float | None, content_type: str, method: str | None = None
+    ) -> bytes:
         bearer = Secret("Bearer " + self.password.strip())
         if not (bearer.isascii() and bearer.isprintable()):  # the error of http.client would quote it
             raise ValueError('the password has an invalid character: copy it again from "caucus invite --password"')
         headers = {"Authorization": bearer, "ngrok-skip-browser-warning": "1"}
         if content_type:
             headers["Content-Type"] = content_type
-        request = urllib.request.Request(self.url + path, body, headers)
+        request = urllib.request.Request(self.url + path, body, headers, method=method)
         opener = _DIRECT if self.url.startswith(LOCAL) else urllib.request.build_opener()
         try:
             with opener.open(request, timeout=timeout) as reply:

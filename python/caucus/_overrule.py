@@ -22,9 +22,9 @@ def checked_weights(weights: Any) -> dict[str, float]:
 
 def weights_flag(weights: Mapping[str, float] | str | None) -> str | None:
     """Return the value of --weights. A string is taken as that value."""
-    if isinstance(weights, str):
+    if weights is None or isinstance(weights, str):
         return weights
-    return with_flag([f"{name}={weight!r}" for name, weight in checked_weights(weights).items()])
+    return with_flag([f"{name}={weight!r}" for name, weight in checked_weights(weights).items()]) or ""
 
 
 def trust_flag(names: Iterable[str] | str | None) -> str | None:
@@ -33,4 +33,4 @@ def trust_flag(names: Iterable[str] | str | None) -> str | None:
         return names
     if not isinstance(names, Iterable):
         raise ValueError(f'trust is {names!r}: pass the names of members, such as ["ana"], or "members" for all')
-    return with_flag([str(name) for name in names])
+    return with_flag([str(name) for name in names]) or ""

@@ -21,7 +21,10 @@ from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed
 from ._secrets import Secret
 from ._server import Server
+from ._settings import as_arguments, flag_value, setting_name
 from ._thread import copy_settings, doubt_in_thread
+
+LISTED = 5  # teammates that share names
 
 
 def share(
@@ -31,6 +34,9 @@ def share(
     **settings,
 ):
     """Serve a fitted model as a member of a team, until the node is closed or Python exits.
+
+    The node remembers `here`, `members_only`, `groups`, `drop` and `person` under its name, so omitting one never
+    lifts it. It also remembers the weighting of `Node.set`. All other arguments last for this call.
 
     Parameters
     ----------
@@ -46,10 +52,11 @@ def share(
     prepare : callable, optional
         Computes the model's features from a DataFrame like `X`. Then `X` and all requests have the raw columns.
     join : str, optional
-        A teammate's join link, or the line that contains it. By default the node rejoins its last team,
-        or starts a new one.
+        A teammate's join link, or the line that contains it. The line's privacy flags apply if they are stricter.
+        By default the node rejoins its last team, or starts a new one. "" cancels a pending join.
     name : str, optional
-        The member's name. By default your user name and the model type, such as `ana-SVC`.
+        The member's name. Under the same name, a better model is the same member, with its team and settings.
+        Without one, each model type is another member, such as `ana-SVC`.
     columns : list of str, optional
         Feature names, if `X` has none.
     labels : list of str, optional
@@ -85,7 +92,7 @@ def share(
         with the team. A name stays bound to the first node that has it.
     person : str or array-like, optional
         Whose row each is, like scikit-learn's `groups`: a column or index of `X`, or one id per row.
-        A person stays in one fold, and a centroid has several.
+        A person stays in one fold, and a centroid has several. "" clears a saved value.
     **settings
         Other flags of `caucus serve`, such as `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
@@ -110,6 +117,9 @@ def share(
     if are_pictures(X) and is_table(lend):
         raise ValueError("predictions can be lent for the rows of a table, but not for images")
     ids = None if id is None else training_ids(X, y, id)
+    if isinstance(person, str):
+        settings["person"] = person
+        person = person or None
     if person is not None and are_pictures(X):
         raise ValueError("images cannot be grouped by person: omit person")
     persons = None if person is None else person_codes(X, person)
@@ -148,7 +158,7 @@ def share(
     settings.update(here=here, members_only=members_only, id=id)
     with_ = paths_of(with_)
     settings.update(with_=with_flag(with_), child_lent_rows=lent_rows and lent_rows.count)
-    flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
+    flags = [f"--{setting_name(key)}={flag_value(value)}" for key, value in settings.items() if value is not None]
     flags = [Secret(flag) if flag.startswith("--join=") else flag for flag in flags]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
     child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
@@ -191,6 +201,7 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     if "left_behind" in started:
         names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
         print(f"This is a new node in a new team. To rejoin your teammates with this model, add {names}.")
+    _tell_membership(node, started)
     print("Web UI: node.page. Teammates' join=: node.join_link. Both grant access, so do not publish them.")
     print(f"Leaderboard: node.evaluate(). Privacy report: !caucus privacy --node {node.url}")
     if "rare_labels" in started:
@@ -204,3 +215,18 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     elif "in_copy" in started:
         what = "your predictions" if answers else "the model"
         print(f"Teammates can keep a copy of {what}. {started['in_copy']}")
+
+
+def _tell_membership(node: "Node", started: dict[str, Any]) -> None:
+    """Say whom the node has joined, and which of its settings are not from this call."""
+    teammates = started.get("teammates", [])
+    if teammates:
+        more = f" and {len(teammates) - LISTED} more" if len(teammates) > LISTED else ""
+        print(in_python(f"{node.name} is in a team with {', '.join(teammates[:LISTED])}{more}."))
+    if own := [other for other in shared if other is not node and other.name in teammates]:
+        first = own[0]
+        print(f"This adds another member from this process. To replace {first.name}, use name={first._folder!r}.")
+    if started.get("kept"):
+        print(f"As last time: {as_arguments(started['kept'])}. To undo: node.set({as_arguments(started['reset'])})")
+    if started.get("invited"):
+        print(f"As the invitation asks: {as_arguments(started['invited'])}.")

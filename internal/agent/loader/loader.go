@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 
 	"caucus/cluster/machine"
+	"caucus/internal/settings"
 	"caucus/internal/terminal"
 )
 
@@ -26,4 +27,17 @@ func (l Loader) LowerGCTarget() (restore func()) {
 	}
 	usual := debug.SetGCPercent(25)
 	return func() { debug.SetGCPercent(usual) }
+}
+
+// A Spec says which model and table to open: the owner's settings, and what the team adds to them.
+type Spec struct {
+	settings.Settings
+	TeamAs  string // the team's value of As; used if As is empty and the column allows it
+	IsQuiet bool   // don't print the notes about the table: the user has seen them already
+
+	// These are passed on to dataset.Options.
+	Optional   []string
+	InTeam     bool
+	IsForeign  bool
+	TeamLabels []string
 }

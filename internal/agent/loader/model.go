@@ -29,18 +29,18 @@ import (
 
 // OpenModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
 // model server may lack column and label names: it gets them from the team.
-func (l Loader) OpenModel(ctx context.Context, m settings.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
+func (l Loader) OpenModel(ctx context.Context, m Spec, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	if m.Upstream == "" && m.StatesContract() {
 		l.Terminal.Say("Note: the --reply settings have no effect without --upstream")
 	}
-	if !m.IsPretrained() || m.Data.File != "" {
-		if t, err = l.OpenTable(m.Data); err != nil {
+	if !m.IsPretrained() || m.Data != "" {
+		if t, err = l.OpenTable(m); err != nil {
 			return nil, nil, err
 		}
 	}
 	switch {
-	case m.File != "":
-		model, err = loadModel(ctx, m, t)
+	case m.ModelFile != "":
+		model, err = loadModel(ctx, m.Settings, t)
 	case m.IsExternal():
 		o := l.ServerOptions(m, t)
 		t = o.Table
@@ -50,22 +50,24 @@ func (l Loader) OpenModel(ctx context.Context, m settings.Model, joins bool) (mo
 		if m.Lend && m.Answers == "" {
 			o.MaxNumbers = lent.MaxParameters
 		}
-		model, err = l.FitModel(ctx, t, m.Fit, o)
+		model, err = l.FitModel(ctx, t, m.Settings, o)
 		// The fit stopped early, since the model is too large to lend. It can still vote, so fit it without the size limit.
 		if errors.Is(err, train.ErrTooLarge) {
 			l.Terminal.Say("Note: this model will be too large to lend. %s", advice.ChooseSmaller)
-			model, err = l.FitModel(ctx, t, m.Fit, train.Options{})
+			model, err = l.FitModel(ctx, t, m.Settings, train.Options{})
 		}
 	}
 	return model, t, err
 }
 
 // LoadModel reads a model file: the output of "caucus train", a whole team packed into one file, ONNX, or XGBoost JSON.
-func LoadModel(m settings.Model) (ml.Model, error) { return loadModel(context.Background(), m, nil) }
+func LoadModel(path string) (ml.Model, error) {
+	return loadModel(context.Background(), settings.Settings{ModelFile: path}, nil)
+}
 
 // loadModel is like LoadModel. The training table t, which may be nil, completes the card of an ONNX or XGBoost file.
-func loadModel(ctx context.Context, m settings.Model, t *dataset.Dataset) (ml.Model, error) {
-	b, err := ReadModelFile(m.File)
+func loadModel(ctx context.Context, m settings.Settings, t *dataset.Dataset) (ml.Model, error) {
+	b, err := ReadModelFile(m.ModelFile)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +77,7 @@ func loadModel(ctx context.Context, m settings.Model, t *dataset.Dataset) (ml.Mo
 	case modelfile.IsPack(b):
 		model, err = pack.Read(b)
 	case modelfile.IsExport(b):
-		err = errors.New("this is a teammate's exported model, which votes alongside your own. Run: caucus serve YOUR.csv" + shell.Flag("with", m.File))
+		err = errors.New("this is a teammate's exported model, which votes alongside your own. Run: caucus serve YOUR.csv" + shell.Flag("with", m.ModelFile))
 	case err != nil:
 	case kind == "caucus":
 		model, err = train.Load(bytes.NewReader(b))
@@ -88,7 +90,7 @@ func loadModel(ctx context.Context, m settings.Model, t *dataset.Dataset) (ml.Mo
 		model = imported
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", m.File, err)
+		return nil, fmt.Errorf("%s: %w", m.ModelFile, err)
 	}
 	return model, nil
 }
@@ -121,9 +123,11 @@ func ReadModelFile(path string) ([]byte, error) {
 }
 
 // OpenTable reads a table and prints the reader's notes about it. Pass notes that the user has already seen to skip them.
-func (l Loader) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset, error) {
-	if d.File == "" || d.File == settings.Flowers {
-		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
+func (l Loader) OpenTable(d Spec, printed ...string) (*dataset.Dataset, error) {
+	if !d.HasTable() {
+		drops := slices.ContainsFunc(d.Drop, func(name string) bool { return !slices.Contains(d.Optional, name) })
+		hasOtherTarget := d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target)
+		if drops || hasOtherTarget || d.Sheet != "" {
 			l.Terminal.Say("Note: the model is trained on Iris, so the settings of a table (--drop, --label, --sheet) have no effect. %s", advice.ChooseData)
 		}
 		if len(d.Ignore) > 0 {
@@ -135,19 +139,20 @@ func (l Loader) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset,
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: tablefile.Layout{Sheet: d.Sheet, Progress: l.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
 	o.Person = d.Person
-	t, err := dataset.Open(d.File, o)
+	o.Optional = d.Optional
+	t, err := dataset.Open(d.Data, o)
 	if err != nil && o.As != d.As { // the team's choice of classification or regression may not suit this target: retry without it
 		o.As = ""
-		t, err = dataset.Open(d.File, o)
+		t, err = dataset.Open(d.Data, o)
 	}
-	if (d.File == "YOUR.csv" || d.File == "YOUR-PICTURES/") && err != nil {
-		return nil, errors.New("replace " + d.File + " with the path of your own data")
+	if (d.Data == "YOUR.csv" || d.Data == "YOUR-PICTURES/") && err != nil {
+		return nil, errors.New("replace " + d.Data + " with the path of your own data")
 	}
 	if errors.Is(err, fs.ErrNotExist) && l.IsClicked {
-		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the Caucus icon", d.File)
+		return nil, fmt.Errorf("there is no file %s on this computer. Drop your table on the Caucus icon", d.Data)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.File, advice.ChooseData)
+		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.Data, advice.ChooseData)
 	}
 	if err == nil && !d.IsQuiet {
 		l.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(printed, note) }))
@@ -157,7 +162,7 @@ func (l Loader) OpenTable(d settings.Data, printed ...string) (*dataset.Dataset,
 }
 
 // FitModel fits the model that f describes, with a progress bar. o supplies the other options, such as size limits.
-func (l Loader) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Fit, o train.Options) (*train.Model, error) {
+func (l Loader) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Settings, o train.Options) (*train.Model, error) {
 	defer l.LowerGCTarget()()
 	params := map[string]float64{}
 	for name, text := range f.Params {
@@ -170,7 +175,7 @@ func (l Loader) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Fit
 		}
 		params[name] = x
 	}
-	o.Kind, o.Params, o.Progress = f.Kind, params, l.Terminal.Progress("learning")
+	o.Kind, o.Params, o.Progress = f.Model, params, l.Terminal.Progress("learning")
 	o.Progress(0)
 	return train.New(ctx, t, o)
 }

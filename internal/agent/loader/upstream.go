@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -18,11 +17,11 @@ import (
 )
 
 // namesOfServer returns a model server's columns and labels. Names from flags override names from t, which may be nil.
-func namesOfServer(m settings.Model, t *dataset.Dataset) (o upstream.Options) {
+func namesOfServer(m Spec, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
-		if files, _, err := picture.Labelled(m.Data.File, picture.Train); err == nil { // fails if the data is a list, not a folder
+		if files, _, err := picture.Labelled(m.Data, picture.Train); err == nil { // fails if the data is a list, not a folder
 			o.Pictures = files
 		}
 	case t != nil:
@@ -97,20 +96,20 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 }
 
 // ServerOptions describes a model server by the settings, and by its training table t, which may be nil.
-func (l Loader) ServerOptions(m settings.Model, t *dataset.Dataset) upstream.Options {
+func (l Loader) ServerOptions(m Spec, t *dataset.Dataset) upstream.Options {
 	o := namesOfServer(m, t)
 	o.Machine = l.Machine
-	o.Reply = m.Reply
+	o.Reply = m.Contract()
 	o.Table = t
 	if t != nil && !renameLabels(t, m.LabelNames) {
-		l.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data.File)
+		l.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data)
 		o.Table = nil
 	}
 	return o
 }
 
 // ShowGuesses prints what was assumed about a model server, apart from its lasting notes.
-func (l Loader) ShowGuesses(server *upstream.Server, m settings.Model) {
+func (l Loader) ShowGuesses(server *upstream.Server, m Spec) {
 	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
 		l.Terminal.Say("Note: %s", note)
 	}
@@ -126,7 +125,7 @@ func (l Loader) ShowGuesses(server *upstream.Server, m settings.Model) {
 }
 
 // openApp connects to the model of the parent process, or else to a model server.
-func (l Loader) openApp(ctx context.Context, m settings.Model, o upstream.Options) (ml.Nameless, error) {
+func (l Loader) openApp(ctx context.Context, m Spec, o upstream.Options) (ml.Nameless, error) {
 	if l.IsChild && !m.StatesContract() {
 		if model := bridge.Open(ctx, l.Machine, m.Upstream); model != nil {
 			return model, nil
@@ -141,10 +140,10 @@ func (l Loader) openApp(ctx context.Context, m settings.Model, o upstream.Option
 }
 
 // DefaultTask returns what a model without a table or a team predicts: the classes of --reply-values, or else Iris.
-func DefaultTask(m settings.Model) ml.Card {
+func DefaultTask(m Spec) ml.Card {
 	iris := dataset.Iris()
 	card := ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target}
-	stated, _ := m.Reply.Parse() // upstream.Open reports the error
+	stated, _ := m.Contract().Parse() // upstream.Open reports the error
 	if classes := stated.Values.Classes(); classes != nil && stated.Check(card) != nil {
 		return ml.Card{Labels: classes}
 	}
@@ -152,7 +151,7 @@ func DefaultTask(m settings.Model) ml.Card {
 }
 
 // openServer connects to a model server or a language model. t is its training table, or nil.
-func (l Loader) openServer(ctx context.Context, m settings.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
+func (l Loader) openServer(ctx context.Context, m Spec, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
 	var model ml.Nameless
 	var err error
 	if m.LLM != "" && t != nil && t.Columns[0].Picture {

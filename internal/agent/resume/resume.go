@@ -5,19 +5,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-
-	"github.com/spf13/pflag"
 
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
-	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/api/shell"
 )
 
 // RunningError means that nothing was started, because the requested node is already running.
@@ -50,7 +45,8 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request setting
 		migrateTask(l)
 	}
 	request.InScript = !t.Interactive
-	if request.OnlyPrivacy = request.OnlyPrivacy && !request.AsksForNew(); request.OnlyPrivacy {
+	request.OnlyAdjusts = request.OnlyAdjusts && !request.AsksForNew()
+	if request.OnlyAdjusts && request.Node == "" {
 		if err := s.checkNoneRuns(request, typed); err != nil {
 			return nil, err
 		}
@@ -61,16 +57,16 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request setting
 		case l != nil && !l.Running:
 			s.Folder, err = s.machine.Disk.OpenFree(root, l.Folder)
 			l.Running = s.Folder == nil
-			s.beside = s.beside || l.Running && l.Effective["name"] == ""
-			if l.Running && (request.OnlyPrivacy || request.Node != "") {
-				err = errors.New("nothing has changed: " + s.stopFirst(l, typed))
+			s.beside = s.beside || l.Running && l.Effective.Name == ""
+			if l.Running && (request.OnlyAdjusts || request.Node != "") {
+				err = errors.New("nothing has changed: " + s.howToChange(l, typed))
 			}
 		case request.Node != "":
 			err = s.noSuchNode(request.Node)
 		case l != nil && request.Bare:
 			err = RunningError{s.showRunning(l)}
-		case request.Given["name"] != "":
-			s.Folder, err = s.machine.Disk.OpenFolder(root, request.Given["name"])
+		case request.Given.Name != "":
+			s.Folder, err = s.machine.Disk.OpenFolder(root, request.Given.Name)
 		default:
 			s.Folder, err = s.openNew()
 		}
@@ -81,7 +77,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request setting
 	s.Last, s.isNew = settings.ReadLast(s.Folder.Path("")), !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
 	migrateTask(s.Last)
 	s.others = slices.DeleteFunc(s.others, inFolder(s.Folder.Name()))
-	if s.isNew && request.OnlyPrivacy && s.beside { // the user wants to change a node that is running, but has saved no settings yet
+	if s.isNew && request.OnlyAdjusts && s.beside { // the user wants to change a node that is running, but has saved no settings yet
 		s.Folder.Close()
 		return nil, errors.New("nothing has changed: your node is starting. Stop it first, with Ctrl-C in its terminal")
 	}
@@ -123,87 +119,45 @@ func commands(nodes, all []*settings.Last) string {
 	return strings.Join(slices.Compact(list), ", or ")
 }
 
-// Repeat fills unset flags from the node's last start. It returns the settings to save, and notes for the user.
-func (s *Selection) Repeat(flags *pflag.FlagSet, typed settings.Settings, request settings.Request) (settings.Next, []string) {
-	otherTask := false
-	if !s.isNew {
-		_, otherTask = request.ChangesTask(s.Last)
-	}
-	if s.terminal.Interactive { // a script says all that it wants, and relies on --data ending --drop
-		s.keepDropped(flags, typed, request.Given)
-	}
-	next, notes := s.Last.Repeat(flags, typed, otherTask)
-	next.Script = s.script
-	if name := typed["name"]; next.KeepsName && name == s.Last.Folder && name != next.Name {
-		notes = append(notes, fmt.Sprintf("%s keeps the name %s, which was set in the web UI. You can change it there", name, next.Name))
-	}
-	again := maps.Clone(next.Settings)
-	maps.DeleteFunc(again, func(name, value string) bool {
-		return value == "" || typed[name] != "" || value != s.Last.Effective[name] || again.HasSecrets(name)
-	})
-	if len(again) > 0 {
-		s.terminal.Say("As last time:%s", AsTyped(again))
-	}
-	if taken := s.Last.Inherit(flags, request.Given, s.others); len(taken) > 0 {
-		maps.Copy(next.Settings, taken)
-		s.terminal.Say("As your other node with this table:%s", AsTyped(taken))
-	}
-	return next, notes
-}
-
 // Again sets s.Name from the node's name. It returns a function that builds a restart command with one setting changed.
 func (s *Selection) Again(name string) func(setting, value string) string {
-	node := (&settings.Last{Folder: s.Last.Folder, Name: name}).NameAmong(s.others)
+	node := (&settings.Last{Folder: s.Last.Folder, Record: settings.Record{Name: name}}).NameAmong(s.others)
 	s.Name = node
 	return func(setting, value string) string {
 		if setting == "" {
-			return Restart(node, nil)
+			return Restart(node, "")
 		}
-		return Restart(node, settings.Settings{setting: value})
+		return Restart(node, settings.Key(setting).Flag(value))
 	}
 }
 
 // Save saves the node's settings, and prints what has changed since its last start. Call it after Again.
-func (s *Selection) Save(next settings.Next, card ml.Card, joins bool) {
-	if err := next.Write(s.Folder, settings.TaskOf(card)); err != nil {
+func (s *Selection) Save(next settings.Record, joins bool) {
+	if err := next.Write(s.Folder); err != nil {
 		s.terminal.Say("Note: saving the settings failed, so repeat them at the next start: %v", err)
 		return
 	}
 	now := settings.ReadLast(s.Folder.Path(""))
-	if changed, back := s.Last.Changes(now); len(changed) > 0 {
-		s.terminal.Say("Your node has changed:%s. To undo this, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(s.Name, back))
+	if changed, back := s.Last.Changes(now); !changed.IsEmpty() {
+		s.terminal.Say("Your node has changed:%s. To undo this, press Ctrl-C and run:\n  %s", changed.Flags(), Restart(s.Name, back.Flags()))
 	}
-	s.warnOfUndropped(now, card)
-	s.warnOfSecondTest(now)
 	all := append(slices.Clone(s.others), now)
-	inTeam := slices.IndexFunc(s.others, func(l *settings.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
+	inTeam := slices.IndexFunc(s.others, func(l *settings.Last) bool { return len(l.Teammates) > 0 && l.Effective.Name == "" && !l.Running })
 	switch called, stopped := now.CalledBy(all), s.stoppedOthers(); {
 	case len(s.others) == 0:
-	case s.isNew && now.Effective["name"] != "" && !joins && inTeam >= 0:
+	case s.isNew && now.Effective.Name != "" && !joins && inTeam >= 0:
 		s.terminal.Say("A new name creates a new node, which is not in your team. To go back, press Ctrl-C and run:\n  %s\n"+
-			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), nil), AsTyped(settings.Settings{"name": now.Effective["name"]}))
-	case len(stopped) == 0 && now.Effective["name"] != "": // the user has named this node, and cannot have meant another
+			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), ""), settings.Name.Flag(now.Effective.Name))
+	case len(stopped) == 0 && now.Effective.Name != "": // the user has named this node, and cannot have meant another
 	case s.isNew:
 		s.terminal.Say("This is a new node. To restart it: %s", Command(called))
 		if len(stopped) > 0 {
 			s.terminal.Say("Your other nodes are kept. To start one: %s", commands(stopped, all))
 		}
 	case len(stopped) > 0:
-		s.terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(stopped, all))
+		s.terminal.Say("Starting your node:%s. To start another one: %s", called, commands(stopped, all))
 	default:
-		s.terminal.Say("Starting your node:%s", AsTyped(called))
-	}
-}
-
-// warnOfSecondTest warns if a new node hands out a file from which another node keeps a hidden test. Each splits it on its own.
-func (s *Selection) warnOfSecondTest(now *settings.Last) {
-	handsOutFile := func(l *settings.Last) bool {
-		return l.Effective["hand-out"] == "true" && settings.IsSameFile(l.Effective["data"], now.Effective["data"])
-	}
-	if i := slices.IndexFunc(s.others, handsOutFile); s.isNew && i >= 0 && handsOutFile(now) {
-		name := s.others[i].NameAmong(s.others)
-		s.terminal.Say("Warning: your node %s keeps a hidden test from this file, and this new node may hand out its rows. "+
-			"To continue that test, press Ctrl-C, and start with --node %s", name, shell.Quote(name))
+		s.terminal.Say("Starting your node:%s", called)
 	}
 }
 
@@ -215,20 +169,5 @@ func (s *Selection) stoppedOthers() []*settings.Last {
 	})
 }
 
-// Command returns the "caucus serve" command line with these settings.
-func Command(s settings.Settings) string { return terminal.Program() + " serve" + AsTyped(s) }
-
-// AsTyped formats settings as command-line flags, with a leading space: " --data iris.csv --lend".
-func AsTyped(s settings.Settings) (text string) {
-	for _, name := range slices.Sorted(maps.Keys(s)) {
-		switch value := s.Printable(name); {
-		case value == "true" && (name == "here" || name == "members-only" || name == "lend" || name == "hand-out"):
-			text += " --" + name
-		case value == "true" || value == "false" || value == "": // boolean flags need "=", and PowerShell drops an empty argument
-			text += " --" + name + "=" + value
-		default:
-			text += " --" + name + " " + shell.Quote(value)
-		}
-	}
-	return text
-}
+// Command returns the "caucus serve" command line with these flags; see settings.Settings.Flags.
+func Command(flags string) string { return terminal.Program() + " serve" + flags }

@@ -3,7 +3,6 @@ package resume
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -28,7 +27,7 @@ func (s *Selection) showRunning(l *settings.Last) (page string) {
 	if others := slices.DeleteFunc(slices.Clone(s.others), inFolder(l.Folder)); len(others) > 0 {
 		s.terminal.Say("To start another one: %s", commands(others, s.others))
 	}
-	s.terminal.Say("To create a new one: %s", Command(settings.Settings{"name": "NAME"}))
+	s.terminal.Say("To create a new one: %s", Command(" --name NAME"))
 	return page
 }
 
@@ -42,11 +41,13 @@ func (s *Selection) checkNoneRuns(request settings.Request, typed settings.Setti
 	var advice []string
 	for _, r := range running {
 		i := slices.IndexFunc(s.others, func(l *settings.Last) bool { return l.Password == r.Password })
-		switch name := request.Given["name"]; {
+		switch name := request.Given.Name; {
 		case name != "" && name != r.Name:
 		case i >= 0:
-			advice = append(advice, s.stopFirst(s.others[i], typed))
-		default: // the node was started by a notebook or by "caucus up"
+			advice = append(advice, s.howToChange(s.others[i], typed))
+		case !r.IsDemo && setCommand(r.Name, typed) != "": // a notebook's node
+			advice = append(advice, setCommand(r.Name, typed))
+		default:
 			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and restart it with the new settings", r.Name, r.URL))
 		}
 	}
@@ -56,14 +57,31 @@ func (s *Selection) checkNoneRuns(request settings.Request, typed settings.Setti
 	return fmt.Errorf("nothing has changed: %s", strings.Join(advice, "\n"))
 }
 
-// stopFirst returns the advice to stop a running node, with the command that restarts it with the typed settings.
-func (s *Selection) stopFirst(l *settings.Last, typed settings.Settings) string {
-	changed := maps.Clone(typed)
-	delete(changed, "name")
-	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(s.others), changed))
+// howToChange says how to give a running node the typed settings.
+func (s *Selection) howToChange(l *settings.Last, typed settings.Settings) string {
+	name := cmp.Or(l.Name, l.Folder)
+	if command := setCommand(name, typed); command != "" {
+		return command
+	}
+	const text = "%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s"
+	return fmt.Sprintf(text, name, Restart(l.NameAmong(s.others), lasting(typed).Flags()))
 }
 
-// Restart returns the command line that starts the named node with the settings s.
-func Restart(node string, s settings.Settings) string {
-	return terminal.Program() + " serve --node " + shell.Quote(node) + AsTyped(s)
+// setCommand advises "caucus set", or returns "" if that lacks one of the flags.
+func setCommand(node string, typed settings.Settings) string {
+	changed := lasting(typed).Without(settings.Nearby)
+	if changed.IsEmpty() || !changed.Without(settings.KeysOf("set")...).IsEmpty() || typed.Has(settings.Join) {
+		return ""
+	}
+	const text = "%s runs. To change it, run:\n  %s set --node %s%s"
+	return fmt.Sprintf(text, node, terminal.Program(), shell.Quote(node), changed.Flags())
+}
+
+func lasting(typed settings.Settings) settings.Settings {
+	return typed.Without(settings.Name).Without(settings.KeysWith(settings.OneStart)...)
+}
+
+// Restart returns the command line that starts the named node with some flags.
+func Restart(node, flags string) string {
+	return terminal.Program() + " serve --node " + shell.Quote(node) + flags
 }

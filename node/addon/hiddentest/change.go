@@ -25,6 +25,8 @@ type Settings struct {
 	Test    *Test    // if Source is nil, the test file that members are asked about; may be nil
 	HasLent []string // if this node has lent a model trained on all rows of a table, that table's columns
 
+	Others []OtherTest // those of the user's other nodes
+
 	// Dates returns each row's date if the newest rows should become the hidden test, or nil. It is called when a test is
 	// drawn.
 	Dates func() []float64
@@ -40,7 +42,7 @@ type Outcome struct {
 }
 
 // Change works out which rows members get for training and which stay hidden as the test, after the file or the settings
-// have changed. It does no I/O and does not modify old.
+// have changed. It writes nothing, and does not modify old.
 func Change(old State, w Settings) (Outcome, error) {
 	o := Outcome{State: old}
 	s := &o.State
@@ -77,6 +79,7 @@ func Change(old State, w Settings) (Outcome, error) {
 		return Outcome{}, err
 	}
 	c.listRows()
+	c.listRowsOfOthers()
 	c.listColumns()
 	c.listAnswers()
 	c.News.Edits = c.summariseEdits()

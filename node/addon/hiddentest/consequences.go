@@ -54,6 +54,10 @@ var (
 		"Members would get %s that you have hidden so far, with their labels.",
 		"Members would get %s that you have hidden so far, with the answers.",
 	}
+	otherTestLeaves = consequence{
+		"Members would get %s from the hidden test of your node %s, with their labels.",
+		"%s of the node %s",
+	}
 	earlierTestLeaves = consequence{
 		"Members would get %s withheld for an earlier test, with their labels.",
 		"Members would get %s that you have kept back for an earlier test, with the answers.",

@@ -20,6 +20,8 @@ type News struct {
 	UnsureColumns []string // new columns, which may be dropped columns under another name
 	Answers       []string // former target columns, which would now be sent with the test's rows
 
+	OtherRows []OtherRows
+
 	// Set when the change starts a new competition.
 	EndsContest  bool
 	IsLost       bool // the old competition ends because too few of its test rows are left in the new file
@@ -69,6 +71,9 @@ func (n News) Question() *Question {
 	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
 		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+shell.Columns(columns))
 	}
+	if n.OtherRows != nil {
+		q.advice += fmt.Sprintf("To continue that test, stop its node, and start with --node %s. ", shell.Quote(n.OtherRows[0].Node))
+	}
 	return q
 }
 
@@ -114,6 +119,9 @@ func (n News) warnOfNewContest(w *warning) {
 func (n News) warnOfLeaving(w *warning) {
 	if n.HiddenRows > 0 {
 		w.add(hiddenRowsLeave, ml.CountRows(n.HiddenRows))
+	}
+	for _, other := range n.OtherRows {
+		w.add(otherTestLeaves, ml.CountRows(other.Rows), other.Node)
 	}
 	if n.TestRows > 0 {
 		w.add(earlierTestLeaves, ml.CountRows(n.TestRows))

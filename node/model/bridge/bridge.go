@@ -150,6 +150,3 @@ func (m *Model) Monitor(ctx context.Context, onChange func(isDown bool)) {
 
 // ForgetOutage implements ml.External.
 func (m *Model) ForgetOutage() { m.problem.Store("") }
-
-// Origin implements ml.External.
-func (m *Model) Origin() string { return m.server.Scheme + "://" + m.server.Host }

@@ -12,6 +12,3 @@ func (m *Model) Monitor(ctx context.Context, onChange func(isDown bool)) {
 
 // ForgetOutage implements ml.External. Notes holds no errors, so there is nothing to forget.
 func (m *Model) ForgetOutage() {}
-
-// Origin implements ml.External.
-func (m *Model) Origin() string { return m.server.Scheme + "://" + m.server.Host }

@@ -43,9 +43,6 @@ func testOutage(t *simulation.T, isRemote bool) {
 		t.Fatal(err)
 	}
 	model := opened.Named(ml.Card{Labels: []string{"no", "yes"}}).(ml.External)
-	if model.Origin() != address {
-		t.Errorf("the origin is %s", model.Origin())
-	}
 
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

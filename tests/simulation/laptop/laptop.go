@@ -20,6 +20,7 @@ import (
 
 	"caucus"
 	"caucus/internal/agent"
+	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/api"
@@ -91,8 +92,7 @@ func (l *Laptop) ServeUnattended(args ...string) error {
 
 func (l *Laptop) start(args []string) error {
 	l.Stop()
-	var command agent.Command
-	flags, err := parse(command.Flags, args)
+	command, err := parse(settings.All(), args)
 	if err != nil {
 		return err
 	}
@@ -104,17 +104,20 @@ func (l *Laptop) start(args []string) error {
 	}
 	ctx, interrupt := context.WithCancel(context.Background())
 	l.interrupt = interrupt
-	go l.run(func() error { return h.Serve(ctx, &command, flags) })
+	go l.run(func() error { return h.Serve(ctx, command) })
 	return nil
 }
 
-func parse(declare func(*pflag.FlagSet), args []string) (*pflag.FlagSet, error) {
-	flags := pflag.NewFlagSet("caucus", pflag.ContinueOnError)
-	declare(flags)
-	if err := flags.Parse(args); err != nil {
-		return nil, err
+func parse(keys []settings.Key, args []string) (c agent.Command, err error) {
+	var given flags.Set
+	all := pflag.NewFlagSet("caucus", pflag.ContinueOnError)
+	given.Declare(all, keys...)
+	all.StringVar(&c.Node, "node", "", "")
+	if err := cmp.Or(all.Parse(args), given.ParseArgs(all.Args(), false)); err != nil {
+		return c, err
 	}
-	return flags, settings.ParseArgs(flags, flags.Args(), false)
+	c.Change, c.Invalid = given.Change()
+	return c, nil
 }
 
 // Export runs "caucus export --save NAME.caucus" with args, and returns the content of the file.
@@ -124,15 +127,14 @@ func (l *Laptop) Export(name string, args ...string) ([]byte, error) {
 
 // ExportShowing is like Export, and writes what the command prints to screen.
 func (l *Laptop) ExportShowing(screen io.Writer, name string, args ...string) ([]byte, error) {
-	var command agent.Command
-	flags, err := parse(command.ExportFlags, args)
+	command, err := parse(settings.KeysOf("export"), args)
 	if err != nil {
 		return nil, err
 	}
 	program := l.Start()
 	defer program.Exit()
 	h := &agent.Host{Machine: program.Machine, Terminal: terminal.New(screen, screen), Version: caucus.Version}
-	return h.Export(context.Background(), &command, flags, name)
+	return h.Export(context.Background(), command.Change, name)
 }
 
 // run runs the program until it ends or is killed.

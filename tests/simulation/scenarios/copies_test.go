@@ -37,13 +37,13 @@ func (s *scenario) export(p *person, words []string) {
 func (s *scenario) exportTable(p *person) ([]byte, error) {
 	s.file(p, "own")
 	last := stored.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
-	isServed := last["data"] == p.path("own")
+	isServed := last.Data == p.path("own")
 	args := []string{p.path("own"), "--label=result", "--model=tree"}
-	if !isServed || last["drop"] == "" {
+	if !isServed || len(last.Drop) == 0 {
 		args = append(args, "--drop="+secretColumns)
 	}
 	file, err := p.Export(p.Name, args...)
-	switch hidesRows := fileName(filepath.Base(last["data"])) == "own" && last["hand-out"] == "true" && last["test"] == ""; {
+	switch hidesRows := fileName(filepath.Base(last.Data)) == "own" && last.HandOut && last.Test == ""; {
 	case err == nil && hidesRows && p.unsure == nil:
 		s.broken("an exported model has learnt hidden rows", "%s", p.Name)
 	case err != nil && !p.contest.hasKeptATest && !p.isEdited:
@@ -76,7 +76,7 @@ var fileSettings = []string{"answers", "id", "allow-guessing", "with"}
 func (p *person) addFileSettings(now settings) settings {
 	saved := stored.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
 	for _, name := range fileSettings {
-		now[name], _, _ = strings.Cut(filepath.Base(saved[name]), ".")
+		now[name], _, _ = strings.Cut(filepath.Base(saved.Text(stored.Key(name))), ".")
 		now[name], _, _ = strings.Cut(now[name], "-") // an upload has a number, as in cy-2.caucus
 	}
 	return now

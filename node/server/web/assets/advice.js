@@ -20,6 +20,7 @@ export const sentences = {
   use_regression: () => `For regression, open ${reading}.`,
   detect_task: () => `Choose “Automatic” under ${reading}.`,
   withhold_column: () => `To withhold some, untick them under ${features}.`,
+  choose_person: () => "Choose their column, or none, under “Centroids and persons”.",
   drop_columns: ({ columns }) => `To train without ${columns}, open ${features}.`,
   ignore_columns: ({ columns }) => `Untick ${columns} under “Features”.`,
   train_without: (values) => `Choose ${values.target} under ${target}, and untick ${values.columns}.`,

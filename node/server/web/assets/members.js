@@ -5,6 +5,7 @@ import { byId, count, el, fill, keepNames, percent, rowCount, sentence, task, ti
 import { baselineName, factLines, scoreFormat } from "./facts.js";
 import { showNetwork } from "./network.js";
 import { term } from "./terms.js";
+import { showWeighting } from "./weighting.js";
 
 /**
  * These types are those of node/api/team.go.
@@ -17,6 +18,9 @@ import { term } from "./terms.js";
  * @property {string} since
  * @property {string} [program]
  * @property {string} [via]
+ * @property {string} [ref]
+ * @property {string} [weight_entry]
+ * @property {string} [trust_entry]
  * @property {string} [reason]
  * @property {string} [asks]
  * @property {string} [copy]
@@ -85,6 +89,7 @@ function draw() {
   const heads = ["Name", "Model", "Status", "URL", "Latency", task.isNumber ? "MAE" : "Accuracy", "Weight"];
   const online = `${all.filter((m) => m.state !== "offline" || m.from_file).length} of ${all.length} online`;
   keepNames(all);
+  showWeighting(all);
   showNetwork(all.map((m) => ({ ...m, weight: canVote(m) ? weights.get(m.id) : undefined, isMuted: muted.has(m.id) })));
   fill("members-online", online);
   teamSize.textContent = all.length > 1 ? online : "No teammates yet";

@@ -58,7 +58,7 @@ export function showProblem(id, problem) {
 export function showDone(done, command) {
   sessionStorage.setItem("done", JSON.stringify([done, command]));
   for (const other of document.querySelectorAll(".outcome")) other.replaceChildren();
-  fill(done.outcome, message("good", done.text), done.spoken && el("p", { class: "visually-hidden" }, done.spoken), sameCommand(command));
+  fill(done.outcome, message("good", done.text), done.spoken && el("p", { class: "visually-hidden" }, done.spoken), command && sameCommand(command));
   bringIntoView(done.outcome);
   const hasLostFocus = document.activeElement === document.body || !document.activeElement?.getClientRects().length;
   if (done.focus || hasLostFocus) byId(done.focus ?? done.outcome).focus();

@@ -3,7 +3,7 @@ import { call } from "./api.js";
 import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
 import { columns as features } from "./form.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
-import { change } from "./settings.js";
+import { change, watchSetup } from "./settings.js";
 import { term } from "./terms.js";
 import { pathOf } from "./upload.js";
 
@@ -73,6 +73,21 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
       el("span", { id: "preview-stays", class: "muted small" })),
     outcome("preview-outcome")));
 
+/** @type {string[]} dropped names that the node's table lacks, such as those of an invitation */
+let notDropped = [];
+watchSetup((setup) => { notDropped = setup.not_dropped ?? []; });
+
+/**
+ * isAmong compares names as the node does: without case and punctuation, unless they are two columns of this table.
+ * @param {string[]} names
+ * @param {string} name
+ */
+function isAmong(names, name) {
+  const key = (/** @type {string} */ text) => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "") || text;
+  const isOtherColumn = (/** @type {string} */ other) => other !== name && shownColumns.includes(other) && shownColumns.includes(name);
+  return names.some((other) => key(other) === key(name) && !isOtherColumn(other));
+}
+
 /**
  * openPreview shows an upload. If the node learns from it already, its settings are the start.
  * @param {string} name
@@ -81,7 +96,7 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
 export async function openPreview(name, settings) {
   /** @type {import("./settings.js").Settings} */
   const from = name === settings.data ? settings : {};
-  reading = { data: name, label: from.label ?? "", as: from.as ?? "", sheet: from.sheet ?? "", drop: from.drop ?? [] };
+  reading = { data: name, label: from.label ?? "", as: from.as ?? "", sheet: from.sheet ?? "", drop: (from.drop ?? []).filter((column) => !notDropped.includes(column)) };
   if (settings["hand-out"] && name !== settings.data) reading["hand-out"] = false; // nobody has agreed to hand out another file
   if (byId("preview").hidden && document.activeElement instanceof HTMLElement) opener = document.activeElement;
   byId("preview").hidden = true;
@@ -92,7 +107,7 @@ export async function openPreview(name, settings) {
   const isCorrection = replaces && 2 * features.filter((feature) => shownColumns.includes(feature.name)).length > features.length;
   if (isCorrection) reading["hand-out"] = true;
   if (isCorrection && shownColumns.includes(settings.label ?? "")) Object.assign(reading, { label: settings.label, as: settings.as ?? "" });
-  const drop = (settings.drop ?? []).filter((column) => shownColumns.includes(column) && column !== reading.label); // ticks stay in a new file
+  const drop = shownColumns.filter((column) => isAmong(settings.drop ?? [], column) && column !== reading.label); // ticks stay in a new file
   const isNew = reading.label !== named || drop.length > reading.drop.length; // the notes of a guess tell how to name a column in a terminal
   if (isNew && !await read({ drop }, "data-outcome")) return;
   clearOutcome("data-outcome");
@@ -226,7 +241,8 @@ function markColumns(columns, unused) {
 function learn(event) {
   event.preventDefault();
   const { data } = reading;
-  change(reading, "preview-outcome", ({ about, table_edits: edits }) => {
+  const drop = [...reading.drop, ...notDropped.filter((column) => !isAmong(shownColumns, column))];
+  change({ ...reading, drop }, "preview-outcome", ({ about, table_edits: edits }) => {
     byId("preview").hidden = true;
     const text = edits ? `You now hand out ${data}.\n${edits}` : `Your model is trained on ${data}.`;
     return { outcome: "data-outcome", text, spoken: about?.[0], focus: "data-outcome" };

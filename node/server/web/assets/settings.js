@@ -6,8 +6,8 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
 /**
  * These types are those of node/api/settings.go.
  * @typedef {"lend" | "here" | "members-only" | "hand-out" | "tunnel"} Switch
- * @typedef {Record<"data" | "label" | "as" | "sheet" | "model" | "test" | "join" | "name", string>} Texts
- * @typedef {Partial<Texts & Record<Switch, boolean> & {"new-contest": boolean, admin: boolean, drop: string[], ignore: string[], with: string[], params: Record<string, string>}>} Settings
+ * @typedef {Record<"data" | "label" | "as" | "sheet" | "model" | "test" | "join" | "name" | "person" | "for", string>} Texts
+ * @typedef {Partial<Texts & Record<Switch, boolean> & {"new-contest": boolean, admin: boolean, groups: number, weights: string[], trust: string[], drop: string[], ignore: string[], with: string[], params: Record<string, string>}>} Settings
  * @typedef {{name: string, about: string, params: {name: string, default: string, about: string}[] | null}} Kind
  * @typedef {{name: string, bytes: number, in_use: boolean}} Upload
  *
@@ -15,7 +15,7 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  * @property {string} kind
  * @property {string} [target]
  * @property {number} [rows]
- * @property {{picture?: unknown}[]} columns
+ * @property {{name: string, picture?: unknown}[]} columns
  * @property {number} [accuracy]
  * @property {{error?: number}} [number]
  * @property {{error?: number, accuracy?: number}} [later]
@@ -23,7 +23,9 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  *
  * @typedef {object} Setup
  * @property {Settings} settings
- * @property {string} fixed why the node cannot be changed from here; then there is nothing else
+ * @property {string} fixed why the table and model cannot be changed from here
+ * @property {unknown[]} [values] absent if nothing can be changed; then there is nothing else
+ * @property {string[]} [not_dropped] the names in drop that the table lacks
  * @property {boolean} flowers
  * @property {boolean} [lends_answers] the switch "lend" is about answers, and not the model
  * @property {string} [table_edits] what the last change did to the handed-out table and its hidden test
@@ -69,7 +71,7 @@ export async function refresh() {
   /** @type {Setup} */
   const setup = await call("/settings");
   /** @type {Upload[]} */
-  const uploads = await call("/files") ?? [];
+  const uploads = setup.fixed ? [] : await call("/files") ?? [];
   /** @type {Card} */
   const card = await call("/card");
   const now = JSON.stringify([{ ...setup, progress: undefined }, uploads, card]);

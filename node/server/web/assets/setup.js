@@ -17,6 +17,7 @@ import { showTab, whenShown } from "./tabs.js";
 import { triesPart } from "./tries.js";
 import { dropped } from "./upload.js";
 import { bringTest } from "./uploads.js";
+import { weightingPart } from "./weighting.js";
 
 const welcome = () => [
   el("p", null, el("strong", null, byId("purpose").textContent), " This node runs the Iris example."),
@@ -65,18 +66,24 @@ function followKeepersName() {
 }
 
 async function start() {
-  const { fixed } = await call("/settings");
+  const { fixed, values } = await call("/settings");
   document.body.classList.toggle("read-only", Boolean(fixed));
+  if (values) {
+    fill("switches", switchesPart(fixed ? ["here", "members-only"] : undefined));
+    byId("removed").before(weightingPart());
+    watchSetup(() => { byId("switches").hidden = false; });
+    for (const tab of ["setup-tab", "team-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them
+    addEventListener("restarted", () => refresh().catch(console.error));
+  }
   if (fixed) {
     fill("setup-tab", el("section", { class: "stack" }, el("h2", null, "This node is read-only here"), el("p", null, prose(sentence(fixed)))));
+    if (values) await refresh();
     return;
   }
   fill("welcome", welcome());
   fill("setup-tab", previewPart(), dataPart(), modelPart(), teamPart(), triesPart());
-  fill("switches", switchesPart());
   watchSetup(({ flowers }) => {
     byId("welcome").hidden = !flowers;
-    byId("switches").hidden = false;
   });
   askAboveBoard();
   offerAboveBoard();
@@ -85,8 +92,6 @@ async function start() {
   followKeepersName();
   takeDrops();
   takeMail();
-  for (const tab of ["setup-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them
-  addEventListener("restarted", () => refresh().catch(console.error));
   await pageShown; // before that, nothing can have the focus
   followChange("data-outcome").catch(console.error);
   showLastDone();

@@ -1,5 +1,6 @@
 // The switches that decide what leaves the node. The node has the sentence for each.
 import { adminOffer, equalsNote } from "./admin.js";
+import { centroidsPart } from "./centroids.js";
 import { byId, el, sentence } from "./dom.js";
 import { message, outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
@@ -30,9 +31,11 @@ const closed = el("div", { id: "tunnel-closed", role: "status" });
 export const showTunnel = (problem) =>
   closed.replaceChildren(problem ? message("bad", `The tunnel is not open: ${problem}\nYour node keeps trying.`) : "");
 
-export const switchesPart = () => [
+/** @param {Switch[]} [names] */
+export const switchesPart = (names = /** @type {Switch[]} */ (Object.keys(titles))) => [
   el("h2", null, "Sharing settings"),
-  el("div", { class: "switches" }, /** @type {Switch[]} */ (Object.keys(titles)).map((name) => switchFor(name, "switch"))),
+  el("div", { class: "switches" }, names.map((name) => switchFor(name, "switch"))),
+  centroidsPart(),
 ];
 
 /**

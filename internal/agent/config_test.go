@@ -1,4 +1,4 @@
-package settings_test
+package agent
 
 import (
 	"os"
@@ -10,24 +10,28 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
+	"caucus/ml/groups"
 	"caucus/node"
+	"caucus/node/api"
 )
 
 // load reads the settings as "caucus serve" does.
-func load(t *testing.T, args ...string) (settings.Model, node.Config, error) {
+func load(t *testing.T, args ...string) (settings.Settings, node.Config, error) {
 	t.Helper()
-	var m settings.Model
-	var n settings.Node
+	var given flags.Set
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	settings.Flags(fs, &m, &n)
+	given.Declare(fs, settings.All()...)
 	if err := fs.Parse(args); err != nil {
 		t.Fatal(err)
 	}
-	if err := settings.Load(fs); err != nil {
+	change, err := given.Change()
+	m := settings.Apply(settings.Stored{}, change).Settings
+	if err != nil {
 		return m, node.Config{}, err
 	}
-	c, err := n.Config(machine.This())
+	c, err := (&Host{Machine: machine.This()}).configure(m)
 	return m, c, err
 }
 
@@ -49,8 +53,8 @@ func TestOrder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.Name != "flag" || c.Listen != "from-environment:1" || m.Data.File != "file.csv" || m.Kind != "knn" {
-		t.Errorf("name %q, listen %q, data %q, model %q", c.Name, c.Listen, m.Data.File, m.Kind)
+	if c.Name != "flag" || c.Listen != "from-environment:1" || m.Data != "file.csv" || m.Model != "auto" {
+		t.Errorf("name %q, listen %q, data %q, model %q", c.Name, c.Listen, m.Data, m.Model)
 	}
 	if got := strings.Join(m.Drop, "|") + " " + strings.Join(m.LabelNames, "|"); got != "Ticket|Cabin no|yes" {
 		t.Errorf("lists: %s", got)
@@ -124,7 +128,7 @@ func TestCompose(t *testing.T) {
 	t.Setenv("CAUCUS_TOKEN_FILE", filepath.Join(t.TempDir(), "token"))
 	for name, port := range ports {
 		m, c, err := load(t, "--config", "../../configs/"+name+".yaml")
-		if err != nil || m.Kind != name || c.Name != name || c.For != "anyone" || c.Listen != ":"+port || len(c.Join) != 2 {
+		if err != nil || m.Model != name || c.Name != name || c.For != "anyone" || c.Listen != ":"+port || len(c.Join) != 2 {
 			t.Errorf("%s: %v %v %v", name, m, c, err)
 		}
 		for _, link := range c.Join {
@@ -132,6 +136,27 @@ func TestCompose(t *testing.T) {
 			if host == name || ports[host] != port {
 				t.Errorf("%s joins %s", name, link.URL)
 			}
+		}
+	}
+}
+
+func TestTheDefaultsAreThoseOfTheNode(t *testing.T) {
+	if s := settings.Defaults(); s.Groups != groups.MinRows || s.DrainTimeout != node.DefaultDrainTimeout || !s.IsEmpty() {
+		t.Errorf("got %+v", s)
+	}
+}
+
+func TestTheAPIHasTheTypesOfTheSettings(t *testing.T) {
+	fields := apiFields(new(api.Settings))
+	for k, field := range fields {
+		isConverted := k == settings.Tunnel || k == settings.Join
+		if !isConverted && field.Type().Elem() != new(settings.Settings).Value(k).Type() {
+			t.Errorf("%s has the type %s in api.Settings", k, field.Type())
+		}
+	}
+	for _, k := range settings.KeysOf("set") {
+		if _, ok := fields[k]; !ok {
+			t.Errorf("caucus set --%s needs a field in api.Settings", k)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package settings
+package agent
 
 import (
 	"errors"
@@ -6,10 +6,28 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"caucus/cluster/identity"
+	"caucus/node"
 )
+
+// useTokenFile gives c the token of --token-file, if there is one. A join link with its own token leads to another team. That
+// gets a separate state directory, so that the node keeps both memberships.
+func useTokenFile(c *node.Config, path string) (err error) {
+	if path == "" {
+		return nil
+	}
+	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) {
+		c.StateRoot, err = c.Machine.Folder("joined")
+		return err
+	}
+	token, err := readToken(path)
+	c.Token = &token
+	c.TokenFile = path
+	return err
+}
 
 // readToken reads the team token that several nodes share. The first node to start creates the file.
 func readToken(path string) (identity.Token, error) {

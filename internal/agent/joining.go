@@ -1,0 +1,75 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"caucus/cluster/session"
+	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
+	"caucus/internal/terminal"
+	"caucus/node"
+)
+
+// A join is saved before its first attempt, together with its settings, and apart from those that the node had before. It
+// stays pending over restarts, until a link works or the user cancels it.
+
+// saveJoin saves the record if it has a pending join. undo restores the earlier one, as after a refused link.
+func (h *runner) saveJoin(next settings.Record) (undo func()) {
+	if len(next.Joining) == 0 {
+		return func() {}
+	}
+	earlier := settings.ReadLast(h.folder.Path(""))
+	_ = next.WriteJoin(h.folder) // saving the settings reports a full disk
+	return func() { _ = earlier.WriteJoin(h.folder) }
+}
+
+// hasSettingsForNewTeam reports whether a join link has come with settings that the node's old team has not seen. A
+// notebook's model is always new.
+func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
+	if len(d.Settings.Join) == 0 {
+		return false
+	}
+	before := settings.ReadBeforeJoin(h.folder.Path("")).Effective
+	isIncidental := func(k settings.Key) bool {
+		return k == settings.Listen || k == settings.Nearby || k == settings.PublicURL || k.Is(settings.Weighting)
+	}
+	return h.isChild || len(before.Differences(d.Stored.Effective, slices.DeleteFunc(settings.All(), isIncidental)...)) > 0
+}
+
+// awaitJoin waits for the node's first attempt to join. It returns only a failure that the node would not retry.
+func awaitJoin(ctx context.Context, n *node.Node) error {
+	select {
+	case problem := <-n.Joined():
+		if errors.Is(problem, session.ErrToken) {
+			return terminal.WithCode(terminal.ExitNotJoined, problem)
+		}
+	case <-ctx.Done():
+	}
+	return nil
+}
+
+// awaitChange is owner.await, but also saves the end of a pending join.
+func (h *runner) awaitChange(ctx context.Context) (*change, error) {
+	if len(h.plan.Record.Joining) > 0 {
+		joining, cancel := h.node.WhileJoining(ctx)
+		c, err := h.owner.await(joining)
+		cancel()
+		if h.settleJoin(); c != nil || err != nil {
+			return c, err
+		}
+	}
+	return h.owner.await(ctx)
+}
+
+// settleJoin makes the settings of a join that has ended the node's own.
+func (h *runner) settleJoin() {
+	if h.node.IsJoining() {
+		return
+	}
+	h.plan.Record.Joining = nil
+	if err := h.plan.Record.Write(h.folder); err != nil {
+		h.Terminal.Say("Note: saving the settings failed: %v", err)
+	}
+}

@@ -1,0 +1,178 @@
+package agent
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
+	"caucus/ml/table"
+	"caucus/ml/tablefile"
+	"caucus/node/export"
+	"caucus/node/question"
+	"caucus/node/scoring/heldout"
+)
+
+// A Parent is a program, such as a notebook, that starts a node. The first fields say which lines of JSON it writes to
+// standard input, in this order.
+type Parent struct {
+	Rows, Answers, IDs, Persons, File bool
+	LentRows                          int  // how many rows follow whose predictions are lent; they come in batches, ended by an empty one
+	HeldOut                           bool // the out-of-fold predictions arrive later, while the node runs
+
+	Unnamed bool // it has generated --name; the user did not choose that
+}
+
+// fromParent is the data that the parent process sends on standard input.
+type fromParent struct {
+	rows    []ml.Row   // the model's training rows
+	answers []ml.Value // the target of each row: a label from the card, or a number
+	ids     []string   // the id of each row; nil without --id
+	persons []int32    // the person of each row, counted from 1; nil unless the user has stated them
+	file    []byte     // an exported model file that predicts like the parent's model
+
+	person    string   // the setting that persons belong to
+	lentCount int      // the number of rows whose predictions are lent
+	lentParts [][]byte // those rows, in batches of JSON, which is smaller than parsed rows
+
+	heldOut func() <-chan heldout.ExternalVotes // delivers the out-of-fold predictions to one node; may be nil
+}
+
+func (p fromParent) lends() bool { return p.file != nil || p.lentCount > 0 }
+
+func (s Parent) read(stdin *bufio.Reader) (p fromParent, err error) {
+	line := func(comes bool, to any) error {
+		if !comes {
+			return nil
+		}
+		text, err := stdin.ReadBytes('\n')
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(text, to)
+	}
+	err = cmp.Or(line(s.Rows, &p.rows), line(s.Answers, &p.answers), line(s.IDs, &p.ids), line(s.Persons, &p.persons), line(s.File, &p.file))
+	if err == nil && s.IDs && len(p.ids) != len(p.rows) {
+		err = fmt.Errorf("there are %d rows, but %d ids", len(p.rows), len(p.ids))
+	}
+	if err == nil && s.Persons && len(p.persons) != len(p.rows) {
+		err = fmt.Errorf("there are %d rows, but persons for %d", len(p.rows), len(p.persons))
+	}
+	for p.lentCount = s.LentRows; err == nil && p.lentCount > 0; {
+		var part json.RawMessage
+		if err = line(true, &part); string(part) == "[]" {
+			break
+		}
+		p.lentParts = append(p.lentParts, part)
+	}
+	return p, err
+}
+
+// table builds a data set from the rows and answers. It goes through CSV, so unusable columns are dropped as for a file.
+func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error) {
+	if len(p.answers) != len(p.rows) {
+		return nil, fmt.Errorf("there are %d rows, but %d target values", len(p.rows), len(p.answers))
+	}
+	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Drop: drop, Layout: tablefile.Layout{Clean: true}}
+	if card.Number != nil {
+		o.As = dataset.AsNumber
+	}
+	lines := [][]string{append(ml.Names(card.Columns), o.Label)}
+	for i, row := range p.rows {
+		var cells []string
+		for _, value := range row {
+			cells = append(cells, value.String())
+		}
+		lines = append(lines, append(cells, p.answers[i].String()))
+	}
+	var file bytes.Buffer
+	if err := csv.NewWriter(&file).WriteAll(lines); err != nil {
+		return nil, err
+	}
+	return dataset.Read(&file, o)
+}
+
+// addParentTable makes the parent's training data the table of d, without the dropped columns.
+func (h *Host) addParentTable(d *draft, drop []string) {
+	if d.parent.answers == nil {
+		return
+	}
+	var err error
+	dropped := export.Model{Model: d.Model, Table: d.Table}.DroppedFeatures(drop)
+	if d.Table, err = d.parent.table(d.Model.Card(), dropped); err != nil {
+		h.Terminal.Say("Note: the team cannot be evaluated on your rows: %v", err)
+		return
+	}
+	if d.parent.persons != nil {
+		d.Table.Persons, _ = rowmatch.FirstRows(table.Pick(d.parent.persons, d.Table.InFile))
+		d.Table.Units = dataset.JoinPersons(d.Table.Persons, d.Table.Units)
+		d.Table.StatesPersons = true
+	}
+	for _, name := range drop { // labelled rows can have columns that the model lacks
+		if ml.FindName(d.Table.Dropped, name) < 0 {
+			d.Table.Dropped = append(d.Table.Dropped, name)
+		}
+	}
+}
+
+// parentID names the id in the lent rows of a parent. The id column may also be a feature, under its own name.
+const parentID = "the id of the row"
+
+// lentBatches returns a function that yields the rows whose predictions are lent, and then io.EOF. If the parent sends ids,
+// each row ends with one.
+func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
+	names, missing := question.NamesOf(card.Columns), p.lentCount
+	if p.ids != nil {
+		names.Add(parentID)
+	}
+	return func() (question.Rows, error) {
+		switch {
+		case len(p.lentParts) > 0:
+			part := question.Rows{Names: names}
+			err := json.Unmarshal(p.lentParts[0], &part.Values)
+			p.lentParts = p.lentParts[1:]
+			missing -= len(part.Values)
+			return part, err
+		case missing != 0:
+			return question.Rows{}, fmt.Errorf("%d of %d rows were not received", missing, p.lentCount)
+		}
+		return question.Rows{}, io.EOF
+	}
+}
+
+// follow reads the rest of standard input in the background. The context that it returns ends when that closes, which
+// happens even if the parent is killed.
+func (p *fromParent) follow(ctx context.Context, stdin *bufio.Reader, sendsHeldOut bool) context.Context {
+	readVotes := sync.OnceValue(func() (given heldout.ExternalVotes) {
+		if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &given) != nil {
+			given.Votes = nil
+		}
+		return given
+	})
+	if sendsHeldOut {
+		p.heldOut = func() <-chan heldout.ExternalVotes {
+			votes := make(chan heldout.ExternalVotes, 1)
+			go func() { votes <- readVotes() }()
+			return votes
+		}
+	}
+	ctx, stop := context.WithCancel(ctx)
+	go func() {
+		readVotes()
+		_, _ = io.Copy(io.Discard, stdin) // treat any error like EOF
+		stop()
+		time.Sleep(3 * time.Second)
+		os.Exit(1) // the graceful shutdown has timed out
+	}()
+	return ctx
+}

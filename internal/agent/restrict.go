@@ -1,0 +1,80 @@
+package agent
+
+import (
+	"fmt"
+	"slices"
+
+	"caucus/internal/advice"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
+	"caucus/node/question"
+)
+
+// restrict applies --drop and --person to a model and its rows, as far as reading the table has not. It says which of
+// their columns are missing.
+func (h *Host) restrict(d *draft, wanted spec) error {
+	card := d.Model.Card()
+	if d.parent.person != wanted.Person {
+		d.parent.persons = d.parent.personsIn(card, wanted.Person)
+	}
+	isOwnFile := wanted.HasTable() && !wanted.IsForeign // Iris and a handed-out table are no secret
+	if d.Table != nil && d.Table.NotDropped != nil && (isOwnFile || wanted.HandOut) {
+		const text = "your table has no column %s to drop. If it has another name here, drop that too"
+		h.note(d, fmt.Sprintf(text, question.ListNames(d.Table.NotDropped)))
+	}
+	h.addParentTable(d, wanted.Drop)
+	switch {
+	case wanted.Person == "":
+	case d.parent.persons != nil:
+		for j, column := range card.Columns {
+			cell := func(i int) ml.Value { return d.parent.rows[i].At(j) }
+			d.PersonCounts = append(d.PersonCounts, column.CountPersons(d.parent.persons, cell))
+		}
+	case d.Table != nil && d.Table.StatesPersons:
+		d.PersonCounts = personCounts(card, d.Table)
+	case d.parent.rows != nil && !slices.Contains(wanted.Optional, wanted.Person):
+		return fmt.Errorf("the model has no feature %q with enough persons. Share it again, with person=", wanted.Person)
+	case d.parent.rows != nil || isOwnFile:
+		d.lacksPersons = true
+		const text = "no centroids leave, since your rows do not have the persons of %s. %v"
+		h.note(d, fmt.Sprintf(text, wanted.Person, advice.ChoosePerson))
+		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
+	}
+	return nil
+}
+
+// personCounts returns ml.Card.PersonCounts for a model that may have been trained elsewhere.
+func personCounts(card ml.Card, t *dataset.Dataset) []map[string]int {
+	counts := make([]map[string]int, len(card.Columns))
+	names := ml.Names(t.Columns)
+	for j, column := range card.Columns {
+		if i := ml.FindName(names, column.Name); i >= 0 {
+			counts[j] = t.Columns[i].Uses
+		}
+	}
+	return counts
+}
+
+// personsIn returns the person of each row, counted from 1, if a feature identifies them all. Otherwise it returns nil.
+func (p fromParent) personsIn(card ml.Card, feature string) []int32 {
+	j := card.Find(feature)
+	if feature == "" || j < 0 {
+		return nil
+	}
+	var ids []string
+	for _, row := range p.rows {
+		if row.At(j).IsUnknown() {
+			return nil
+		}
+		ids = append(ids, rowmatch.NormalID(row.At(j).String()))
+	}
+	persons, count := rowmatch.FirstRows(ids)
+	if count < dataset.MinPersons {
+		return nil
+	}
+	for i := range persons {
+		persons[i]++
+	}
+	return persons
+}

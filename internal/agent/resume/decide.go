@@ -1,0 +1,76 @@
+package resume
+
+import (
+	"fmt"
+	"slices"
+
+	"caucus/internal/settings"
+)
+
+// A Decision has the settings with which a node is about to start.
+type Decision struct {
+	settings.Result
+	Change settings.Change
+	Last   *settings.Last  // the node before the change
+	Record settings.Record // what it saves
+}
+
+// Decide applies a change to a node. It adds what settings.Apply leaves out: the working directory, and a pending join.
+func Decide(last *settings.Last, c settings.Change) Decision {
+	d := Decision{Result: settings.Apply(last.Stored, c.Absolute()), Change: c, Last: last, Record: last.Record}
+	d.Notes = slices.Concat(last.Notes, d.Notes)
+	d.Record.Stored = d.Stored
+	given := c.Given()
+	d.Settings = d.Settings.Merge(given.Only(settings.KeysWith(settings.Path)...)) // messages name a file as it was typed
+	switch {
+	case !given.Has(settings.Join) && len(last.Joining) > 0:
+		d.Settings.Join = last.Joining
+	case last.IsInTeamOf(c.Typed.Join):
+		d.Record.Joining = nil
+	default: // a link in the environment or the file comes again by itself
+		d.Record.Joining = c.Typed.Join
+	}
+	return d
+}
+
+// CancelJoin returns the node without its pending join if a change cancels that: with --join=, or with a link to the team
+// that the node is still in.
+func CancelJoin(last *settings.Last, c settings.Change) *settings.Last {
+	given := c.Given()
+	isPending := len(last.Joining) > 0 && !last.IsInTeamOf(last.Joining)
+	staysInTeam := len(given.Join) == 0 || last.IsInTeamOf(given.Join)
+	if !isPending || !given.Has(settings.Join) || !staysInTeam {
+		return last
+	}
+	before := last.WithoutJoin()
+	before.Notes = append(before.Notes, "the pending join is cancelled, and so are the settings that came with it")
+	return before
+}
+
+// Decide applies a command to the selected node, and says which settings come from elsewhere.
+func (s *Selection) Decide(c settings.Change, request settings.Request) Decision {
+	s.Last = CancelJoin(s.Last, c)
+	if !s.isNew {
+		_, c.OtherTask = request.ChangesTask(s.Last)
+	}
+	c.SameTable = s.Last.OthersWithTable(request.Given, s.others)
+	d := Decide(s.Last, c)
+	d.Record.Script = s.script
+	if name := c.Typed.Name; d.Record.KeepsName && name == s.Last.Folder && name != d.Record.Name {
+		d.Notes = append(d.Notes, fmt.Sprintf("%s keeps the name %s, which was set while it ran", name, d.Record.Name))
+	}
+	s.say("As last time:", d.Kept.Where(func(k settings.Key) bool { return !d.Kept.HasSecrets(k) }))
+	s.say("As your other node with this table:", d.Inherited)
+	s.say("To lift these restrictions, restart with", d.Kept.Merge(d.Inherited).Restrictions().Reset())
+	s.say("As the invitation asks:", d.Invited.Without(c.Typed.Keys()...))
+	if len(d.Record.Joining) > 0 && !c.Typed.Has(settings.Join) {
+		s.terminal.Say("Your last join is still pending. To cancel it, and the settings that came with it, restart with --join=")
+	}
+	return d
+}
+
+func (s *Selection) say(what string, some settings.Settings) {
+	if !some.IsEmpty() {
+		s.terminal.Say("%s%s", what, some.Flags())
+	}
+}

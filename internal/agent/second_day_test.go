@@ -1,0 +1,139 @@
+package agent_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/ml/dataset"
+	"caucus/ml/train"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/team"
+	"caucus/tests/simulation"
+)
+
+// visits has 40 patients with 6 visits each. Only one of them is on the ward "isolation".
+func visits() []string {
+	lines := []string{"nr,pulse,ward,illness,stays"}
+	for i := range 240 {
+		nr := i / 6
+		ward := []string{"north", "south"}[nr%2]
+		if nr == 0 {
+			ward = "isolation"
+		}
+		lines = append(lines, fmt.Sprintf("%d,%d,%s,%s,%t", nr, 50+nr*7%40*2+i%3, ward, []string{"flu", "gout"}[nr/3%2], nr*7%40 > 20))
+	}
+	return lines
+}
+
+// cardOf returns what p has got of its one teammate's card.
+func (p *person) cardOf(teammate *person) (card team.Card) {
+	time.Sleep(time.Minute)
+	text, err := os.ReadFile(filepath.Join(p.folder(), "cards.json"))
+	p.check(err)
+	var cards map[string]struct{ Card team.Card }
+	p.check(json.Unmarshal(text, &cards))
+	return cards[teammate.members().Self].Card
+}
+
+func TestAModelFileKeepsDropAndPerson(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
+		table := ana.write("t.csv", visits())
+		whole, err := dataset.Open(table, dataset.Options{Label: "stays", Drop: []string{"nr"}})
+		ana.check(err)
+		model, err := train.New(t.Context(), whole, train.Options{Kind: "tree", Save: true})
+		ana.check(err)
+		var file bytes.Buffer
+		ana.check(model.Save(&file))
+		ana.check(os.WriteFile(ana.path("m.caucus"), file.Bytes(), 0o600))
+
+		for _, args := range [][]string{
+			{"--model=tree", "--person=nr", "--drop=illness", "--join", bo.link().String()},
+			{"--model-file", ana.path("m.caucus")},
+		} {
+			card := bo.cardOf(ana.serve(append(args, "--data", table, "--label=stays")...))
+			sent, _ := json.Marshal(card)
+			if !card.Groups.ByPersons || !bytes.Contains(sent, []byte("north")) || regexp.MustCompile("gout|isolation").Match(sent) {
+				t.Errorf("after %v, bo has %s", args, sent)
+			}
+		}
+		ana.shows("To lift these restrictions, restart with --drop= --person=")
+	})
+}
+
+func TestNoCentroidsLeaveUntilThePersonsAreFound(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
+		lines := visits()
+		ana.serve(ana.write("t.csv", lines), "--model=tree", "--person=nr", "--join", bo.link().String())
+		lines[0] = strings.Replace(lines[0], "nr", "case", 1)
+		ana.serve(ana.write("renamed.csv", lines)).shows("no centroids leave")
+		if bo.cardOf(ana.serve()).Groups != nil {
+			t.Error("centroids have left")
+		}
+		ana.want(200, "", "PATCH /settings", `{"person":"case"}`)
+		if !bo.cardOf(ana).Groups.ByPersons {
+			t.Error("the centroids ignore the persons")
+		}
+	})
+}
+
+func TestAnInvitedDropWaitsForTheTable(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
+		ana.serve(ana.write("t.csv", visits()), "--model=tree", "--drop=illness")
+		bo.want(200, `"not_dropped":["illness"]`, "PATCH /settings", joining(ana, "bo"))
+		bo.serve().send("PUT /files/t.csv", strings.Join(visits(), "\n"))
+		bo.want(200, `"drop":["illness"]`, "PATCH /settings", `{"data":"t.csv","model":"tree"}`)
+		if card := ana.cardOf(bo); card.Find("illness") >= 0 || card.Find("pulse") < 0 {
+			t.Errorf("ana has %v", card.Columns)
+		}
+	})
+}
+
+func TestAScriptIsWarnedBeforeADroppedColumnLeaves(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
+		ana.serve(ana.write("a.csv", visits()), "--model=tree", "--drop=illness")
+		ana.serve(ana.write("b.csv", visits()), "--join", bo.link().String())
+		ana.has(ana.Terminal(), "(?s)illness is no longer dropped.*Joining")
+	})
+}
+
+func TestASecondNodeAsksBeforeHandingOutHiddenRows(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher := newPerson(t, "teacher")
+		handOut := func(name, file string, more ...string) error {
+			return teacher.Serve(append(more, file, "--model=bayes", "--hand-out", "--name", name)...)
+		}
+		teacher.check(handOut("first", teacher.write("raw.csv", plants(1))))
+		teacher.check(handOut("same-split", teacher.path("raw.csv")))
+		teacher.check(handOut("unrelated", teacher.write("other.csv", plants(5000))))
+		cleaned := teacher.write("cleaned.csv", []string{strings.ReplaceAll(strings.Join(plants(1)[:95], "\n"), "grower ", "g")})
+		question, ok := errors.AsType[*hiddentest.Question](handOut("second", cleaned))
+		if !ok {
+			t.Fatal(teacher.Terminal())
+		}
+		teacher.has(question.Text, `\d\d rows from the hidden test of your node first`)
+		teacher.check(handOut("second", cleaned, "--yes", question.Code))
+		teacher.check(handOut("second", cleaned))
+		teacher.check(handOut("first", teacher.path("raw.csv")))
+	})
+}
+
+func TestReweightingReadsNoTable(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, _ := lesson(t)
+		teacher.check(os.Remove(teacher.path("plants.csv")))
+		teacher.want(200, `"weights":["ana=0"]`, "PATCH /settings?lasting=true", `{"weights":["ana=0"]}`)
+		teacher.eventually("GET /board", `"name":"ana","model":"bayes","rank"`)
+	})
+}

@@ -1,0 +1,115 @@
+package cli
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"caucus/internal/agent"
+	"caucus/internal/cli/flags"
+	"caucus/internal/settings"
+	"caucus/node/api"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+)
+
+func setCommand(a *asker) *cobra.Command {
+	var given flags.Set
+	cmd := &cobra.Command{
+		Use:   "set",
+		Short: "Show or change the settings of a running node",
+		Long: `Change the settings of a running node, and save them for its next start.
+Other settings stay as they are. A list replaces the saved one.
+
+Without flags, print the current settings and where each comes from.`,
+		Example: `  caucus set
+  caucus set --members-only --drop +name
+  caucus set --weights ben=2,cy=0 --trust ben
+  caucus set --model boost --lend`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			request := func(ctx context.Context, c *api.Client) (api.Setup, error) { return set(ctx, c, given.Typed) }
+			return ask(cmd, a, request, func(now api.Setup) { showSettings(now, given.Typed) })
+		},
+	}
+	given.Declare(cmd.Flags(), settings.KeysOf("set")...)
+	cmd.Flags().Lookup("drop").Usage += addsToDrop
+	cmd.Flags().Lookup("name").Usage = "`NAME` that teammates see"
+	return cmd
+}
+
+// set changes a node's settings, if any are typed, and prints what is new about it.
+func set(ctx context.Context, c *api.Client, typed settings.Settings) (api.Setup, error) {
+	before, err := c.Setup(ctx)
+	switch {
+	case err != nil:
+		return before, err
+	case before.Values == nil:
+		return before, errors.New(cmp.Or(before.Fixed, "the node is too old for this command. Restart it with this version of Caucus"))
+	case typed.IsEmpty():
+		return before, nil
+	}
+	now, err := setWithProgress(ctx, c, typed, false)
+	for problem := (*api.Problem)(nil); errors.As(err, &problem) && problem.Status == http.StatusConflict; {
+		if !canPrompt() {
+			return now, fmt.Errorf("%w\nNothing has changed. To answer, run this in a terminal", err)
+		} else if !agrees(ctx, err.Error()) {
+			return now, errors.New("nothing has changed")
+		}
+		now, err = setWithProgress(ctx, c, typed, true)
+	}
+	if err == nil && !slices.Equal(now.About, before.About) {
+		say("%s", strings.Join(now.About, "\n"))
+	}
+	showNotes(slices.DeleteFunc(slices.Clone(now.Notes), func(note string) bool { return slices.Contains(before.Notes, note) }))
+	return now, err
+}
+
+func setWithProgress(ctx context.Context, c *api.Client, typed settings.Settings, confirms bool) (now api.Setup, err error) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		now, err = c.Set(ctx, agent.ToAPI(typed), confirms)
+	}()
+	progress := thisHost.Terminal.Progress("learning")
+	defer progress(1)
+	for {
+		select {
+		case <-done:
+			return now, err
+		case <-time.After(300 * time.Millisecond):
+		}
+		if setup, _ := c.Setup(ctx); setup.Progress != nil && setup.Progress.What == "learning" { // Set reports an error
+			progress(setup.Progress.Part)
+		}
+	}
+}
+
+// showSettings prints the typed settings as the node has them now, or else all.
+func showSettings(now api.Setup, typed settings.Settings) {
+	rows := [][]string{{"SETTING", "SOURCE", "VALUE"}}
+	for _, v := range now.Values {
+		if typed.IsEmpty() || slices.Contains(typed.Keys(), settings.Key(v.Name)) {
+			rows = append(rows, []string{v.Name, v.Source, v.Value})
+		}
+	}
+	printTable(os.Stdout, rows)
+}
+
+func canPrompt() bool { return thisHost.Terminal.Interactive && term.IsTerminal(int(os.Stderr.Fd())) }
+
+func agrees(ctx context.Context, question string) bool {
+	fmt.Fprintf(os.Stderr, "%s [y/N] ", clean(question))
+	defer exitOnInterrupt(ctx)()
+	typed, _ := bufio.NewReader(os.Stdin).ReadString('\n') // ignore the error: no answer means no
+	answer := strings.ToLower(strings.TrimSpace(typed))
+	return answer == "y" || answer == "yes"
+}

@@ -1,0 +1,59 @@
+package settings
+
+import (
+	"slices"
+	"strings"
+
+	"caucus/ml"
+)
+
+// Restrictions returns the settings of s that let less leave than the defaults do.
+func (s Settings) Restrictions() Settings { return Settings{}.tightened(s) }
+
+// tightened returns s with those restrictions of other that let less leave, and nothing more.
+func (s Settings) tightened(other Settings) Settings {
+	stricter := other.Where(func(k Key) bool { return s.isTightenedBy(other, k) })
+	stricter.Drop = slices.Concat(withoutColumns(s.Drop, other.Drop...), withoutColumns(other.Drop))
+	return s.Merge(stricter)
+}
+
+func (s Settings) isTightenedBy(other Settings, k Key) bool {
+	switch {
+	case !k.Is(Restriction) || !other.IsOn(k):
+		return false
+	case k == Drop:
+		return len(withoutColumns(other.Drop, s.Drop...)) > 0
+	case k == Groups && s.Has(Groups):
+		return isStricter(other.Groups, s.Groups)
+	case k == Groups:
+		return isStricter(other.Groups, ml.MinRows)
+	}
+	return !s.IsOn(k)
+}
+
+// isStricter reports whether one value of --groups lets less leave than another. Neither of 0 and 20 does: 0 sends no
+// centroids, but lists the categories that the default does.
+func isStricter(groups, other int) bool {
+	if groups == 0 {
+		return other > 0 && other <= ml.MinRows
+	}
+	return other > 0 && groups > other
+}
+
+// withoutColumns returns a new list without some names. It compares them exactly, since CD4+ and CD4- are two columns.
+func withoutColumns(list []string, columns ...string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(name string) bool {
+		return name == "" || slices.Contains(columns, name)
+	})
+}
+
+// withoutTarget returns a new list without the target column, however that is spelled.
+func withoutTarget(list []string, target string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(name string) bool { return ml.ColumnKey(name) == ml.ColumnKey(target) })
+}
+
+// Drops reports whether a column is in Drop. The flag splits a name that has commas into pieces.
+func (s Settings) Drops(column string) bool {
+	isKept := func(name string) bool { return len(withoutTarget(s.Drop, name)) == len(s.Drop) }
+	return !isKept(column) || !slices.ContainsFunc(strings.Split(column, ","), isKept)
+}

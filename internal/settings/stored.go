@@ -1,0 +1,67 @@
+package settings
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// Saved returns the settings that go into the state directory. The file and the environment are read again at each
+// start. Only the variables that identify the node and its model are saved.
+func (s Stored) Saved() Settings {
+	all := s.Effective
+	return all.Where(func(k Key) bool {
+		switch all.Source(k) {
+		case FromFile, Implied:
+			return false
+		case FromEnvironment:
+			return k == Name || k.Is(definesModel, selectsNode)
+		}
+		// An empty value need not be saved, unless an old default or the file would bring the setting back.
+		return all.Text(k) != "" || k == For || k == Tunnel || all.Config != ""
+	})
+}
+
+// with returns s with new settings in effect.
+func (s Stored) with(now Settings) Stored {
+	if now.Source(Drop) == FromFile && !now.agrees(s.file, Drop) { // one of the columns has become the target
+		now = now.Stating(FromLastStart, Drop)
+	}
+	entries := s.ended.Merge(s.file)
+	s.ended = entries.Where(func(k Key) bool {
+		isOverridden := (k == Drop || k == Groups) && !now.agrees(entries, k) // see withFile
+		return !now.Has(k) || isOverridden
+	})
+	s.Effective = now.Without(KeysWith(OneStart)...)
+	return s
+}
+
+// withFile returns the saved settings over the current entries of their --config file. An edit of the file that adds to
+// Drop, or makes Groups larger or 0, wins over them.
+func withFile(saved, file, ended Settings) Settings {
+	file = file.Where(func(k Key) bool { return file.Text(k) == "" || file.Text(k) != ended.Text(k) })
+	file.Drop = withoutTarget(file.Drop, saved.Label)
+	all := file.Merge(saved)
+	all.Drop = slices.Concat(withoutColumns(file.Drop, all.Drop...), all.Drop)
+	if file.Has(Groups) && (file.Groups == 0 || isStricter(file.Groups, all.Groups)) {
+		all.Groups = file.Groups
+	}
+	return all
+}
+
+// CheckLasting returns an error if a variable or the --config file would undo a change at the next start. start is the
+// change that started the node.
+func (s Stored) CheckLasting(typed Settings, start Change) error {
+	const text = "%s sets %s, and would undo this change at the next start. Change it there, and restart the node"
+	untyped := s.file.Merge(start.File).Merge(start.Environment)
+	for _, k := range typed.Only(untyped.Keys()...).Keys() {
+		switch {
+		case typed.agrees(untyped, k):
+		case start.Environment.Has(k):
+			return fmt.Errorf(text, EnvName(string(k)), k)
+		default:
+			return fmt.Errorf(text, cmp.Or(start.Given().Config, s.Effective.Config), k)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,37 @@
+package hiddentest
+
+// An OtherTest is the hidden test of another node of the same user.
+type OtherTest struct {
+	Node       string
+	State      State
+	File       string // its test file, if teammates are scored on one
+	IsSameFile bool   // it has handed out the file that this node hands out
+}
+
+// OtherRows counts the rows of another node's test that members would get.
+type OtherRows struct {
+	Node string
+	Rows int
+}
+
+// listRowsOfOthers counts the newly offered rows that the user's other nodes keep back. Each node draws its own test, so a
+// second one would otherwise hand out most hidden rows of the first.
+func (c *change) listRowsOfOthers() {
+	newlyOffered := c.table.indexes(func(r row) bool { return r.isHandedOut() && r.Offer == 0 })
+	if len(c.Others) == 0 || len(newlyOffered) == 0 || c.isOf060 {
+		return
+	}
+	leaving := TrainingRows{cells: c.Source.cells.pick(newlyOffered), text: c.Source.all.pick(newlyOffered)}
+	for _, other := range c.Others {
+		// The whole table says whether the two are related. In a part of it, matches could pass for chance.
+		whole := TrainingRows{cells: c.Source.cells, text: c.Source.all, IsSource: other.IsSameFile}
+		count := other.State.CountInTest(leaving, other.File)
+		if leaving.IsSource = other.State.CountHidden(whole) > 0; leaving.IsSource {
+			count = max(count, other.State.CountHidden(leaving))
+		}
+		if count > 0 {
+			c.News.OtherRows = append(c.News.OtherRows, OtherRows{other.Node, count})
+			c.News.content = c.Source.content
+		}
+	}
+}

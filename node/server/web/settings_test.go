@@ -1,0 +1,48 @@
+//go:build full
+
+package web_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+)
+
+func TestAnInvitedDropAndTheControlsLastUntilTheNextDay(t *testing.T) {
+	ana, bo := newPerson(t), newPerson(t)
+	table := write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers())
+	const isTicked = `[...document.querySelectorAll("#preview-rows th")].find((th) => th.innerText.includes("Sex")).querySelector("input").checked`
+	ana.ready()
+	ana.copyInvitation("#invite")
+	bo.ready()
+	bo.press("#welcome-join", kb.Enter)
+	bo.wait(hasFocus("#join-line"))
+	bo.keys(`--drop +sex,Absent `)
+	bo.pasteHere()
+	bo.keys(kb.Tab + "bo" + kb.Enter)
+	bo.see("#data-outcome", "You are in the team")
+	bo.pressAndChoose("#data-table", table)
+	bo.wait(hasFocus("#preview-title"))
+	bo.holds("!" + isTicked)
+
+	ana.click("#to-team")
+	ana.click("#weighting-title")
+	ana.enter(`[aria-label="Weight of bo"]`, "3")
+	ana.click(`[aria-label="Trust bo"]`)
+	ana.pick("#weighting-for", "anyone")
+	ana.click("#weighting-save")
+	ana.see("#weighting-outcome", "Saved")
+	ana.see("#members", "75%")
+	ana.look("weighting")
+	ana.click("#to-privacy")
+	ana.click("#centroids-title")
+	ana.enter("#groups", "20")
+	ana.click("#centroids-save")
+	ana.see("#centroids-outcome", "Saved")
+	ana.look("centroids")
+
+	nextDay(t, ana, bo)
+	ana.wait(`document.querySelector('[aria-label="Weight of bo"]')?.value === "3" && document.querySelector('[aria-label="Trust bo"]').checked`)
+	ana.wait(`document.getElementById("groups").value === "20" && document.getElementById("weighting-for").value === "anyone"`)
+}

@@ -1,0 +1,110 @@
+"""A node remembers its owner's restrictions, whichever front end starts it."""
+
+import json
+import subprocess
+import urllib.request
+from collections.abc import Callable
+from typing import Any
+
+import numpy
+import pandas
+import pytest
+from sklearn.linear_model import LogisticRegression
+from sklearn.tree import DecisionTreeClassifier
+
+import caucus
+from caucus._child import program
+
+Share = Callable[..., caucus.Node]
+Output = pytest.CaptureFixture[str]
+
+X = pandas.DataFrame(numpy.random.default_rng(0).normal(size=(600, 3)), columns=["a", "b", "c"])
+y = (X.a + X.b > 0).rename("ill")
+LINEAR, TREE = LogisticRegression().fit(X, y), DecisionTreeClassifier(max_depth=3).fit(X, y)
+
+
+def has(node: caucus.Node, **expected: Any) -> bool:
+    return {key: value for key, value in node.set().items() if key in expected} == expected
+
+
+def serve(*flags: str) -> dict[str, Any]:
+    """Run caucus serve for a moment, and return its settings."""
+    with subprocess.Popen([program(), "serve", *flags], stdout=subprocess.PIPE, text=True) as process:
+        try:
+            return caucus.Node(next(line for line in process.stdout if "Page: " in line).split()[-1]).set()
+        finally:
+            process.terminate()
+
+
+def test_only_restrictions_outlast_a_call(share: Share, capsys: Output) -> None:
+    share(LINEAR, X, y, name="a", members_only=True, groups=9, drop=["x", "y, z"], trust=["bo"], for_="me")
+    node = share(TREE, X, y, name="a")
+    assert has(node, members_only=True, groups=9, drop=["x", "y, z"], trust=[], for_="")
+    assert "To undo: node.set(drop=[], groups=5, members_only=False)" in capsys.readouterr().out
+    node.set(drop=[], groups=5, members_only=False)
+    assert has(share(TREE, X, y, name="a"), members_only=False, groups=5, drop=[])
+
+
+def test_serve_and_share_have_the_same_restrictions(share: Share) -> None:
+    serve("--name=a", "--here", "--model=tree", "--lend", "--trust=bo")
+    with share(LINEAR, X, y, name="a", members_only=True) as node:
+        assert has(node, here=True, lend=False, trust=[])
+    share(LINEAR, X, y, name="later", groups=0).close()
+    again = serve()
+    assert (again["name"], again["members_only"], again["lend"], again["trust"]) == ("a", True, True, ["bo"])
+
+
+def test_an_invitation_only_tightens(share: Share, capsys: Output) -> None:
+    link = share(LINEAR, X, y, name="ana").join_link
+    line = f'caucus serve --data YOUR.csv --lend --drop +x --groups 0 --here --members-only --join "{link}"'
+    share(TREE, X, y, name="bo", join=line)
+    said = capsys.readouterr().out
+    assert "bo is in a team with ana." in said and "To replace ana, use name='ana'" in said
+    assert has(share(TREE, X, y, name="bo"), drop=["x"], groups=0, here=True, members_only=True, lend=False)
+
+
+def test_set_keeps_the_votes_and_saves_the_weighting(share: Share) -> None:
+    node = share(LINEAR, X, y, name="a", lend=X[:50] + 1, held_out=None)
+    before = node.evaluate().to_frame()["accuracy"]["a"]
+    node.set(weights={"a": 2}, trust=["bo"], groups=numpy.int64(8))
+    assert node.evaluate().to_frame()["accuracy"]["a"] == before
+    assert node.members[0]["lent_answers"] == 50
+    with pytest.warns(UserWarning, match="allow_guessing"):
+        node.set(here=True)
+    assert "lent_answers" not in node.members[0]
+    assert has(share(TREE, X, y, name="a", weights={}), weights={})
+    node = share(TREE, X, y, name="a")
+    assert has(node, weights={"a": 2}, trust=["bo"])
+    with pytest.raises(RuntimeError, match="lend cannot change"):
+        node.set(lend=True)
+    with pytest.raises(TypeError, match="cannot change model"):
+        node.set(model="tree")
+
+
+def test_omitted_persons_stop_the_centroids(share: Share) -> None:
+    share(LINEAR, X, y, name="a", person=numpy.arange(100).repeat(6))
+    with pytest.warns(UserWarning, match='no centroids leave.*person=""'):
+        share(TREE, X, y, name="a")
+    assert has(share(TREE, X, y, name="a", person=""), person="")
+
+
+def test_a_category_of_one_person_is_not_listed(share: Share) -> None:
+    table = X.assign(ward=["isolation"] * 6 + ["north"] * 594)
+    node = share(lambda rows: rows.a > 0, table, y, name="a", person=numpy.arange(100).repeat(6))
+    with urllib.request.urlopen(node.url + "/card") as reply:
+        assert json.load(reply)["columns"][3]["values"] == ["north"]
+
+
+def test_a_resumed_node_shows_its_current_model(share: Share) -> None:
+    first = share(LINEAR, X, y)
+    key = first.members[0]["id"]
+    second = share(TREE, X, y, name="LogisticRegression")
+    assert second.name == first.name.replace("LogisticRegression", "DecisionTreeClassifier")
+    assert second.members[0]["id"] == key
+
+
+def test_a_list_arrives_as_a_list(share: Share) -> None:
+    node = share(LINEAR, X, y, allow_origin=["https://a.example", "https://b.example"])
+    request = urllib.request.Request(node.url + "/card", headers={"Origin": "https://b.example"})
+    with urllib.request.urlopen(request) as reply:
+        assert reply.headers["Access-Control-Allow-Origin"] == "https://b.example"
