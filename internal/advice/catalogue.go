@@ -51,7 +51,7 @@ var (
 var (
 	ChooseTruth  = Advice{Code: "choose_truth", Text: "Name the column with the true labels: --label COLUMN"}
 	DeleteLabels = Advice{Code: "delete_labels", Text: "To delete all labelled rows: caucus label --clear"}
-	PredictHere  = Advice{Code: "predict_here", Text: "To keep them on this machine, restart the node with --here"}
+	PredictHere  = Advice{Code: "predict_here", Text: "To keep them on this machine, run: caucus set --here"}
 )
 
 // Advice about the network.

@@ -126,8 +126,8 @@ func TestAPendingJoin(t *testing.T) {
 		}
 	})
 	simulation.RunCase(t, "outlasts a refused link, which saves nothing", func(t *simulation.T) {
-		ana, bo, cy := changingTeams(t)
-		err := ana.try("--model=bayes", "--join", bo.address()+"/#join="+strings.Repeat("A", 43))
+		ana, _, cy := changingTeams(t)
+		err := ana.try("--model=bayes", "--join", newPerson(t, "di").serve().address()+"/#join="+strings.Repeat("A", 43))
 		if exit, ok := errors.AsType[*terminal.ExitError](err); !ok || exit.Code != terminal.ExitNotJoined {
 			t.Errorf("got %v", err)
 		}

@@ -89,7 +89,7 @@ func declare() (keys []Key, byKey map[Key]*declaration) {
 	byKey = map[Key]*declaration{}
 	for field := range reflect.TypeFor[Settings]().Fields() {
 		if !field.IsExported() {
-			continue
+			break // the settings come first, so the index of a key is that of its field
 		}
 		key := Key(field.Tag.Get("flag"))
 		keys = append(keys, key)

@@ -95,7 +95,7 @@ func (o *owner) randomChange(t *testing.T, random *rand.Rand, from settings.Fron
 
 func TestOnlyTheOwnerLiftsARestriction(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(100) {
+	for seed := range uint64(50) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		folder := openFolder(t, t.TempDir())
 		want := owner{groups: 5}

@@ -39,7 +39,14 @@ func (s Settings) Source(k Key) Source { return s.sources[k.index()] }
 func (s Settings) Has(k Key) bool { return s.Source(k) != "" }
 
 // Keys returns the settings that s states.
-func (s Settings) Keys() []Key { return keysWhere(s.Has) }
+func (s Settings) Keys() (keys []Key) {
+	for i, k := range allKeys {
+		if s.sources[i] != "" {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
 
 // IsEmpty reports whether s states nothing.
 func (s Settings) IsEmpty() bool { return s.sources == [maxSettings]Source{} }
@@ -73,15 +80,16 @@ func (s Settings) Only(keys ...Key) (only Settings) {
 
 // Without returns s with some settings omitted, and zero.
 func (s Settings) Without(keys ...Key) Settings {
+	var omitted Settings
 	for _, k := range keys {
-		s.take(&Settings{}, k)
+		s.take(&omitted, k)
 	}
 	return s
 }
 
 // Where returns the stated settings that pass a test.
 func (s Settings) Where(keep func(Key) bool) Settings {
-	return s.Only(keysWhere(func(k Key) bool { return s.Has(k) && keep(k) })...)
+	return s.Only(slices.DeleteFunc(s.Keys(), func(k Key) bool { return !keep(k) })...)
 }
 
 func (s *Settings) take(from *Settings, k Key) {
@@ -100,7 +108,7 @@ func (s Settings) Reset() Settings {
 // IsOn reports whether s states another value than the default.
 func (s Settings) IsOn(k Key) bool {
 	if k.IsBool() && k.Default() == "" {
-		return s.Has(k) && s.Value(k).Bool()
+		return s.Has(k) && reflect.ValueOf(s).Field(k.index()).Bool()
 	}
 	return s.Has(k) && s.Text(k) != k.Default()
 }

@@ -93,7 +93,7 @@ func (s Settings) Text(k Key) string {
 	if !s.Has(k) {
 		return ""
 	}
-	switch value := s.Value(k).Interface().(type) {
+	switch value := reflect.ValueOf(s).Field(k.index()).Interface().(type) {
 	case []string:
 		if k == Join {
 			return strings.Join(value, ",")

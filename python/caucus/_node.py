@@ -220,7 +220,9 @@ class Node(contextlib.AbstractContextManager):
         bearer = Secret("Bearer " + self.password.strip())
         if not (bearer.isascii() and bearer.isprintable()):  # the error of http.client would quote it
             raise ValueError('the password has an invalid character: copy it again from "caucus invite --password"')
-        headers = {"Authorization": bearer, "ngrok-skip-browser-warning": "1"}
+        headers = {"Authorization": bearer}
+        if not self.url.startswith(LOCAL):  # with this header, a node takes a request for a tunnelled one
+            headers["ngrok-skip-browser-warning"] = "1"
         if content_type:
             headers["Content-Type"] = content_type
         request = urllib.request.Request(self.url + path, body, headers, method=method)
