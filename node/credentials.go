@@ -19,7 +19,11 @@ func (n *Node) register() error {
 	}
 	forget, err := running.Save(n.machine)
 	if err == nil && n.port.unregister == nil {
-		n.port.unregister = forget
+		events := n.events // the port outlives n
+		n.port.unregister = func() {
+			forget()
+			events.End() // before the port cuts off the streams
+		}
 	}
 	return err
 }

@@ -34,6 +34,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} of its teammates. caucus members names them."
 
+      # Members that a request leaves out on purpose, as with "here": true, do not count.
       - alert: CaucusMinorityRounds
         expr: increase(caucus_rounds_total{status="minority"}[10m]) > 0
         labels: {severity: critical}

@@ -107,6 +107,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 // others as they are.
 var hasOwnWording = map[api.EventKind]bool{
 	api.EventStart:     true,
+	api.EventStop:      true,
 	api.EventNotJoined: true,
 	api.EventURL:       true,
 	api.EventTunnel:    true,

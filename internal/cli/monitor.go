@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -20,7 +21,10 @@ func monitorCommand(a *asker) *cobra.Command {
 		Long: `Print a node's recent events, and then each new one, until you press Ctrl-C:
 joins, failures, recoveries, votes, gossiped rounds, repairs and changes of
 weight. Votes and weights are recorded only while somebody watches. No event has
-a feature value. With --json, each line is one object.`,
+a feature value. With --json, each line is one object.
+
+The exit code is 0 if the node shuts down gracefully, and 1 if it is killed or
+sends nothing for a minute.`,
 		Example: `  caucus monitor
   caucus monitor --node knn --json | jq 'select(.kind == "gossip")'`,
 		Args:       cobra.MaximumNArgs(1),
@@ -37,18 +41,29 @@ a feature value. With --json, each line is one object.`,
 			if a.json {
 				show = func(e api.Event) error { return printJSON(e) }
 			}
-			if err := c.Monitor(cmd.Context(), !noFollow, show); err != nil || noFollow {
-				return err
+			if noFollow {
+				return c.Monitor(cmd.Context(), false, show)
 			}
-			if err := c.Monitor(cmd.Context(), false, func(api.Event) error { return nil }); isUnauthorized(err) {
-				return err // rotating the password has ended the stream
-			}
-			say("The node has closed the connection.")
-			return nil
+			return followEvents(cmd.Context(), c, show)
 		},
 	}
 	cmd.Flags().BoolVar(&noFollow, "no-follow", false, "Print only the recent events, and exit")
 	return cmd
+}
+
+// followEvents shows a node's events until the stream ends. Only a graceful shutdown is no error.
+func followEvents(ctx context.Context, c *api.Client, show func(api.Event) error) error {
+	ended := c.Monitor(ctx, true, show)
+	if ended != nil && !errors.Is(ended, api.ErrStreamBroken) {
+		return ended
+	}
+	if err := c.Monitor(ctx, false, func(api.Event) error { return nil }); isUnauthorized(err) {
+		return err // rotating the password has ended the stream
+	}
+	if ended == nil {
+		say("The node has closed the connection.")
+	}
+	return ended
 }
 
 func isUnauthorized(err error) bool {

@@ -1,14 +1,6 @@
 package api
 
-import (
-	"bufio"
-	"bytes"
-	"context"
-	"encoding/json"
-	"fmt"
-	"net/http"
-	"time"
-)
+import "time"
 
 // An EventKind says what has happened.
 type EventKind string
@@ -16,6 +8,7 @@ type EventKind string
 // The kinds of events that change a node or its team.
 const (
 	EventStart       EventKind = "start"
+	EventStop        EventKind = "stop" // this node is shutting down gracefully
 	EventJoin        EventKind = "join"
 	EventRecovery    EventKind = "recovery"    // a known member is online again
 	EventFailure     EventKind = "failure"     // a member has gone offline without a goodbye
@@ -87,29 +80,4 @@ type WeightChange struct {
 	MemberID string   `json:"member_id" description:"its id"`
 	Weight   float64  `json:"weight" description:"its weight now, from 0 to 1"`
 	Before   *float64 `json:"before,omitempty" description:"its previous weight, if that differs"`
-}
-
-// Monitor calls show with the node's recent events, and with each new one if follow is set. It returns nil when the
-// node ends the stream, as it does when it stops.
-func (c *Client) Monitor(ctx context.Context, follow bool, show func(Event) error) error {
-	noTimeout := *c
-	noTimeout.http.Timeout = 0
-	resp, err := noTimeout.send(ctx, http.MethodPost, fmt.Sprint("/monitor?follow=", follow), nil)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	lines := bufio.NewScanner(resp.Body)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		data, isData := bytes.CutPrefix(lines.Bytes(), []byte("data:"))
-		var e Event
-		if !isData || json.Unmarshal(data, &e) != nil { // a node that stops may cut off its last line
-			continue
-		}
-		if err := show(e); err != nil {
-			return fmt.Errorf("printing an event: %w", err)
-		}
-	}
-	return ctx.Err()
 }

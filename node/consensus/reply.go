@@ -28,8 +28,10 @@ func (r *Round) countOutcome(outcome string) (n int) {
 }
 
 // status returns the api.Status constant for a prediction. voted is the number of members that voted on it.
-func (r *Round) status(tie bool, voted int) string {
-	switch invited := r.expected(); {
+func (r *Round) status(tie bool, voted int) string { return r.statusAmong(r.expected(), tie, voted) }
+
+func (r *Round) statusAmong(invited int, tie bool, voted int) string {
+	switch {
 	case voted == 0:
 		return api.StatusUnsure
 	case invited == 1:
@@ -50,12 +52,18 @@ func (r *Round) isMinorityOf(members int) bool {
 	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.notNeeded })
 }
 
-// Status returns the round's api.Status constant, for metrics.
+// Status returns the round's api.Status constant, for metrics. Unlike the status of a reply, it ignores the members that
+// were left out on purpose, since nothing has failed.
 func (r *Round) Status() string {
-	if r.Consensus != nil {
+	asked := len(r.voters) - r.countOutcome(api.NotAsked)
+	if r.options.Here { // they would not be asked if they were online
+		asked -= r.countOutcome(api.Offline)
+	}
+	if r.Consensus != nil && asked == r.expected() {
 		return r.Consensus.Status
 	}
-	return r.status(false, r.Counted())
+	isTie := r.Consensus != nil && r.count(0).Tie
+	return r.statusAmong(asked, isTie, r.Counted())
 }
 
 // reason returns the sentence that explains the voters' weights to the user.

@@ -73,6 +73,16 @@ func (s *Stream) Publish(e api.Event) {
 	}
 }
 
+// End publishes api.EventStop, and gives the watchers a moment to pass it on and stop. By that event, their clients tell
+// a shutdown from a crash.
+func (s *Stream) End() {
+	s.Publish(api.Event{Kind: api.EventStop})
+	deadline := time.Now().Add(500 * time.Millisecond)
+	for s.watchers.Load() > 0 && time.Now().Before(deadline) {
+		time.Sleep(time.Millisecond)
+	}
+}
+
 func (s *Stream) add(e api.Event) api.Event {
 	e = complete(e)
 	s.mu.Lock()

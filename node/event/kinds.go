@@ -31,6 +31,7 @@ const (
 // kinds has the level and the wording of every event.
 var kinds = map[api.EventKind]kind{
 	api.EventStart:       {level: info, message: "node started", verb: "started"},
+	api.EventStop:        {level: info, message: "node stopping", text: says("this node is shutting down")},
 	api.EventJoin:        {level: info, message: "member joined", verb: "joined"},
 	api.EventRecovery:    {level: info, message: "member joined", verb: "reconnected"},
 	api.EventFailure:     {level: warn, message: "member unreachable", verb: "stopped responding"},

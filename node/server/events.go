@@ -71,11 +71,19 @@ func (s *Server) monitor(c *gin.Context) (any, error) {
 		return nil, nil
 	}
 	s.Team.Changed() // weights are reported only while somebody watches
+	c.Header(api.LastEventHeader, string(api.EventStop))
+	untilStop, end := context.WithCancel(c.Request.Context())
+	defer end()
+	c.Request = c.Request.WithContext(untilStop)
 	return nil, s.ServeFeeds(c, func(ctx context.Context, send func(string, any) bool) {
 		for ctx.Err() == nil {
 			events, more := reader.Read()
 			for _, e := range events {
 				send("event", e)
+				if e.Kind == api.EventStop && !e.Past {
+					end()
+					return
+				}
 			}
 			select {
 			case <-ctx.Done():

@@ -19,11 +19,11 @@ import (
 // previous event with the same name, and reports whether it sent the event.
 type Feed func(ctx context.Context, send func(name string, body any) bool)
 
-const (
-	// MaxGuestStreams limits the open streams of clients without the password. Each needs a compressor of about 1 MB.
-	MaxGuestStreams = 64
-	keepAlive       = 15 * time.Second // proxies close idle connections
-)
+// MaxGuestStreams limits the open streams of clients without the password. Each needs a compressor of about 1 MB.
+const MaxGuestStreams = 64
+
+// isFeedKey marks the gin.Context of a request that ServeFeeds has answered.
+const isFeedKey = "feed"
 
 // ServeFeeds sends the events of all feeds as one stream, until the client goes or stops reading.
 func (s *Server) ServeFeeds(c *gin.Context, feeds ...Feed) error {
@@ -33,6 +33,7 @@ func (s *Server) ServeFeeds(c *gin.Context, feeds ...Feed) error {
 			return problem(http.StatusTooManyRequests, fmt.Sprintf("this node already streams events to %d guests: try again in a minute", MaxGuestStreams))
 		}
 	}
+	c.Set(isFeedKey, true)
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(c.Request.Context())
@@ -93,7 +94,7 @@ func (s *Server) writeEvents(c *gin.Context, events <-chan string) {
 		case <-c.Request.Context().Done():
 			return
 		case event = <-events:
-		case <-time.After(keepAlive):
+		case <-time.After(api.KeepAlive):
 			event = comment
 		}
 	}

@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -30,12 +29,13 @@ var (
 	}
 	durationsMetric = metric{
 		"caucus_http_request_duration_seconds", "histogram",
-		"Duration of HTTP requests, except /events and /gossip.",
+		"Duration of HTTP requests, except /gossip and open-ended streams, such as /events and /monitor.",
 		[]string{"route"},
 	}
 	roundsMetric = metric{
 		"caucus_rounds_total", "counter",
-		"Voting rounds for this node's clients, by status: ok, partial, minority, single, tie or unsure.",
+		"Voting rounds for this node's clients, by status: ok, partial, minority, single, tie or unsure. " +
+			"Unlike in a reply, it ignores members that were left out on purpose, as by here.",
 		[]string{"status"},
 	}
 	roundSecondsMetric = metric{
@@ -162,7 +162,7 @@ func (m *metrics) count(c *gin.Context) {
 	c.Next()
 	route := cmp.Or(c.FullPath(), "other")
 	m.requests.WithLabelValues(route, strconv.Itoa(c.Writer.Status())).Inc()
-	if !strings.HasSuffix(route, "/events") && route != "/gossip" { // streams would distort the durations
+	if !c.GetBool(isFeedKey) && route != "/gossip" { // these last for as long as the client stays
 		m.durations.WithLabelValues(route).Observe(time.Since(start).Seconds())
 	}
 }

@@ -3,6 +3,7 @@
 package laptop_test
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -145,4 +147,50 @@ func matches(series, name, labels string) bool {
 		}
 	}
 	return ownName == name
+}
+
+func TestStreamsAreNoRequestLatency(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := join(t, "ana", nil)
+		page := ana.OpenEvents()
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		ana.API().Monitor(ctx, true, func(api.Event) error { return nil })
+		page.Close()
+		time.Sleep(time.Minute)
+		for _, route := range []string{"/monitor", "/events"} {
+			expectMetric(t, ana, `caucus_http_requests_total{code="200",route="`+route+`"}`, 1)
+			if seconds := scrape(t, ana)[`caucus_http_request_duration_seconds_sum{route="`+route+`"}`]; seconds > 0 {
+				t.Errorf("%s has taken %v s", route, seconds)
+			}
+		}
+	})
+}
+
+func TestOnlyLostVotesMakeAMinorityRound(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		const minority = `caucus_rounds_total{status="minority"}`
+		team := newTeam(t, "ana", "bo")
+		ana := team[0]
+		private := join(t, "cy", team, "--here")
+		time.Sleep(time.Minute)
+		askAt(t, private, api.Options{})
+		expectMetric(t, private, minority, 0)
+
+		guest := api.NewClient(ana.URL, "").On(ana.Browser.Machine)
+		row := api.Features{List: ml.Row{ml.Number(5), ml.Number(3), ml.Number(1), ml.Number(0.2)}}
+		if reply, err := guest.Consensus(t.Context(), row, api.Options{Here: true}); reply.Status != api.StatusMinority {
+			t.Errorf("the reply should still say that few voted: %q, %v", reply.Status, err)
+		}
+		guest.Batch(t.Context(), []api.Features{row, row}, api.Options{Here: true})
+		askAt(t, ana, api.Options{Weights: api.FixedWeights{"bo": 0, "cy": 0}})
+		expectMetric(t, ana, `caucus_rounds_total{status="single"}`, 3)
+		expectMetric(t, ana, minority, 0)
+
+		team[1].Kill()
+		private.Kill()
+		time.Sleep(time.Minute)
+		askAt(t, ana, api.Options{})
+		expectMetric(t, ana, minority, 1)
+	})
 }

@@ -5,6 +5,7 @@ package laptop_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -177,4 +178,40 @@ func TestOnlyALocalClientWithThePasswordStopsANode(t *testing.T) {
 		time.Sleep(time.Second)
 		expectText(t, bo.Terminal(), "ana shut down.")
 	})
+}
+
+func TestTheMonitorFailsUnlessItsNodeShutsDown(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		end  func(*laptop.Laptop)
+		want error
+	}{
+		{"Ctrl-C", (*laptop.Laptop).Stop, nil},
+		{"caucus stop", func(l *laptop.Laptop) { l.Send("POST /stop", nil) }, nil},
+		{"a crash", (*laptop.Laptop).Kill, api.ErrStreamBroken},
+		{"a dead network", nil, api.ErrStreamSilent},
+	} {
+		simulation.RunCase(t, c.name, func(t *simulation.T) {
+			ana := join(t, "ana", nil)
+			ops := laptop.New(t, "ops")
+			operator := api.NewClient(fmt.Sprint(ana.Address(), ":5001"), ana.Password).On(ops.Browser.Machine)
+			ended := make(chan error, 1)
+			go func() { ended <- operator.Monitor(t.Context(), true, func(api.Event) error { return nil }) }()
+			time.Sleep(10 * time.Minute)
+			if _, err := laptop.Call[api.Setup](ana, "PATCH /settings", api.Settings{Model: new("tree")}); err != nil {
+				t.Fatal(err)
+			}
+			if len(ended) > 0 {
+				t.Fatalf("idling or a change of settings has ended the stream: %v", <-ended)
+			}
+			if c.end == nil {
+				t.Cut(ana.Host, ops.Host)
+			} else {
+				c.end(ana)
+			}
+			if err := <-ended; !errors.Is(err, c.want) {
+				t.Errorf("got %v, want %v", err, c.want)
+			}
+		})
+	}
 }
