@@ -65,7 +65,7 @@ func TestAUselessMemberWithManyRowsIsMutedAndNamed(t *testing.T) {
 		}
 		c := reply(t, nodes[0], illPatient)
 		notes := fmt.Sprint(c.Notes)
-		if c.Votes[2].Weight > 0.001 || !strings.Contains(notes, "(--trust cy)") || strings.ContainsAny(notes, "0123456789") {
+		if c.Votes[2].Weight > 0.001 || !strings.Contains(notes, "cy is muted") || strings.ContainsAny(notes, "0123456789") {
 			t.Errorf("a guest sees the weight %v, and %s", c.Votes[2].Weight, notes)
 		}
 		if c := reply(t, nodes[0], illPatient+"&method=soft"); strings.Contains(fmt.Sprint(c.Notes), "muted") {

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -169,8 +170,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	}
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
-	n.team.SetTrusted(c.Trust)
-	n.team.SetFixedWeights(c.Weights)
+	n.team.Overrule(c.Trust, c.Weights, strings.TrimPrefix(n.url, "http://"))
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
 	n.recent = consensus.NewRecent(n.cluster, n.events)
 	return nil

@@ -2,8 +2,10 @@ package node_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/ml"
 	"caucus/node"
@@ -142,8 +144,12 @@ func testNobodyGainsTrustByTakingAName(t *simulation.T) {
 	ana = run(t, root, config)
 	namesake := start(t, t.TempDir(), "bo", passengers(1, "Age"), ana)
 	id := namesake.Members(t.Context()).Self
-	const taken = "[bo is not trusted, since an earlier node had that name. To trust it, name its id (--trust %s)]"
-	eventually(t, fmt.Sprintf(taken, id), notes)
+	const taken = "bo is not trusted, since an earlier node had that name"
+	eventually(t, "["+taken+"]", notes)
+	advised := taken + ". To overrule that: caucus set --trust bo," + id + nodeFlag(ana)
+	if w := settledWeights(t, ana); !slices.Contains(w.Notes, advised) {
+		t.Errorf("the owner gets %q", w.Notes)
+	}
 	ana.Close()
 
 	config.Trust = []string{id}
@@ -151,4 +157,129 @@ func testNobodyGainsTrustByTakingAName(t *simulation.T) {
 	ana = run(t, root, config)
 	eventually(t, "yes ok 2/2: all 2 predict yes", consensus(ana, "Age=29"))
 	eventually(t, "[]", notes)
+}
+
+func nodeFlag(n *running) string { return " --node " + strings.TrimPrefix(n.URL(), "http://") }
+
+// memberAt returns what a node says about a teammate, once nothing changes any more.
+func memberAt(n, teammate *running) api.Member {
+	time.Sleep(20 * time.Second)
+	id := teammate.Members(n.t.Context()).Self
+	team := n.Members(n.t.Context())
+	all := slices.Concat(team.Members, team.Absent)
+	return all[slices.IndexFunc(all, func(m api.Member) bool { return m.ID == id })]
+}
+
+func TestWeightsAndTrustFollowAMembersKey(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		own := node.Config{Name: "ana", Model: passengers(1, "Age")}
+		other := node.Config{Name: "b", DisplayName: "b-tree", Model: passengers(0, "Age")}
+		ana := run(t, root, own)
+		b := run(t, root, other, ana)
+		memberAt(ana, b)
+		for _, step := range []struct{ rule, entries, name, want string }{
+			{"an offline member is bound by its last name", "b-tree", "b-svm", "b-tree"},
+			{"the binding is saved", "b-tree", "b-svm", "b-tree"},
+			{"the current name beats a former one", "b-tree b-svm", "b-svm", "b-svm"},
+			{"the latest former name counts", "b-tree b-svm", "b-knn", "b-svm"},
+			{"an earlier one remains", "b-tree", "b-knn", "b-tree"},
+			{"a removed entry has forgotten its keys", "b-svm", "b-knn", ""},
+			{"a name is bound when it appears", "b-boost", "b-boost", "b-boost"},
+			{"an empty list covers nobody", "", "b-knn", ""},
+			{"an empty list has forgotten all keys", "b-boost", "b-knn", ""},
+		} {
+			b.Close()
+			ana.Close()
+			own.Trust = strings.Fields(step.entries)
+			own.Weights = api.FixedWeights{}
+			for _, name := range own.Trust {
+				own.Weights[name] = 0
+			}
+			other.DisplayName = step.name
+			ana = run(t, root, own)
+			b = run(t, root, other, ana)
+			if m := memberAt(ana, b); m.WeightEntry != step.want || m.TrustEntry != step.want || m.Ref != step.name {
+				t.Errorf("%s: %+v", step.rule, m)
+			}
+			if c := reply(t, ana, "Age=29"); step.want != "" && (c.Counted != 1 || c.Notes != nil) {
+				t.Errorf("%s: %d votes, and the notes %q", step.rule, c.Counted, c.Notes)
+			}
+		}
+	})
+}
+
+func TestAWeightCoversNamesakesAndARefOnlyOne(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		own := node.Config{Name: "ana", Model: passengers(1, "Age"), Weights: api.FixedWeights{"bo": 0}}
+		ana := run(t, root, own)
+		first := start(t, t.TempDir(), "bo", passengers(0, "Age"), ana)
+		second := start(t, t.TempDir(), "bo", passengers(0, "Age"), ana)
+		ref := memberAt(ana, second).Ref
+		if c := reply(t, ana, "Age=29"); c.Counted != 1 {
+			t.Errorf("a namesake votes: %s", c.Summary)
+		}
+		ana.Close()
+		own.Weights = api.FixedWeights{"bo": 0, ref: 3}
+		ana = run(t, root, own, first)
+		impostor := start(t, t.TempDir(), ref, passengers(1, "Age"), ana)
+		for n, want := range map[*running]string{first: "bo", second: ref, impostor: ""} {
+			if got := memberAt(ana, n).WeightEntry; got != want {
+				t.Errorf("%s has the entry %q, want %q", n.Name(), got, want)
+			}
+		}
+		if c := reply(t, ana, "Age=29"); c.Shares["no"] != 0.6 {
+			t.Errorf("the shares are %v", c.Shares)
+		}
+	})
+}
+
+func TestTheCopyOfARenamedMemberKeepsItsWeightInAPack(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		own, other := clinic(t, "ana", 80), lending(t, clinic(t, "bo", 80))
+		own.Weights = api.FixedWeights{"bo": 3}
+		ana := run(t, root, own)
+		for _, name := range []string{"bo", "bo-2"} {
+			other.DisplayName = name
+			bo := run(t, root, other, ana)
+			memberAt(ana, bo)
+			bo.Close()
+		}
+		ana.Close()
+		ana = run(t, root, own)
+		if bo := settledWeights(t, ana).Members[1]; bo.Name != "bo-2" || bo.Counts != 0.75 {
+			t.Errorf("%+v", bo)
+		}
+		checkPackVotesAlike(t, ana)
+	})
+}
+
+func TestAdviceKeepsTheListAndIsOnlyForTheOwner(t *testing.T) {
+	simulation.RunCase(t, "trust", func(t *simulation.T) {
+		own, friend := clinic(t, "ana", 80), clinic(t, "bo", 80)
+		friend.DisplayName = "bo 2"
+		own.Trust = []string{"bo 2"}
+		ana := runAll(t, t.TempDir(), own, friend, noisyClinic(t, "cy", 1600))[0]
+		w := settledWeights(t, ana)
+		team := ana.Members(t.Context())
+		c, _ := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(50), ml.Number(8)}}, api.Options{})
+		for i, got := range []any{w.Notes, w.Advice, c.Notes, c.Advice, team.Members[2].Notes, team.Advice} {
+			if !strings.Contains(fmt.Sprint(got), `caucus set --trust "bo 2,cy"`+nodeFlag(ana)) {
+				t.Errorf("place %d has %v", i, got)
+			}
+		}
+		if got := get(ana, "/consensus?"+illPatient); strings.Contains(got, "--trust") {
+			t.Errorf("a guest gets %s", got)
+		}
+	})
+	simulation.RunCase(t, "weights", func(t *simulation.T) {
+		own := clinic(t, "ana", 80)
+		own.Weights = api.FixedWeights{"ana": 0, "bo": 0.5}
+		_, err := clientOf(run(t, t.TempDir(), own)).Pack(t.Context())
+		if !strings.Contains(fmt.Sprint(err), "caucus set --weights bo=0.5,ana=1 --node") {
+			t.Error(err)
+		}
+	})
 }

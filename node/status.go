@@ -51,6 +51,7 @@ func (n *Node) members(view *team.View) api.Members {
 		reply.Advice = append(reply.Advice, advice.In(problem)...)
 		reply.LinkOutdated = errors.Is(problem, session.ErrToken)
 	}
+	reply.Advice = append(reply.Advice, view.Advice()...)
 	if n.switches.Here {
 		reply.InvitationNote = "Your inputs stay on this machine, so teammates vote only if they lend their models (--lend), or send you a model file. " +
 			"Every member then has that model, which can reveal exact ranges and rare categories of their table."

@@ -26,6 +26,21 @@ func Train(target, drop string) Advice {
 	return Advice{"train_without", map[string]string{"target": target, "columns": drop}, "Use --label " + target + " --drop " + drop}
 }
 
+// Trust advises to trust members. The argument has the flags of "caucus set", quoted for a shell.
+func Trust(flags string) Advice {
+	return Advice{Code: "trust_member", Text: "To overrule that: caucus set " + flags}
+}
+
+// TrustOwnTable is like Trust, for this node.
+func TrustOwnTable(flags string) Advice {
+	return Advice{Code: "trust_own_table", Text: "To vouch for that table: caucus set " + flags}
+}
+
+// SetWeight advises to raise a member's fixed weight. The argument is as for Trust.
+func SetWeight(flags string) Advice {
+	return Advice{Code: "set_weight", Text: "To give one a weight: caucus set " + flags}
+}
+
 // Advice about lending, and about the model files of teammates.
 var (
 	Lend            = Advice{Code: "lend", Text: "To lend, add --lend"}

@@ -6,6 +6,7 @@ package api
 import (
 	"time"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 )
 
@@ -141,6 +142,8 @@ type Consensus struct {
 	ElapsedMS  float64            `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
 	Uncalibrated float64 `json:"uncalibrated,omitempty" description:"the votes' weighted mean probability of the predicted class, if calibration changes its whole percentage (since 0.9.0)"`
+
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves (since 0.10.0)"`
 }
 
 // Reason shows one feature's influence: what the ensemble would predict if its value were replaced by other common values.

@@ -1,5 +1,7 @@
 package api
 
+import "caucus/internal/advice"
+
 // Labelled is a row with its true label: the body of POST /labels.
 type Labelled struct {
 	Features *Features `json:"features,omitempty" description:"the input row"`
@@ -34,6 +36,8 @@ type Weights struct {
 	Worth   Worth          `json:"worth,omitzero" description:"whether the ensemble beats this node's own model on this node's rows"`
 
 	Notes []string `json:"notes,omitempty" description:"warnings about the team and the settings, such as who is muted, with the evidence (since 0.9.0)"`
+
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves (since 0.10.0)"`
 }
 
 // MemberWeight says how one member did on the labelled rows.

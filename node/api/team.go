@@ -33,7 +33,7 @@ type Members struct {
 
 	Differences []Difference `json:"differences,omitempty" description:"likely mismatches between the members' tables"`
 
-	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in join_problem and tunnel_problem, for clients that word it themselves."`
+	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in join_problem, tunnel_problem and the node's notes, for clients that word it themselves."`
 	Absent []Member        `json:"absent,omitempty" description:"Teammates that members omits: they shut down, or have been offline for over ten minutes. Since 0.8.0."`
 
 	Admin      *Admin    `json:"admin,omitempty" description:"the only member whose removals count; absent if all are equal (since 0.9.0)"`
@@ -86,6 +86,10 @@ type Member struct {
 	LentAnswers int  `json:"lent_answers,omitempty" description:"it lends no model, but predictions for this many rows (since 0.7.0)"`
 
 	Labelled *LabelledScore `json:"labelled_score,omitempty" description:"its score on the labelled rows of this node, if it reports no score of its own (since 0.9.0)"`
+
+	Ref         string `json:"ref,omitempty" description:"the name or id that means only this member in the settings weights and trust (since 0.10.0)"`
+	WeightEntry string `json:"weight_entry,omitempty" description:"the name in the setting weights that covers it, possibly a former one (since 0.10.0)"`
+	TrustEntry  string `json:"trust_entry,omitempty" description:"the entry of the setting trust that covers it, possibly me or members (since 0.10.0)"`
 }
 
 // ReportsScore reports whether the member's model card has an accuracy or an MAE.

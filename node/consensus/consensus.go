@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/question"
@@ -46,6 +47,7 @@ type Options struct {
 	Unlisted   bool          // don't list the round among the recent ones, and don't announce it
 	Batch      bool          // the rows were sent as a file or a list, so the result is not gossiped even if there is only one
 	MatchIDs   bool          // look lent predictions up by id, too; only for clients with the password, as ids are easy to guess
+	Advise     bool          // notes may repeat the node's settings; only for clients with the password
 	OnVote     func(api.Vote)
 
 	Weights api.FixedWeights // replaces the view's weights; see View.WithWeights
@@ -65,9 +67,10 @@ type Round struct {
 	Consensus *api.Consensus // the ensemble prediction for a single row; see Batch for many rows
 
 	options   Options
-	isGuest   bool     // the client has no password
-	voters    []voter  // one entry for each of View.Voters, in that order
-	notes     []string // warnings for the reply
+	isGuest   bool            // the client has no password
+	voters    []voter         // one entry for each of View.Voters, in that order
+	notes     []string        // warnings for the reply
+	advice    []advice.Advice // the advice in notes
 	combiner  weight.Combiner
 	locations []weight.Location // each row's similarity to the voters' data; nil unless the method is auto
 	ids       func() []string   // the result of View.IDsOf

@@ -16,19 +16,24 @@ func (r *Round) isMuted(m *team.Member) bool {
 	return usesTrust && r.Trust.IsMuted(m)
 }
 
-// auditNotes names the muted members, and warns if the team disputes this node's table.
+// auditNotes names the muted members, and warns if the team disputes this node's table or --trust misses a namesake. For
+// the owner, they say how to overrule that, and r.advice lists that advice.
 func (r *Round) auditNotes() (notes []string) {
-	if note := r.DisputeNote(); note != "" {
-		notes = append(notes, note)
-	}
 	var muted []*team.Member
 	for _, m := range r.Voters {
 		if r.isMuted(m) {
 			muted = append(muted, m)
 		}
 	}
-	if note := r.Trust.MutedNote(muted...); note != "" {
-		notes = append(notes, note)
+	for _, w := range append([]team.Warning{r.DisputeWarning(), r.MutedWarning(muted...)}, r.TrustWarnings...) {
+		switch {
+		case w.Text == "":
+		case r.options.Advise && w.Advice.Text != "":
+			notes = append(notes, w.ForOwner())
+			r.advice = append(r.advice, w.Advice)
+		default:
+			notes = append(notes, w.Text)
+		}
 	}
 	return notes
 }

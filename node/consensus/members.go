@@ -13,6 +13,9 @@ func (r *Recent) Members(view *team.View) []api.Member {
 	for i, m := range all {
 		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime}
 		out.FromFile = m.IsMailed()
+		out.Ref = m.Ref
+		out.WeightEntry = m.WeightEntry
+		out.TrustEntry = m.TrustEntry
 		if m.Profile != nil {
 			if i == 0 || m.Lent.IsAnswers() {
 				out.LentAnswers = m.LentAnswers
@@ -38,10 +41,10 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		if i > 0 && m.SharesTask() {
 			out.Notes = team.UpdateNotes(all[0].Profile, m.Profile)
 		}
-		if note := view.Trust.MutedRemark(m); note != "" {
+		if note := view.MutedRemark(m).ForOwner(); note != "" {
 			out.Notes = append(out.Notes, note)
 		}
-		if note := view.DisputeNote(); note != "" && i == 0 {
+		if note := view.DisputeWarning().ForOwner(); note != "" && i == 0 {
 			out.Notes = append(out.Notes, note)
 		}
 		if m.HasNamesake {

@@ -93,7 +93,7 @@ func (r *Round) consensus() *api.Consensus {
 		Status: r.status(result.Tie, result.counted), Method: r.options.Method, Reason: r.reason(),
 		Invited: len(r.voters), Counted: result.counted, Unanimous: result.Unanimous && result.counted > 0,
 		Shares: sharesByLabel(r.Labels, result.Shares, result.exact), Agreement: roundToPercent(result.Agreement), Expert: r.expert, Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
-		Missing: r.offline(),
+		Missing: r.offline(), Advice: r.advice,
 	}
 	if result.Label >= 0 {
 		c.Prediction, c.Label = formatAnswer(r.Labels, result.Label, result.Number, result.Margin)

@@ -33,6 +33,7 @@ func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Valu
 	}
 	o := consensus.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Explain: given.Why, Here: given.Here, Unlisted: given.Unlisted}
 	o.MatchIDs = s.HasPassword(c.Request)
+	o.Advise = o.MatchIDs
 	o.NotJoined = s.NotJoined != nil && s.NotJoined()
 	switch given.Method {
 	case "", api.Auto, api.Majority, api.Soft, api.Learnt:

@@ -29,6 +29,7 @@ type Member struct {
 	SplitsPersons   bool          // it has this node's rows, but its folds ignore the persons that this node states
 	TableID, PoolID int           // equal for members trained on the same table: see vote.Ballot
 	IsTrusted       bool          // --trust names it: its out-of-fold predictions count at face value, and it is not audited
+	Entries
 
 	Lent     *Copy // the lent copy of its model, possibly outdated; nil if this node has none
 	Answerer       // the model that votes for the member; set by AnsweredBy

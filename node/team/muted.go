@@ -1,12 +1,10 @@
 package team
 
 import (
-	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"caucus/cluster/identity"
+	"caucus/internal/advice"
 	"caucus/node/question"
 )
 
@@ -25,49 +23,56 @@ func (t Trust) IsMuted(m *Member) bool { return t.FailsAudit(m) || m.Doubt.Swapp
 // MutedNote returns the sentence that names the muted ones among the given members, or "". It has no figures, so anyone
 // who can see these members may read it.
 func (t Trust) MutedNote(members ...*Member) string {
-	var names, arguments []string
+	var names []string
+	for _, m := range t.mutedAmong(members) {
+		names = append(names, m.Name)
+	}
+	switch len(names) {
+	case 0:
+		return ""
+	case 1:
+		return names[0] + " is " + t.mutedBecause()
+	}
+	return question.WithAnd(names) + " are " + t.mutedBecause()
+}
+
+func (t Trust) mutedAmong(members []*Member) (muted []*Member) {
 	for _, m := range members {
 		if t.IsMuted(m) && m.CanVote() {
-			names = append(names, m.Name)
-			arguments = append(arguments, m.asArgument())
+			muted = append(muted, m)
 		}
 	}
-	if names == nil {
-		return ""
-	}
-	verb := "is"
-	if len(names) > 1 {
-		verb = "are"
-	}
-	return question.WithAnd(names) + " " + verb + " " + t.mutedBecause(arguments)
+	return muted
 }
 
-// MutedRemark is MutedNote for a place that already names the member.
-func (t Trust) MutedRemark(m *Member) string {
-	if !t.IsMuted(m) || !m.CanVote() {
-		return ""
-	}
-	return "it is " + t.mutedBecause([]string{m.asArgument()})
-}
-
-func (t Trust) mutedBecause(arguments []string) string {
+func (t Trust) mutedBecause() string {
 	if t.IsPacked {
 		return "muted, since others did far better before the team was packed. Fixed weights overrule that (--weights)"
 	}
-	const text = "muted, since others do far better in this node's validation. " +
-		"The node's owner can overrule that (--trust %s)"
-	return fmt.Sprintf(text, strings.Join(arguments, ","))
+	return "muted, since others do far better in this node's validation"
 }
 
-var plainWord = regexp.MustCompile(`^\w[\w.-]*$`)
-
-// asArgument returns the word that means m in a list such as that of --trust: its name, unless a shell or that list
-// would read the name as something else.
-func (m *Member) asArgument() string {
-	if !plainWord.MatchString(m.Name) || m.Name == Me || m.Name == AllMembers {
-		return string(m.ID)
+// MutedWarning is MutedNote with the advice to trust these members.
+func (v *View) MutedWarning(members ...*Member) Warning {
+	w := Warning{Text: v.Trust.MutedNote(members...)}
+	if w.Text == "" || v.Trust.IsPacked {
+		return w
 	}
-	return m.Name
+	var refs []string
+	for _, m := range v.Trust.mutedAmong(members) {
+		refs = append(refs, m.Ref)
+	}
+	w.Advice = advice.Trust(v.trustFlags(refs...))
+	return w
+}
+
+// MutedRemark is MutedWarning for a place that already names the member.
+func (v *View) MutedRemark(m *Member) Warning {
+	w := v.MutedWarning(m)
+	if w.Text != "" {
+		w.Text = "it is " + v.Trust.mutedBecause()
+	}
+	return w
 }
 
 // A TableDoubt says why this node's own table may be the faulty one. It is usually empty.
@@ -79,16 +84,17 @@ const (
 	TableRefuted  TableDoubt = "refuted"  // so do the labelled rows
 )
 
-// DisputeNote returns the warning about this node's own table, or "".
-func (v *View) DisputeNote() string {
+// DisputeWarning returns the warning about this node's own table, if any.
+func (v *View) DisputeWarning() Warning {
 	const cause = ", which may have swapped classes, another unit or another population. "
 	switch {
 	case v.Self.IsTrusted:
 	case v.OwnValidation.TableDoubt == TableDisputed:
-		return "most of the team agrees against the table of " + v.Self.Name + cause +
-			"Labelled rows decide who is right, unless the node's owner vouches for that table (--trust me)"
+		text := "most of the team agrees against the table of " + v.Self.Name + cause + "Labelled rows decide who is right"
+		return Warning{text, advice.TrustOwnTable(v.trustFlags(Me))}
 	case v.OwnValidation.TableDoubt == TableRefuted:
-		return "the labelled rows contradict the table of " + v.Self.Name + cause + "Validation now ignores that table"
+		text := "the labelled rows contradict the table of " + v.Self.Name + cause + "Validation now ignores that table"
+		return Warning{Text: text}
 	}
-	return ""
+	return Warning{}
 }

@@ -1,10 +1,10 @@
 package team_test
 
 import (
-	"strings"
 	"testing"
 
 	"caucus/cluster"
+	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/team"
 )
@@ -12,12 +12,17 @@ import (
 func TestTheFlagInAMutedNoteMeansOnlyThatMember(t *testing.T) {
 	for name, want := range map[string]string{
 		"bo-2": "bo-2", "members": "id", "me": "id", "bo,cy": "id", "bo (1a2b)": "id", "$(bo)": "id", "-bo": "id",
+		"offline": "id", "abcdefghijklmnopqrstuvwxyz234567": "id",
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := &team.Member{Member: cluster.Member{ID: "id", Name: name, Online: true}}
-			m.Model = struct{ ml.Model }{}
-			if note := (team.Trust{Muted: team.IDs{"id"}}).MutedNote(m); !strings.HasSuffix(note, "(--trust "+want+")") {
-				t.Error(note)
+			v := team.Build(team.Facts{
+				Self:  cluster.Member{ID: "id", Name: name, Online: true},
+				Away:  []cluster.Member{{ID: "other", Name: "offline"}},
+				Cards: map[identity.ID]*team.Profile{"id": team.NewProfile(team.Card{}, 0, struct{ ml.Model }{})},
+				Trust: team.Trust{Muted: team.IDs{"id"}},
+			})
+			if got := v.MutedWarning(v.Self).Advice.Text; got != "To overrule that: caucus set --trust "+want {
+				t.Error(got)
 			}
 		})
 	}

@@ -3,6 +3,7 @@ package team
 import (
 	"encoding/json"
 	"log/slog"
+	"maps"
 	"os"
 	"slices"
 
@@ -16,64 +17,170 @@ const (
 	AllMembers = "members" // every member
 )
 
-// Named is the set of members that a setting names. Anyone with the team's token can join under any name, so each name
-// is bound to the first node seen with it, and that binding is saved. A nil *Named is empty. It is not safe for
-// concurrent use.
+// maxBoundKeys limits Named.bound, to which any newcomer with a listed name adds.
+const maxBoundKeys = 1000
+
+// A NameRule says which members a name in a setting stands for.
+type NameRule int
+
+const (
+	// FirstKey binds a name only to the first node seen with it. It is for privileges, since anyone with the team's token
+	// can join under any name.
+	FirstKey NameRule = iota
+	// EveryKey binds a name to each node seen with it.
+	EveryKey
+)
+
+// Named is the set of members that a setting names. It binds each name to the keys that it has matched, and saves that,
+// so the setting follows a member that is renamed. A nil *Named is empty. It is not safe for concurrent use.
 type Named struct {
-	names  []string // names, node ids, Me or AllMembers
-	bound  map[string]identity.ID
+	names  []string // the entries of the setting: names, node ids, Me or AllMembers
+	rule   NameRule
+	bound  map[identity.ID][]string // the names that have matched each key, the latest first
 	folder *state.Folder
 	file   string
 	log    *slog.Logger
 }
 
 // OpenNamed returns the set for the given names, with the bindings that an earlier run saved in a file of the folder.
-func OpenNamed(names []string, folder *state.Folder, file string, log *slog.Logger) *Named {
-	n := &Named{names: names, bound: map[string]identity.ID{}, folder: folder, file: file, log: log}
-	var saved map[string]identity.ID
-	text, err := os.ReadFile(folder.Path(file))
-	if err == nil {
-		err = json.Unmarshal(text, &saved)
-	}
+func OpenNamed(names []string, rule NameRule, folder *state.Folder, file string, log *slog.Logger) *Named {
+	n := &Named{names: names, rule: rule, bound: map[identity.ID][]string{}, folder: folder, file: file, log: log}
+	saved, err := n.read()
 	if err != nil && !os.IsNotExist(err) {
 		log.Warn("reading the node ids of named members failed; using the next nodes with these names",
 			"file", file, "error", err)
 	}
-	for _, name := range names {
-		if id := saved[name]; id != "" {
-			n.bound[name] = id
+	for id, matched := range saved {
+		for _, name := range matched {
+			if slices.Contains(names, name) {
+				n.bound[id] = append(n.bound[id], name)
+			}
 		}
 	}
 	return n
 }
 
-// Bind binds a name to the node id, if the set lists that name and it is still free. It reports whether it did.
-func (n *Named) Bind(name string, id identity.ID) bool {
-	if n == nil || name == Me || n.bound[name] != "" || !slices.Contains(n.names, name) {
-		return false
+// read returns the saved bindings. With FirstKey, the file maps each name to its key, as in earlier releases.
+func (n *Named) read() (map[identity.ID][]string, error) {
+	text, err := os.ReadFile(n.folder.Path(n.file))
+	if err != nil {
+		return nil, err
 	}
-	n.bound[name] = id
-	text, _ := json.Marshal(n.bound) // cannot fail for strings
+	bound := map[identity.ID][]string{}
+	if n.rule == EveryKey {
+		err = json.Unmarshal(text, &bound)
+		return bound, err
+	}
+	var keys map[string]identity.ID
+	err = json.Unmarshal(text, &keys)
+	for _, name := range slices.Sorted(maps.Keys(keys)) {
+		bound[keys[name]] = append(bound[keys[name]], name)
+	}
+	return bound, err
+}
+
+func (n *Named) save() {
+	var content any = n.bound
+	if n.rule == FirstKey {
+		keys := map[string]identity.ID{}
+		for id, names := range n.bound {
+			for _, name := range names {
+				keys[name] = id
+			}
+		}
+		content = keys
+	}
+	text, _ := json.Marshal(content) // cannot fail for strings
 	if err := n.folder.WriteOrRetry(n.file, text); err != nil {
 		n.log.Warn("saving the node ids of named members failed", "file", n.file, "error", err)
 	}
+}
+
+// forgetRemoved deletes the saved keys of the names that the setting no longer has.
+func (n *Named) forgetRemoved() {
+	if saved, err := n.read(); err == nil && !maps.EqualFunc(saved, n.bound, slices.Equal) {
+		n.save()
+	}
+}
+
+// Bind binds a name to the node id, if the set lists that name and its rule allows it. It reports whether that was new.
+func (n *Named) Bind(name string, id identity.ID) bool {
+	if n == nil || !slices.Contains(n.names, name) || isID(name) || n.latestName(id) == name {
+		return false
+	}
+	if n.rule == FirstKey && (name == Me || name == AllMembers || n.IsTaken(name, id)) {
+		return false
+	}
+	if n.bound[id] == nil && len(n.bound) >= maxBoundKeys {
+		return false
+	}
+	former := slices.DeleteFunc(n.bound[id], func(other string) bool { return other == name })
+	n.bound[id] = append([]string{name}, former...)
+	n.save()
 	return true
 }
 
-// Has reports whether the node with this id is in the set.
-func (n *Named) Has(id identity.ID) bool {
-	return n != nil && slices.ContainsFunc(n.names, func(name string) bool { return n.means(name, id) })
+// bindMembers binds the names that the members of v have now, online or not, and reports whether any binding is new.
+func (n *Named) bindMembers(v *View) (isChanged bool) {
+	if n == nil || len(n.names) == 0 {
+		return false
+	}
+	for _, m := range v.known() {
+		name := m.plainName()
+		if slices.Contains(n.names, m.qualifiedName()) {
+			name = m.qualifiedName()
+		} else if n.rule == FirstKey && v.isAmbiguous(m) {
+			continue
+		}
+		if n.Bind(name, m.ID) {
+			isChanged = true
+		}
+	}
+	return isChanged
 }
 
-// means reports whether an entry of the list stands for the node with this id.
-func (n *Named) means(name string, id identity.ID) bool {
-	if name == Me {
-		return id == n.folder.Key().ID()
+// latestName returns the listed name that a key has had most recently, or "".
+func (n *Named) latestName(id identity.ID) string {
+	if n == nil || len(n.bound[id]) == 0 {
+		return ""
 	}
-	return name == AllMembers || name == string(id) || n.bound[name] == id
+	return n.bound[id][0]
 }
+
+// hasMatched reports whether a name is bound to the node id.
+func (n *Named) hasMatched(name string, id identity.ID) bool {
+	return n != nil && slices.Contains(n.bound[id], name)
+}
+
+// entryFor returns the most specific entry that stands for the node with this id, or "".
+func (n *Named) entryFor(id identity.ID) string {
+	switch {
+	case n == nil:
+		return ""
+	case slices.Contains(n.names, string(id)):
+		return string(id)
+	case n.latestName(id) != "":
+		return n.latestName(id)
+	case slices.Contains(n.names, Me) && id == n.folder.Key().ID():
+		return Me
+	case slices.Contains(n.names, AllMembers):
+		return AllMembers
+	}
+	return ""
+}
+
+// Has reports whether the node with this id is in the set.
+func (n *Named) Has(id identity.ID) bool { return n.entryFor(id) != "" }
 
 // IsTaken reports whether a name is bound to another node than id.
 func (n *Named) IsTaken(name string, id identity.ID) bool {
-	return n != nil && n.bound[name] != "" && n.bound[name] != id
+	if n == nil {
+		return false
+	}
+	for other := range n.bound {
+		if other != id && n.hasMatched(name, other) {
+			return true
+		}
+	}
+	return false
 }

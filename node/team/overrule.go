@@ -1,58 +1,91 @@
 package team
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/internal/advice"
 	"caucus/node/api"
 	"caucus/node/question"
 )
 
-// trustedFile, in the state directory, stores the node id of each name in --trust.
-const trustedFile = "trusted.json"
+// These files, in the state directory, store the keys that the names in --trust and --weights have matched.
+const (
+	trustedFile  = "trusted.json"
+	weightedFile = "weighted.json"
+)
 
-// SetTrusted sets the members of --trust: see Member.IsTrusted. Call it before the cluster starts.
-func (t *Team) SetTrusted(names []string) {
-	trusted := OpenNamed(names, t.Folder, trustedFile, t.Log)
-	t.Update(func(f *Facts) { f.Trusted = trusted })
+// Overrule sets the members of --trust and the weights of --weights. address is the value of --node with which a command
+// changes them. Call it before the cluster starts.
+func (t *Team) Overrule(trust []string, weights api.FixedWeights, address string) {
+	trusted := OpenNamed(trust, FirstKey, t.Folder, trustedFile, t.Log)
+	trusted.forgetRemoved()
+	weighted := OpenNamed(weights.Names(), EveryKey, t.Folder, weightedFile, t.Log)
+	weighted.forgetRemoved()
+	t.Update(func(f *Facts) {
+		f.Fixed = weights
+		f.trusted = trusted
+		f.weighted = weighted
+		f.address = address
+	})
+	t.Refresh() // bind the names that the teammates had last, before they return under others
 }
 
-// bindNames binds the free names of the set to the members of v that have them, and reports whether it bound any. A
-// name that two members share stays free, since the view shows neither under it.
-func (n *Named) bindNames(v *View) (isChanged bool) {
-	for _, m := range v.Members {
-		if n.Bind(m.Name, m.ID) {
-			isChanged = true
-		}
-	}
-	return isChanged
+// Entries says how --weights and --trust refer to a member.
+type Entries struct {
+	WeightEntry string // the name in --weights that covers it, or ""
+	TrustEntry  string // likewise for --trust
+	Ref         string // the entry that would mean only this member: its name if that is safe, else its id
+
+	isNameTaken bool // --trust has its name, but means an earlier node
 }
 
-// trustNotes warns of the names in --trust that mean no member, or not the member that now has them.
-func (v *View) trustNotes(trusted *Named) (notes []string) {
-	if trusted == nil {
-		return nil
+var plainWord = regexp.MustCompile(`^\w[\w.-]*$`)
+
+// applySettings gives m its fixed weight, its trust and its Entries.
+func (f Facts) applySettings(m *Member) {
+	m.WeightEntry = cmp.Or(m.entryIn(f.Fixed), f.weighted.latestName(m.ID))
+	m.Fixed = weightOf(m.WeightEntry, f.Fixed)
+	m.TrustEntry = f.trusted.entryFor(m.ID)
+	m.IsTrusted = m.TrustEntry != ""
+	m.isNameTaken = f.trusted.IsTaken(m.Name, m.ID)
+
+	isNamesake := func(other cluster.Member) bool { return other.Name == m.Name && other.ID != m.ID }
+	hasNamesake := isNamesake(f.Self) || slices.ContainsFunc(f.Others, isNamesake) || slices.ContainsFunc(f.Away, isNamesake)
+	meansOthers := hasNamesake || m.isNameTaken || f.weighted.IsTaken(m.Name, m.ID)
+	isMisread := !plainWord.MatchString(m.Name) || m.Name == Me || m.Name == AllMembers || isID(m.Name)
+	isOutranked := m.WeightEntry == string(m.ID) || m.WeightEntry == m.qualifiedName()
+	m.Ref = m.Name
+	if meansOthers || isMisread || isOutranked {
+		m.Ref = string(m.ID)
 	}
-	const taken = "%s is not trusted, since an earlier node had that name. To trust it, name its id (--trust %s)"
-	for _, m := range v.Members {
-		if !m.IsTrusted && trusted.IsTaken(m.Name, m.ID) {
-			notes = append(notes, fmt.Sprintf(taken, m.Name, m.ID))
-		}
-	}
-	const unknown = "no member is named %.40q yet, so nobody is trusted under that name (--trust)"
-	for _, name := range trusted.names {
-		isMeant := func(m *Member) bool { return trusted.means(name, m.ID) }
-		if trusted.bound[name] == "" && !slices.ContainsFunc(slices.Concat(v.Members, v.Away), isMeant) {
-			notes = append(notes, fmt.Sprintf(unknown, name))
-		}
-	}
-	return notes
 }
 
-// SetFixedWeights sets the weights of --weights. Call it before the cluster starts.
-func (t *Team) SetFixedWeights(w api.FixedWeights) { t.Update(func(f *Facts) { f.Fixed = w }) }
+func isID(entry string) bool {
+	_, err := identity.ParseID(entry)
+	return err == nil
+}
+
+// known returns v.Members, and then the offline members that it no longer lists.
+func (v *View) known() []*Member {
+	isListed := func(m *Member) bool { return v.Member(m.ID) != nil }
+	return slices.Concat(v.Members, slices.DeleteFunc(slices.Clone(v.Away), isListed))
+}
+
+// isAmbiguous reports whether m's name could as well mean another member. One that v.Members lists has precedence.
+func (v *View) isAmbiguous(m *Member) bool {
+	isNamesake := func(other *Member) bool { return other.ID != m.ID && other.plainName() == m.plainName() }
+	if slices.ContainsFunc(v.Members, isNamesake) {
+		return true
+	}
+	return v.Member(m.ID) == nil && slices.ContainsFunc(v.Away, isNamesake)
+}
 
 // IsFixed reports whether the user has fixed the vote weights.
 func (v *View) IsFixed() bool { return len(v.Fixed) > 0 }
@@ -63,17 +96,40 @@ func (m *Member) IsExcluded() bool { return m.Fixed != nil && *m.Fixed == 0 }
 // plainName returns the member's name without the suffix that tells namesakes apart.
 func (m *Member) plainName() string { return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")") }
 
-// fixedWeight returns m's weight in w, or nil if w fixes nothing. A plain name stands for all members that have it.
-func (m *Member) fixedWeight(w api.FixedWeights) *float64 {
-	if len(w) == 0 {
-		return nil
+// qualifiedName returns the member's name with that suffix.
+func (m *Member) qualifiedName() string { return m.plainName() + " (" + m.ID.Short() + ")" }
+
+// spellings returns the entries that mean m now, the most specific first. A plain name stands for all that have it.
+func (m *Member) spellings() (entries []string) {
+	if isID(string(m.ID)) { // a pack only numbers its members
+		entries = append(entries, string(m.ID))
 	}
-	for _, name := range []string{m.Name, m.plainName()} {
-		if weight, ok := w[name]; ok {
-			return &weight
+	entries = append(entries, m.qualifiedName())
+	if !isID(m.plainName()) { // or it could pose as the member with that id
+		entries = append(entries, m.plainName())
+	}
+	return entries
+}
+
+// entryIn returns the most specific name in w that means m now, or "".
+func (m *Member) entryIn(w api.FixedWeights) string {
+	for _, entry := range m.spellings() {
+		if _, ok := w[entry]; ok {
+			return entry
 		}
 	}
-	return new(1.0)
+	return ""
+}
+
+// weightOf returns the weight of a member with this entry in w, or with none. It returns nil if w fixes nothing.
+func weightOf(entry string, w api.FixedWeights) *float64 {
+	switch {
+	case len(w) == 0:
+		return nil
+	case entry == "":
+		return new(1.0)
+	}
+	return new(w[entry])
 }
 
 // WithWeights returns the view in which w replaces the weights of --weights, or v itself if w is empty. It ignores
@@ -85,7 +141,7 @@ func (v *View) WithWeights(w api.FixedWeights) *View {
 	reweighted := func(members []*Member) (copies []*Member) {
 		for _, m := range members {
 			copied := *m
-			copied.Fixed = m.fixedWeight(w)
+			copied.Fixed = weightOf(m.entryIn(w), w)
 			copies = append(copies, &copied)
 		}
 		return copies
@@ -102,7 +158,10 @@ func (v *View) WithWeights(w api.FixedWeights) *View {
 
 // CheckWeights returns an error if w has a name that is not a member's, online or offline, or if it excludes every
 // voter.
-func (v *View) CheckWeights(w api.FixedWeights) error {
+func (v *View) CheckWeights(w api.FixedWeights) error { return v.checkWeights(w, nil) }
+
+// checkWeights is CheckWeights, where a name also means the members that it is bound to.
+func (v *View) checkWeights(w api.FixedWeights, bound *Named) error {
 	if len(w) == 0 {
 		return nil
 	}
@@ -114,11 +173,14 @@ func (v *View) CheckWeights(w api.FixedWeights) error {
 		}
 	}
 	for _, name := range w.Names() {
-		if !slices.ContainsFunc(members, func(m *Member) bool { return m.Name == name || m.plainName() == name }) {
+		isMeant := func(m *Member) bool { return slices.Contains(m.spellings(), name) || bound.hasMatched(name, m.ID) }
+		if !slices.ContainsFunc(members, isMeant) {
 			return fmt.Errorf("no member is named %.40q: use %s", name, question.ListNames(names))
 		}
 	}
-	hasWeight := func(m *Member) bool { return m.OtherTask == "" && *m.fixedWeight(w) > 0 }
+	hasWeight := func(m *Member) bool {
+		return m.OtherTask == "" && *weightOf(cmp.Or(m.entryIn(w), bound.latestName(m.ID)), w) > 0
+	}
 	if !slices.ContainsFunc(members, hasWeight) {
 		return errors.New("every member has the weight 0: give one a positive weight")
 	}
@@ -130,8 +192,26 @@ func (v *View) addSettingNotes(f Facts) {
 	if f.isPublic { // a note could name a hidden member
 		return
 	}
-	v.Notes = append(v.Notes, v.trustNotes(f.Trusted)...)
-	if err := v.Asked.CheckWeights(f.Fixed); err != nil { // with weights, Asked is v or a copy of the pack's view
+	v.addTrustNotes(f.trusted)
+	if err := v.Asked.checkWeights(f.Fixed, f.weighted); err != nil { // with weights, Asked is v or a copy of the pack's view
 		v.Asked.Notes = append(slices.Clip(v.Asked.Notes), "in the node's fixed weights (--weights), "+err.Error())
+	}
+}
+
+// addTrustNotes warns of the names in --trust that mean no member, or not the member that now has them.
+func (v *View) addTrustNotes(trusted *Named) {
+	for _, m := range v.Members {
+		if m.isNameTaken && !m.IsTrusted {
+			text := m.Name + " is not trusted, since an earlier node had that name"
+			v.TrustWarnings = append(v.TrustWarnings, Warning{text, advice.Trust(v.trustFlags(m.Ref))})
+		}
+	}
+	const unknown = "no member is named %.40q yet, so nobody is trusted under that name (--trust)"
+	for _, name := range v.trustList {
+		isMeant := func(m *Member) bool { return m.TrustEntry == name }
+		isBound := trusted.IsTaken(name, "")
+		if name != Me && name != AllMembers && !isBound && !slices.ContainsFunc(v.known(), isMeant) {
+			v.Notes = append(v.Notes, fmt.Sprintf(unknown, name))
+		}
 	}
 }

@@ -119,7 +119,8 @@ func (t *Team) Refresh() *View {
 	facts.Copies = maps.Clone(facts.Copies) // hide the copies of removed members at once; the lend add-on deletes them later
 	maps.DeleteFunc(facts.Copies, func(id identity.ID, c *Copy) bool { return !c.Mailed && !t.Cluster.Knows(id) })
 	v := Build(facts)
-	if facts.Trusted.bindNames(v) {
+	hasNewTrust := facts.trusted.bindMembers(v)
+	if facts.weighted.bindMembers(v) || hasNewTrust {
 		v = Build(facts)
 	}
 	if old := t.view.Swap(v); old != nil {

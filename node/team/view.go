@@ -32,11 +32,13 @@ type Facts struct {
 	LookUp        LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
 
 	IsTrainingRow IsTrainingRow // nil without a table or an id column
-	Trusted       *Named        // the members of --trust; may be nil
 
 	queue *queue.Queue // for this node's model
 
 	Fixed    api.FixedWeights // the weights of --weights
+	weighted *Named           // the members of --weights; may be nil
+	trusted  *Named           // the members of --trust; may be nil
+	address  string           // see Team.Overrule
 	isPublic bool             // the facts omit teammates with --members-only
 }
 
@@ -59,6 +61,10 @@ type View struct {
 	Findings      func() []api.Difference  // mismatches between the members' tables; built lazily
 
 	Fixed api.FixedWeights // the weights that the user has fixed, by --weights or for one request; see Member.Fixed
+
+	TrustWarnings []Warning // about members that have the name of a trusted one
+	trustList     []string  // the entries of --trust
+	address       string    // see Team.Overrule
 
 	Schema *Profile // the columns that requests have: those of this node's model, or those saved in a Packed model
 	Asked  *View    // the view to ask: this one or, if this node's model is Packed and votes alone, the packed team's
@@ -93,6 +99,10 @@ func Build(f Facts) *View {
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	v.Notes, v.isTrainingRow = slices.Clone(f.CopyNotes), f.IsTrainingRow
 	v.Fixed = f.Fixed
+	v.address = f.address
+	if f.trusted != nil {
+		v.trustList = f.trusted.names
+	}
 	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
 		uses[m.Name]++
@@ -108,8 +118,8 @@ func Build(f Facts) *View {
 	for _, m := range v.Members {
 		if uses[m.Name] > 1 {
 			m.Name += " (" + m.ID.Short() + ")"
+			m.Ref = string(m.ID)
 		}
-		m.Fixed = m.fixedWeight(f.Fixed)
 		m.Factors = f.Trust.Factors(m, m.Doubt, v.Members)
 		if m.OtherTask != "" {
 			if m.Copy != nil && m.Copy.Mailed {
@@ -147,7 +157,8 @@ func Build(f Facts) *View {
 }
 
 func (f Facts) member(where cluster.Member) *Member {
-	m := &Member{Member: where, IsTrusted: f.Trusted.Has(where.ID)}
+	m := &Member{Member: where}
+	f.applySettings(m)
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
 		m.Profile, m.lookUp = p, f.LookUp
@@ -174,7 +185,6 @@ func (v *View) addAway(f Facts) {
 	here := slices.DeleteFunc(slices.Clone(v.Voters), func(m *Member) bool { return !m.CanVote() })
 	for _, where := range f.Away {
 		m := f.member(where)
-		m.Fixed = m.fixedWeight(f.Fixed)
 		v.Away = append(v.Away, m)
 		if m.SharesTask() && m.Groups != nil && !slices.ContainsFunc(here, func(h *Member) bool { return h.ID == m.ID }) {
 			v.missed = append(v.missed, m)

@@ -25,8 +25,12 @@ type Weights struct {
 func (v *View) MeanWeights() api.Weights {
 	out := v.weights.Weights
 	out.Worth = v.Worth()
-	out.Notes = slices.Concat([]string{v.DisputeNote(), v.Trust.MutedNote(v.Voters...)}, out.Notes)
+	out.Notes = slices.Concat([]string{v.DisputeWarning().ForOwner(), v.MutedWarning(v.Voters...).ForOwner()}, out.Notes)
 	out.Notes = slices.Concat(out.Notes, v.copiesNotes(), v.Asked.Notes)
+	for _, w := range v.TrustWarnings {
+		out.Notes = append(out.Notes, w.ForOwner())
+	}
+	out.Advice = v.Advice()
 	out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return note == "" })
 
 	hasCounts := slices.ContainsFunc(out.Members, func(m api.MemberWeight) bool { return m.Counts > 0 })

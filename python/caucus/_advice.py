@@ -1,7 +1,10 @@
 """Says what the program says in the words of a notebook: arguments, and no flags."""
 
+import csv
 import inspect
+import json
 import re
+import shlex
 import sys
 import warnings
 from typing import Any
@@ -13,6 +16,7 @@ WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|tru
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@,-]*\w))?)(?![\w-])')
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
 SERVE_WITH = re.compile(r'caucus serve YOUR\.csv --with (".*")')
+SET_LIST = re.compile(r"""caucus set --(trust|weights) ((?:"[^"]*"|'[^']*'|\\'|[^\s"'\\])+) --node localhost:\d+""")
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
@@ -21,8 +25,22 @@ told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
 def in_python(text: str) -> str:
     """Write for_="me" in place of --for me. A text may come from a teammate, so it loses its escape codes."""
     text = TERMINAL_ONLY.sub("", CONTROL.sub("", text))
-    text = SERVE_WITH.sub(r"caucus.share(model, X, y, with_=\1, name=NAME)", text)
+    text = SERVE_WITH.sub(r"caucus.share(model, X, y, with_=\1)", text)
+    if command := SET_LIST.search(text):  # apart, since a name in its list may look like a flag
+        return FLAG.sub(_argument, text[: command.start()]) + _set_call(command) + in_python(text[command.end() :])
     return FLAG.sub(_argument, text)
+
+
+def _set_call(command: re.Match[str]) -> str:
+    """Write node.set(trust=["bo", "cy"]) in place of caucus set --trust bo,cy."""
+    setting, quoted = command.groups()
+    try:
+        entries = next(csv.reader(shlex.split(quoted)))
+        pairs = (entry.rpartition("=") for entry in entries)
+        value = entries if setting == "trust" else {name: float(weight) for name, _, weight in pairs}
+    except (ValueError, csv.Error):  # a teammate's text only resembles the command
+        return command[0]
+    return f"node.set({setting}={json.dumps(value, ensure_ascii=False)})"
 
 
 def _argument(flag: re.Match[str]) -> str:

@@ -55,7 +55,7 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 		return nil, err
 	}
 	s.takeSample()
-	s.teachers = team.OpenNamed(s.from, folder, teachersFile, log)
+	s.teachers = team.OpenNamed(s.from, team.FirstKey, folder, teachersFile, log)
 	return s, nil
 }
 

@@ -106,7 +106,7 @@ func Write(v *team.View, own []byte, policy Policy) (*api.Pack, error) {
 	}
 	f.renumberTrust(ids)
 	packed := slices.DeleteFunc(slices.Clone(v.Voters), func(m *team.Member) bool { return ids[m.ID] == "" })
-	if note := v.Trust.MutedNote(packed...); note != "" {
+	if note := v.MutedWarning(packed...).ForOwner(); note != "" {
 		out.Notes = append(out.Notes, note)
 	}
 	for _, m := range members {
@@ -170,14 +170,16 @@ func (f *file) fixWeights(v *team.View, ids map[identity.ID]identity.ID) error {
 	f.Version = 9
 	f.Fixed = api.FixedWeights{}
 	hasWeight := false
+	var first *team.Member
 	for _, m := range v.Members {
 		if ids[m.ID] != "" {
+			first = cmp.Or(first, m)
 			f.Fixed[m.Name] = *m.Fixed
 			hasWeight = hasWeight || !m.IsExcluded()
 		}
 	}
 	if !hasWeight {
-		return errors.New("every model that can be packed has the weight 0: change the node's fixed weights (--weights)")
+		return fmt.Errorf("every model that can be packed has the weight 0. %w", v.WeightAdvice(cmp.Or(first, v.Self)))
 	}
 	return nil
 }

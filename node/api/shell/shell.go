@@ -2,6 +2,7 @@
 package shell
 
 import (
+	"encoding/csv"
 	"fmt"
 	"os"
 	"runtime"
@@ -68,6 +69,13 @@ func Columns(names []string) string {
 }
 
 var separators = strings.NewReplacer(",", "_", "\n", "_")
+
+// List returns the quoted value of a flag that takes a list, which is one line of CSV.
+func List(items []string) string {
+	var line strings.Builder
+	_ = csv.NewWriter(&line).WriteAll([][]string{items}) // a Builder cannot fail
+	return Quote(strings.TrimSuffix(line.String(), "\n"))
+}
 
 // Call quotes a program's path so that the shell runs it as a command.
 func Call(path string) string { return findShell().call(path) }

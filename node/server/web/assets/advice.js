@@ -25,6 +25,10 @@ export const sentences = {
   ignore_columns: ({ columns }) => `Untick ${columns} under “Features”.`,
   train_without: (values) => `Choose ${values.target} under ${target}, and untick ${values.columns}.`,
 
+  trust_member: () => "To overrule that, trust the member in the “Team” tab.",
+  trust_own_table: () => "To vouch for that table, trust this node in the “Team” tab.",
+  set_weight: () => "Change the weights in the “Team” tab.",
+
   lend: () => `To lend, turn on ${lend} under “Privacy”.`,
   stop_lending: () => "You can stop lending under “Privacy”.",
   choose_lendable: () => "Choose another algorithm, such as randforest.",
@@ -49,7 +53,7 @@ export const sentences = {
 };
 
 const hintedFlags = "admin answers as data drop for groups hand-out here ignore join label lend members-only model name " +
-  "new-contest params person probabilities sheet test tunnel with";
+  "new-contest params person probabilities sheet test trust tunnel weights with";
 
 /** flagHint matches a flag in parentheses. It names the flags, since a class may be called "negative (--ve)". */
 const flagHint = new RegExp(` \\(--(?:${hintedFlags.replaceAll(" ", "|")})\\b[^()]{0,500}\\)`, "g");

@@ -1,0 +1,18 @@
+"""A notebook gets advice that it can run."""
+
+import pytest
+
+from caucus._advice import in_python
+
+
+@pytest.mark.parametrize(
+    ("flags", "call"),
+    [
+        ("--trust bo,cy", 'node.set(trust=["bo", "cy"])'),
+        ('--trust "my --lend,me"', 'node.set(trust=["my --lend", "me"])'),
+        (r"""--trust '"a,b",it'\''s'""", """node.set(trust=["a,b", "it's"])"""),
+        ("--weights a=b=0.5,cy=1", 'node.set(weights={"a=b": 0.5, "cy": 1.0})'),
+    ],
+)
+def test_caucus_set_becomes_a_call(flags: str, call: str) -> None:
+    assert in_python(f"Add --lend, or: caucus set {flags} --node localhost:5001") == f"Add lend=True, or: {call}"
