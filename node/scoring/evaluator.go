@@ -74,11 +74,23 @@ type Evaluator struct {
 
 // results is the content of resultsFile.
 type results struct {
-	Card uint32 `json:"card"` // checksum of this node's model card and Config.For; if it changes, the results are discarded
+	Card   uint32 `json:"card"`             // checksum of this node's model card and Config.For; if it changes, see forNewModel
+	Target string `json:"target,omitempty"` // ml.ColumnKey of that card's target; since format 10
 	team.OwnValidation
 	Trust team.Trust                            `json:"trust"`
 	Tests map[identity.ID]validation.FileResult `json:"tests,omitempty"`
 	Swaps map[identity.ID]validation.FileSwap   `json:"swaps,omitempty"`
+}
+
+// forNewModel returns what remains valid when this node gets another model: the audit's verdicts about its teammates,
+// unless they concern another target.
+func (r results) forNewModel(self identity.ID, target string) results {
+	if r.Target != "" && target != "" && r.Target != target {
+		return results{}
+	}
+	delete(r.Trust.Verdicts, self)
+	muted := slices.DeleteFunc(r.Trust.Muted, func(id identity.ID) bool { return id == self })
+	return results{Trust: team.Trust{Muted: muted, Verdicts: r.Trust.Verdicts}}
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
@@ -205,9 +217,14 @@ func (e *Evaluator) load() {
 	// The constant "verdict" is hashed too, so that the files of older releases, which have no verdict, don't match.
 	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"})
 	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile)) // ignore the error: the first run has no file
-	if json.Unmarshal(text, &e.results) != nil || e.results.Card != crc32.ChecksumIEEE(card) {
-		e.results = results{Card: crc32.ChecksumIEEE(card)}
+	target := ml.ColumnKey(e.initialCard.Target)
+	if json.Unmarshal(text, &e.results) != nil {
+		e.results = results{}
+	} else if e.results.Card != crc32.ChecksumIEEE(card) {
+		e.results = e.results.forNewModel(e.team.Now().Self.ID, target)
 	}
+	e.results.Card = crc32.ChecksumIEEE(card)
+	e.results.Target = target
 	none := validation.Run(validation.Evidence{View: e.team.Now()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
@@ -215,6 +232,8 @@ func (e *Evaluator) load() {
 		if e.results.Trust.Of != nil {
 			f.Trust = e.results.Trust
 		}
+		f.Trust.Muted = e.results.Trust.Muted
+		f.Trust.Verdicts = e.results.Trust.Verdicts
 		f.OwnValidation.Fingerprint = 1 // matches no view, so the validation runs again
 	})
 }

@@ -14,6 +14,18 @@ type IDs []identity.ID
 // Has reports whether the set contains id.
 func (ids IDs) Has(id identity.ID) bool { return slices.Contains(ids, id) }
 
+// A Verdict records a failed audit, so that the member can be measured again while those who beat it are offline.
+type Verdict struct {
+	Model uint32 `json:"model"` // the member's ModelHash
+	Rival Skill  `json:"rival"` // of the best model that beat it
+}
+
+// Skill is the stored form of audit.Skill.
+type Skill struct {
+	Gain     float64 `json:"gain"`
+	Accuracy float64 `json:"accuracy"`
+}
+
 // FailsAudit reports whether the audit has taken m's weight, and the user has not overruled that.
 func (t Trust) FailsAudit(m *Member) bool { return t.Muted.Has(m.ID) && !m.IsTrusted && m.Fixed == nil }
 

@@ -125,7 +125,7 @@ func (n *Named) bindMembers(v *View) (isChanged bool) {
 	if n == nil || len(n.names) == 0 {
 		return false
 	}
-	for _, m := range v.known() {
+	for _, m := range v.Known() {
 		name := m.plainName()
 		if slices.Contains(n.names, m.qualifiedName()) {
 			name = m.qualifiedName()

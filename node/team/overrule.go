@@ -72,8 +72,8 @@ func isID(entry string) bool {
 	return err == nil
 }
 
-// known returns v.Members, and then the offline members that it no longer lists.
-func (v *View) known() []*Member {
+// Known returns v.Members, and then the offline members that it no longer lists.
+func (v *View) Known() []*Member {
 	isListed := func(m *Member) bool { return v.Member(m.ID) != nil }
 	return slices.Concat(v.Members, slices.DeleteFunc(slices.Clone(v.Away), isListed))
 }
@@ -210,7 +210,7 @@ func (v *View) addTrustNotes(trusted *Named) {
 	for _, name := range v.trustList {
 		isMeant := func(m *Member) bool { return m.TrustEntry == name }
 		isBound := trusted.IsTaken(name, "")
-		if name != Me && name != AllMembers && !isBound && !slices.ContainsFunc(v.known(), isMeant) {
+		if name != Me && name != AllMembers && !isBound && !slices.ContainsFunc(v.Known(), isMeant) {
 			v.Notes = append(v.Notes, fmt.Sprintf(unknown, name))
 		}
 	}

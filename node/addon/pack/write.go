@@ -62,8 +62,7 @@ func Write(v *team.View, own []byte, policy Policy) (*api.Pack, error) {
 	var members []member
 	minVersion := 3
 	ids := map[identity.ID]identity.ID{}
-	away := slices.DeleteFunc(slices.Clone(v.Away), func(m *team.Member) bool { return v.Member(m.ID) != nil })
-	for _, m := range slices.Concat(v.Members, away) {
+	for _, m := range v.Known() {
 		copied, err := copyOf(v, m, own, policy)
 		if err != nil {
 			out.Missing = append(out.Missing, m.Name+": "+err.Error())

@@ -16,6 +16,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 
 	"gonum.org/v1/gonum/floats"
@@ -57,10 +58,24 @@ func (s Seats) Share(voters []bool) (ofModels, ofMembers float64) {
 	return ofModels / max(floats.Sum(s), 1), ofMembers / max(members, 1)
 }
 
+// Skill says how much better a model is than the best constant prediction.
+type Skill struct {
+	Gain     float64 // as a share of that prediction's loss
+	Accuracy float64 // balanced accuracy above chance; 0 in regression
+}
+
+// IsFarBelow reports whether the gap to a rival is large enough to mute a member.
+func (s Skill) IsFarBelow(rival Skill) bool {
+	isInaccurate := s.Accuracy <= minAccuracyShare*max(rival.Accuracy, 0)+vote.Epsilon
+	return isInaccurate && s.Gain < minGainShare*max(rival.Gain, 0)
+}
+
 // A Verdict is the result for one member. It is the zero value if too few rows could be used.
 type Verdict struct {
 	IsBeaten  bool
 	HasQuorum bool
+	Skill     Skill
+	Rival     Skill // of the best model that beats it
 
 	Rows     int     // number of rows that it was audited on
 	Loss     float64 // its mean loss on them
@@ -92,9 +107,9 @@ func (e Evidence) verdict(voter int) Verdict {
 	baseline := baselineLosses(audited, voter)
 	own := lossesOf(audited, voter, baseline)
 	v := Verdict{Rows: len(own), Loss: stat.Mean(own, nil), Baseline: stat.Mean(baseline, nil), Best: -1}
-	gain := v.Baseline - v.Loss
+	gain := func(loss float64) float64 { return (v.Baseline - loss) / cmp.Or(v.Baseline, 1) }
+	v.Skill = Skill{gain(v.Loss), accuracyAboveChance(audited, voter)}
 	isAhead := make([]bool, len(e.Seats)) // whether a voter beats both the member and the baseline
-	accuracy := accuracyAboveChance(audited, voter)
 	for i := range e.Seats {
 		if i == voter {
 			continue
@@ -106,9 +121,11 @@ func (e Evidence) verdict(voter int) Verdict {
 			v.BestLoss = loss
 		}
 		isAhead[i] = loss < min(v.Loss, v.Baseline)
-		isFarBehind := gain < minGainShare*max(v.Baseline-loss, 0)
-		isInaccurate := accuracy <= minAccuracyShare*max(accuracyAboveChance(witnesses, i), 0)+vote.Epsilon
-		if isFarBehind && isInaccurate && weight.ZScore(floats.SubTo(other, own, other)) > significantZ {
+		rival := Skill{gain(loss), accuracyAboveChance(witnesses, i)}
+		if v.Skill.IsFarBelow(rival) && weight.ZScore(floats.SubTo(other, own, other)) > significantZ {
+			if !v.IsBeaten || rival.Gain > v.Rival.Gain {
+				v.Rival = rival
+			}
 			v.IsBeaten = true
 		}
 	}

@@ -3,6 +3,7 @@ package validation
 import (
 	"slices"
 
+	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/scoring/audit"
 	"caucus/node/scoring/finding"
@@ -74,26 +75,64 @@ func (r *Result) withTableMates(row Row) Row {
 	return row
 }
 
-// mute returns the verdicts' muted members. An earlier verdict stands while its evidence is incomplete, or a faulty
-// member would regain its weight whenever an honest one closes a laptop.
-func (r *Result) mute(verdicts []audit.Verdict) (muted team.IDs) {
+// mute returns the members that an audit mutes, and the verdicts to remember. A trusted member is never muted.
+func (r *Result) mute(audited []audit.Verdict) (muted team.IDs, verdicts map[identity.ID]team.Verdict) {
 	v := r.View
-	isGone := func(m *team.Member) bool { return v.Member(m.ID) == nil || !v.Member(m.ID).CanVote() }
-	mayLackQuorum := r.Failed || slices.ContainsFunc(v.Away, isGone)
-	for j, m := range v.Voters {
-		verdict := verdicts[j]
-		isUntested := verdict.Rows == 0 && (mayLackQuorum || !m.CanVote())
-		stands := v.Trust.Muted.Has(m.ID) && (isUntested || verdict.IsBeaten && mayLackQuorum)
-		if !m.IsTrusted && (stands || verdict.IsBeaten && verdict.HasQuorum) {
+	verdicts = map[identity.ID]team.Verdict{}
+	for _, m := range v.Known() {
+		var now audit.Verdict
+		if j := slices.Index(v.Voters, m); j >= 0 {
+			now = audited[j]
+		}
+		earlier, hasFailed := v.Trust.Verdicts[m.ID]
+		hasFailed = hasFailed || v.Trust.Muted.Has(m.ID) // release 0.9.0 saved no verdicts
+		switch {
+		case now.IsBeaten && now.HasQuorum:
+			verdicts[m.ID] = team.Verdict{Model: m.ModelHash(), Rival: team.Skill(now.Rival)}
+		case hasFailed && r.stands(m, earlier, now):
+			verdicts[m.ID] = earlier
+		default:
+			continue
+		}
+		if !m.IsTrusted {
 			muted = append(muted, m.ID)
 		}
 	}
-	for _, m := range v.Away {
-		if v.Member(m.ID) == nil && v.Trust.Muted.Has(m.ID) {
-			muted = append(muted, m.ID)
+	return muted, verdicts
+}
+
+// stands reports whether an earlier verdict against m outlasts an audit that has not confirmed it. It does while the
+// evidence is incomplete, or a faulty member would regain its weight whenever an honest one closes a laptop.
+func (r *Result) stands(m *team.Member, earlier team.Verdict, now audit.Verdict) bool {
+	if !m.CanVote() || m.OtherTask != "" {
+		return true
+	}
+	present, absent := r.attendance()
+	lacksVotes := r.Failed || r.View.Self.IsFitting()
+	switch {
+	case absent == 0 && !lacksVotes:
+		return false
+	case now.Rows == 0: // the verdict says nothing about another model
+		return earlier.Model == 0 || earlier.Model == m.ModelHash()
+	case now.IsBeaten:
+		return true
+	}
+	othersAreMajority := 2*(present-1) > present+absent
+	return (lacksVotes || !othersAreMajority) && now.Skill.IsFarBelow(audit.Skill(earlier.Rival))
+}
+
+// attendance counts the members with this node's task that can vote now, and those that cannot.
+func (r *Result) attendance() (present, absent int) {
+	for _, m := range r.View.Known() {
+		switch {
+		case m.OtherTask != "":
+		case m.CanVote():
+			present++
+		default:
+			absent++
 		}
 	}
-	return muted
+	return present, absent
 }
 
 // auditFigures returns the evidence against each muted member. Only the node's owner may see it, since exact losses can

@@ -27,7 +27,7 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 			*rows = slices.DeleteFunc(slices.Clone(*rows), func(row Row) bool { return row.Index%folds == fold })
 		}
 		trust := from.trustFrom(slices.Concat(from.labelled(), from.table))
-		trust.Muted = from.mute(from.audit())
+		trust.Muted, _ = from.mute(from.audit())
 		factors[fold] = r.factors(trust)
 	}
 	return factors

@@ -44,7 +44,7 @@ func withTwoDigits(t team.Trust) team.Trust {
 func (r *Result) learn() team.Trust {
 	v := r.View
 	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
-	trust.Muted = r.mute(r.verdicts)
+	trust.Muted, trust.Verdicts = r.mute(r.verdicts)
 	whole := r.validationSet(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that all voters were asked about
 	if r.allShareTable() {
 		whole = append(whole, r.validationSet(vote.LowerTrust, r.table, 2, r.factors(trust))...)

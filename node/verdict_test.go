@@ -1,0 +1,55 @@
+package node_test
+
+import (
+	"testing"
+
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/tests/simulation"
+)
+
+func retrained(t testing.TB, c node.Config, kind string) node.Config {
+	t.Helper()
+	model, err := train.New(t.Context(), c.Table, train.Options{Kind: kind})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Model = model
+	return c
+}
+
+func TestAVerdictBelongsToAMembersKeyWhileTheMajorityIsOffline(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		own, faulty := clinic(t, "ana", 80), noisyClinic(t, "cy", 400)
+		nodes := runAll(t, root, own, clinic(t, "bo", 80), faulty)
+		ana, cy := nodes[0], nodes[2]
+		settledWeights(t, ana)
+		nodes[1].Close()
+
+		trusting, renamed := own, faulty
+		trusting.Trust = []string{"cy"}
+		renamed.DisplayName = "cy-2"
+		for _, step := range []struct {
+			name    string
+			ana, cy node.Config
+			isMuted bool
+		}{
+			{"another own model", retrained(t, own, "tree"), faulty, true},
+			{"an own model that is no better", noisyClinic(t, "ana", 80), faulty, true},
+			{"trust", trusting, faulty, false},
+			{"the end of that trust", own, faulty, true},
+			{"another name", own, renamed, true},
+			{"another useless model", own, retrained(t, faulty, "bayes"), true},
+			{"a good model", own, clinic(t, "cy", 80), false},
+		} {
+			cy.Close()
+			ana.Close()
+			ana = run(t, root, step.ana)
+			cy = run(t, root, step.cy, ana)
+			if got := settledWeights(t, ana).Members[1]; got.IsMuted != step.isMuted {
+				t.Errorf("after %s: %+v", step.name, got)
+			}
+		}
+	})
+}
