@@ -23,6 +23,8 @@ type observer struct {
 	mu       sync.Mutex
 	online   map[identity.ID]api.Member
 	known    map[identity.ID]string // the names of the members that were online before, in this run or an earlier one
+	models   map[identity.ID]seenModel
+	held     []heldEvent // see restartGrace
 	hasAdmin bool
 	muted    map[identity.ID]bool
 	weights  map[string]float64 // as last published, by member ID; nil while nobody watches
@@ -47,6 +49,7 @@ func (n *Node) observe() {
 		o.removals[r] = true
 	}
 	n.observer = o
+	n.onClose(o.close)
 	n.events.Publish(memberEvent(api.EventStart, n.members(n.team.Now()).Members[0]))
 	o.update()
 	n.team.Watch(func(context.Context, *team.View) { o.update() })
@@ -64,6 +67,7 @@ func (o *observer) update() {
 	o.publishResignation()
 	o.publishDepartures(now, v)
 	o.publishArrivals(now, v)
+	o.publishNewModels(v)
 	o.publishProblems(now)
 	o.publishWarnings(now)
 	o.publishMuted(v)
@@ -79,7 +83,7 @@ func hasID(id identity.ID) func(*team.Member) bool {
 }
 
 func (o *observer) publishAbout(kind api.EventKind, name string, id identity.ID) {
-	o.events.Publish(api.Event{Kind: kind, Member: name, MemberID: string(id)})
+	o.publishInOrder(api.Event{Kind: kind, Member: name, MemberID: string(id)})
 }
 
 func (o *observer) publishRemovals(v *team.View) {
@@ -98,6 +102,7 @@ func (o *observer) publishRemovals(v *team.View) {
 			delete(o.online, r.ID)
 			delete(o.known, r.ID)
 		}
+		o.release(isAbout(r.ID))
 		o.events.Publish(removalEvent(r))
 	}
 }
@@ -165,7 +170,7 @@ func (o *observer) publishArrival(m api.Member) {
 		e.Kind = api.EventRecovery
 		e.Model = "" // it may have changed, and the news of that can come later
 	}
-	o.events.Publish(e)
+	o.publishInOrder(e)
 }
 
 // publishProblems reports when the join, the tunnel or the public URL changes.

@@ -13,6 +13,7 @@ const (
 	EventRecovery    EventKind = "recovery"    // a known member is online again
 	EventFailure     EventKind = "failure"     // a member has gone offline without a goodbye
 	EventShutdown    EventKind = "shutdown"    // a member has said goodbye
+	EventNewModel    EventKind = "new-model"   // a member has come back with another model
 	EventLeave       EventKind = "leave"       // a member is no longer in this node's team
 	EventRemoval     EventKind = "removal"     // Peer has removed Member
 	EventRefusal     EventKind = "refusal"     // Peer tried to remove Member, but is not the administrator
@@ -72,6 +73,17 @@ type Event struct {
 	Columns []string       `json:"columns,omitempty" description:"the columns of a mismatch"`
 	Members []string       `json:"members,omitempty" description:"the members of a mismatch"`
 	Weights []WeightChange `json:"weights,omitempty" description:"the mean weight of each voter"`
+
+	Before ModelSummary `json:"before,omitzero" description:"new-model: the member's previous model (since 0.10.0)"`
+	After  ModelSummary `json:"after,omitzero" description:"new-model: its model now (since 0.10.0)"`
+}
+
+// A ModelSummary has the type and the score on a member's model card.
+type ModelSummary struct {
+	Member   string  `json:"member" description:"name of the member at that time"`
+	Model    string  `json:"model" description:"model type"`
+	Accuracy float64 `json:"accuracy,omitempty" description:"held-out accuracy that the member reports, from 0 to 1; absent if not measured"`
+	Error    float64 `json:"error,omitempty" description:"regression: held-out MAE that the member reports; absent if not measured"`
 }
 
 // A WeightChange has a voter's mean weight, and that of the previous event.

@@ -88,3 +88,14 @@ func TestSummarizeMergesMembersThatDidTheSame(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestANewModelHasOnlyTheScoresOfItsCards(t *testing.T) {
+	got := Describe(api.Event{
+		Kind:   api.EventNewModel,
+		Before: api.ModelSummary{Member: "b-tree", Model: "tree", Error: 12345.6},
+		After:  api.ModelSummary{Member: "b-flask", Model: "flask"},
+	})
+	if got != "b-tree changed its model from tree (MAE 12,300) to flask, and is now named b-flask" {
+		t.Error(got)
+	}
+}

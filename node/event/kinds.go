@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strconv"
 	"strings"
 
 	"caucus/ml"
@@ -36,6 +37,7 @@ var kinds = map[api.EventKind]kind{
 	api.EventRecovery:    {level: info, message: "member joined", verb: "reconnected"},
 	api.EventFailure:     {level: warn, message: "member unreachable", verb: "stopped responding"},
 	api.EventShutdown:    {level: info, message: "member left", verb: "shut down"},
+	api.EventNewModel:    {level: info, message: "model changed", text: describeNewModel},
 	api.EventLeave:       {level: info, message: "member left", text: about("%s is no longer in this node's team")},
 	api.EventRemoval:     {level: info, message: "a member was removed", text: describeRemoval},
 	api.EventRefusal:     {level: warn, message: "a removal was refused", text: describeRefusal},
@@ -116,6 +118,24 @@ func describeMember(e api.Event) string {
 		return ""
 	}
 	return " (" + strings.Join(details, ", ") + ")"
+}
+
+func describeNewModel(e api.Event) string {
+	text := fmt.Sprintf("%s changed its model from %s to %s", e.Before.Member, describeModel(e.Before), describeModel(e.After))
+	if e.After.Member != e.Before.Member {
+		text += ", and is now named " + e.After.Member
+	}
+	return text
+}
+
+func describeModel(m api.ModelSummary) string {
+	switch {
+	case m.Error > 0:
+		return fmt.Sprintf("%s (MAE %s)", m.Model, ml.Thousands(strconv.FormatFloat(ml.Digits(m.Error, 3), 'f', -1, 64)))
+	case m.Accuracy > 0:
+		return fmt.Sprintf("%s (accuracy %.1f%%)", m.Model, 100*m.Accuracy)
+	}
+	return m.Model
 }
 
 // remover names who removed a member. Releases before 0.9.0 do not sign a removal, so a forwarded one has no name.
@@ -217,8 +237,15 @@ func ChangesMembers(e api.Event) bool {
 	return kinds[e.Kind].verb != "" || e.Kind == api.EventLeave || e.Kind == api.EventRemoval
 }
 
-// Summarize returns the sentences for some notices. It merges consecutive members that did the same.
+// Summarize returns the sentences for some notices. It merges consecutive members that did the same, and omits
+// that a member reconnected if it has brought a new model.
 func Summarize(events []api.Event) (sentences []string) {
+	hasNewModel := map[string]bool{}
+	for _, e := range events {
+		hasNewModel[e.MemberID] = hasNewModel[e.MemberID] || e.Kind == api.EventNewModel
+	}
+	isImplied := func(e api.Event) bool { return e.Kind == api.EventRecovery && hasNewModel[e.MemberID] }
+	events = slices.DeleteFunc(slices.Clone(events), isImplied)
 	for len(events) > 0 {
 		first := events[0]
 		verb := kinds[first.Kind].verb

@@ -21,3 +21,6 @@ func (p *Profile) ModelHash() uint32 {
 	}
 	return h.Sum32()
 }
+
+// CardVersion returns the Member.Version at which the card was fetched.
+func (p *Profile) CardVersion() uint32 { return p.version }

@@ -126,7 +126,7 @@ func (n *Named) bindMembers(v *View) (isChanged bool) {
 		return false
 	}
 	for _, m := range v.Known() {
-		name := m.plainName()
+		name := m.PlainName()
 		if slices.Contains(n.names, m.qualifiedName()) {
 			name = m.qualifiedName()
 		} else if n.rule == FirstKey && v.isAmbiguous(m) {

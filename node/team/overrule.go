@@ -80,7 +80,7 @@ func (v *View) Known() []*Member {
 
 // isAmbiguous reports whether m's name could as well mean another member. One that v.Members lists has precedence.
 func (v *View) isAmbiguous(m *Member) bool {
-	isNamesake := func(other *Member) bool { return other.ID != m.ID && other.plainName() == m.plainName() }
+	isNamesake := func(other *Member) bool { return other.ID != m.ID && other.PlainName() == m.PlainName() }
 	if slices.ContainsFunc(v.Members, isNamesake) {
 		return true
 	}
@@ -93,11 +93,11 @@ func (v *View) IsFixed() bool { return len(v.Fixed) > 0 }
 // IsExcluded reports whether the user has given the member the weight 0.
 func (m *Member) IsExcluded() bool { return m.Fixed != nil && *m.Fixed == 0 }
 
-// plainName returns the member's name without the suffix that tells namesakes apart.
-func (m *Member) plainName() string { return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")") }
+// PlainName returns the member's name without the suffix that tells namesakes apart.
+func (m *Member) PlainName() string { return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")") }
 
 // qualifiedName returns the member's name with that suffix.
-func (m *Member) qualifiedName() string { return m.plainName() + " (" + m.ID.Short() + ")" }
+func (m *Member) qualifiedName() string { return m.PlainName() + " (" + m.ID.Short() + ")" }
 
 // spellings returns the entries that mean m now, the most specific first. A plain name stands for all that have it.
 func (m *Member) spellings() (entries []string) {
@@ -105,8 +105,8 @@ func (m *Member) spellings() (entries []string) {
 		entries = append(entries, string(m.ID))
 	}
 	entries = append(entries, m.qualifiedName())
-	if !isID(m.plainName()) { // or it could pose as the member with that id
-		entries = append(entries, m.plainName())
+	if !isID(m.PlainName()) { // or it could pose as the member with that id
+		entries = append(entries, m.PlainName())
 	}
 	return entries
 }

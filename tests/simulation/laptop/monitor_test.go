@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -175,7 +176,7 @@ func TestOnlyALocalClientWithThePasswordStopsANode(t *testing.T) {
 		if err := ana.API().Stop(t.Context()); err != nil || ana.Err() != nil {
 			t.Fatal(err, ana.Err())
 		}
-		time.Sleep(time.Second)
+		time.Sleep(4 * time.Second) // for 3 s, she may come back with another model
 		expectText(t, bo.Terminal(), "ana shut down.")
 	})
 }
@@ -214,4 +215,50 @@ func TestTheMonitorFailsUnlessItsNodeShutsDown(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAChangedModelIsOneEvent(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := join(t, "ana", nil, "--log-level", "info")
+		bo := join(t, "bo", []*laptop.Laptop{ana}, "--model", "tree")
+		events := watch(t, ana)
+		serve := func(model string) { mustServe(t, bo, "--name", "bo", "--model", model) }
+		aboutBo := regexp.MustCompile(`(?m)^(\S+): bo `)
+		for _, step := range []struct {
+			name string
+			do   func()
+			want string
+		}{
+			{"the web UI", func() { laptop.Call[api.Setup](bo, "PATCH /settings", api.Settings{Model: new("svm")}) }, "new-model"},
+			{"a quick restart", func() { serve("linear") }, "new-model"},
+			{"the same model", func() { serve("linear") }, "shutdown recovery"},
+			{"a shutdown", bo.Stop, "shutdown"},
+			{"a later start", func() { serve("bayes") }, "recovery new-model"},
+			{"a crash", bo.Kill, "failure"},
+			{"a start after a crash", func() { serve("tree") }, "recovery new-model"},
+		} {
+			before, _ := events()
+			step.do()
+			after, _ := events()
+			var kinds []string
+			for _, match := range aboutBo.FindAllStringSubmatch(after[len(before):], -1) {
+				kinds = append(kinds, match[1])
+			}
+			if strings.Join(kinds, " ") != step.want {
+				t.Errorf("%s: want %s in\n%s", step.name, step.want, after[len(before):])
+			}
+		}
+		score := fmt.Sprintf("tree (accuracy %.1f%%)", 100*membersOf(t, bo).Members[0].Accuracy)
+		expectText(t, ana.Terminal(), "bo changed its model from "+score+" to svm (accuracy ", "to "+score+". Online: 2",
+			`msg="model changed"`, "model_before=tree accuracy_before=0.9")
+		if strings.Count(ana.Terminal(), "bo reconnected") != 1 {
+			t.Error(ana.Terminal())
+		}
+
+		ana.Stop()
+		serve("svm")
+		mustServe(t, ana, "--name", "ana")
+		time.Sleep(time.Minute)
+		expectText(t, ana.Terminal(), "bo changed its model from tree")
+	})
 }

@@ -42,7 +42,7 @@ const retryPause = 1000; // ms
 const trafficKinds = new Set(["vote", "prediction", "gossip", "repair", "repair-sent", "weights", "dropped"]);
 
 /** After these, the last round no longer shows who votes. */
-const membershipKinds = new Set(["join", "recovery", "failure", "shutdown", "leave", "removal"]);
+const membershipKinds = new Set(["join", "recovery", "new-model", "failure", "shutdown", "leave", "removal"]);
 
 /** monitorTeam follows the events while the tab "Team" is shown: a watched node does more work. */
 export function monitorTeam() {
