@@ -248,7 +248,7 @@ func (o *observer) publishWeights(v *team.View) {
 		return
 	}
 	isFirst := o.weights == nil
-	isSettled := v.Measured && !slices.ContainsFunc(v.Members, (*team.Member).IsArriving)
+	isSettled := v.Measured && len(o.held) == 0 && !slices.ContainsFunc(v.Members, (*team.Member).IsArriving)
 	if isFirst && len(v.Voters) == 1 || !isFirst && !isSettled {
 		return
 	}
