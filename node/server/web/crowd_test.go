@@ -30,7 +30,7 @@ const labelsAreApart = `((frame, boxes) => boxes.every((a, i) =>
 // pictures there.
 func (p *page) lookAtTeam(step string) {
 	p.t.Helper()
-	for _, width := range []int64{375, 700, 940, 1280} {
+	for _, width := range []int64{375, 390, 700, 940, 1280} {
 		p.resize(width, 800)
 		p.wait(`Math.abs(document.getElementById("links").viewBox.baseVal.width * 16 - document.getElementById("network").clientWidth) < 1`)
 		for _, theme := range []string{"dark", "light"} {
@@ -142,6 +142,41 @@ func TestFortyMembersAreLegible(t *testing.T) {
 			}
 			p.eval(`document.querySelectorAll("#team-tab > :not(#network-part)").forEach((part) => { part.hidden = true; })`)
 			p.lookAtTeam("forty-" + name)
+			p.clean()
+		})
+	}
+}
+
+// dotsFormARing is JavaScript: all dots have one size, and each is a corner of their convex hull, so none is a hub.
+const dotsFormARing = `[...document.querySelectorAll(".peer .peer-dot")].map((dot) => dot.getBoundingClientRect()).every((a, i, dots) => {
+	const [b, c] = [dots[(i + 1) % dots.length], dots[(i + 2) % dots.length]];
+	return Math.abs(a.width - b.width) < 0.1 && (dots.length < 3 || (b.x - a.x) * (c.y - b.y) > (b.y - a.y) * (c.x - b.x));
+})`
+
+func TestATeamIsARingOfEqualMembers(t *testing.T) {
+	for _, size := range []int{1, 2, 3, 5, 9, 12, 30} {
+		t.Run(fmt.Sprint(size), func(t *testing.T) {
+			n := startNodes(t, dataset.Iris(), 1)[0]
+			members := crowd(func(i int) string { return map[int]string{3: "bo"}[i%7] })[:size]
+			p := openWithCrowd(t, n, members)
+			publishRound(n, members, "a1b2", "versicolor")
+			p.wait(has(".peer-vote") + ` && !` + has("#packets > *"))
+			p.eval(`document.querySelectorAll("#team-tab > :not(#network-part), #activity").forEach((part) => { part.hidden = true; })`)
+			p.lookAtTeam(fmt.Sprint("ring-", size))
+			p.holds(dotsFormARing)
+
+			// Each pair of online members has one line, except this node and a relayed member.
+			online, relayed := 0, 0
+			for _, m := range members {
+				if m.State == api.Online {
+					online++
+				}
+				if m.Via != "" {
+					relayed++
+				}
+			}
+			const lines = `document.querySelectorAll(".link-line").length + (document.querySelector(".mesh")?.getAttribute("d").match(/L/g).length ?? 0)`
+			p.holds(fmt.Sprint(lines, " === ", online*(online-1)/2-relayed))
 			p.clean()
 		})
 	}

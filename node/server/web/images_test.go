@@ -60,7 +60,7 @@ func saveNetwork(t *testing.T) {
 		p.enter(fmt.Sprint("#value-", i), value)
 	}
 	p.ready()
-	p.do(chromedp.EmulateViewport(1080, 800, chromedp.EmulateScale(1.5)))
+	p.do(chromedp.EmulateViewport(940, 800, chromedp.EmulateScale(1.5)))
 	p.watchTeam()
 	p.wait(`document.querySelectorAll(".peer-weight").length === 5`)
 	p.wait(`new Set([...document.querySelectorAll(".peer-weight")].map(({textContent}) => textContent)).size > 1`) // they are learned
@@ -123,6 +123,7 @@ func TestImages(t *testing.T) {
 		teacher.press("#ask", kb.Enter)
 		teacher.visit("team")
 		teacher.wait(`[...document.querySelectorAll(".member")].filter(({innerText}) => / ms\s+\d+%\s+\d+%$/.test(innerText)).length === 3`)
+		teacher.see("#notices", "cy shut down")
 		teacher.press("#network-predict", kb.Enter)
 		teacher.see(".peer-result", "ensemble")
 		teacher.saveImage("team")

@@ -1,32 +1,28 @@
 // Where the network diagram has its members and links. All lengths are in rem.
 //
-// A node knows only its own links, so they form a tree. This node and its relays are the hubs, one below the other.
-// The other members are beside the hub through which they are reached: on both sides or, on a phone, at the right.
-import { groupBy } from "./dom.js";
+// No member is special, so all lie on one ring, clockwise from this node, with their labels outside it. A small team
+// is a regular polygon. In a large one, the ring grows downwards, by one row for each pair of labels.
 
 /**
  * @typedef {import("./members.js").Member} Member
  * @typedef {{x: number, y: number}} Point
  *
  * @typedef {object} Place
- * @property {number} x of the member's dot, or of the middle of a hub
+ * @property {number} x of the member's dot
  * @property {number} y
- * @property {"hub" | "left" | "right"} side
+ * @property {"top" | "left" | "right"} side of the ring
  * @property {number} width of its label
- * @property {number} [voteWidth] of the straight end of its link, which carries the vote
- * @property {Point[]} link from the member to its hub; empty if there is no connection
- * @property {string} [hub] the id of that hub
+ * @property {number} lift how far its label is moved up, to stay clear of the ring
+ * @property {string} [next] the id of the next member on its way to this node; none without a connection
  *
  * @typedef {{width: number, height: number, isNarrow: boolean, isDense: boolean, places: Map<string, Place>}} Layout
  */
 
 const narrowWidth = 52;
 const mostRoomy = 13; // members; more get smaller labels
-const hubHeight = 8.5;
-const hubGap = 1.5; // for the link between two hubs
-const leastVoteWidth = 7;
-const swingWidth = 4.5; // of the curve between a vote and the hub, if there is room
-const curveSteps = 24;
+const mostRegular = 8; // members of a regular polygon; more would crowd at its top and bottom
+const resultHeight = 2; // of the ensemble prediction, below the ring
+const labelGap = 0.9; // from the middle of a dot
 
 /**
  * layOut places the members, by their ids.
@@ -35,128 +31,85 @@ const curveSteps = 24;
  * @returns {Layout}
  */
 export function layOut(members, width) {
-  const [self, ...others] = members;
-  const hubOf = (/** @type {Member} */ m) => others.find((relay) => relay.name === m.via && !relay.via && isLinked(relay)) ?? self;
-  const relays = others.filter((relay) => others.some((m) => hubOf(m) === relay));
-  const leaves = groupBy(others.filter((m) => !relays.includes(m)), hubOf);
-  const above = Math.floor(relays.length / 2);
-  const hubs = [...relays.slice(0, above), self, ...relays.slice(above)];
+  const count = members.length;
+  const isNarrow = width < narrowWidth;
+  const isDense = count > mostRoomy;
+  const rowHeight = isNarrow ? 3.4 : isDense ? 1.6 : 2.9;
+  const heights = count <= mostRegular ? polygonHeights(count) : rowHeights(count);
+  const leastStep = Math.min(2, ...heights.slice(1).map((y, i) => y - heights[i]));
+  const widest = isNarrow ? Math.max(0.15 * width, width / 2 - 12) : width / 2 - (isDense ? 21 : 16);
+  const radiusY = Math.max(Math.min(widest, 7), rowHeight / leastStep);
+  const radiusX = Math.min(widest, 1.25 * radiusY);
 
-  /** @type {Layout} */
-  const layout = { width, height: 0, isNarrow: width < narrowWidth, isDense: members.length > mostRoomy, places: new Map() };
-  for (const hub of hubs) (layout.isNarrow ? addNarrowBand : addWideBand)(layout, hub, leaves.get(hub) ?? []);
-  const home = /** @type {Place} */ (layout.places.get(self.id));
-  for (const relay of relays) {
-    const place = /** @type {Place} */ (layout.places.get(relay.id));
-    const isNext = Math.abs(hubs.indexOf(relay) - above) === 1;
-    const bow = isNext ? 0 : (layout.isNarrow ? -0.8 : 0.8) * place.width; // around the hubs in between
-    place.link = curve(place, { x: place.x + bow, y: place.y }, { x: home.x + bow, y: home.y }, home);
-    place.hub = self.id;
-  }
-  return layout;
+  /** @type {(sign: number, height: number) => Place} */
+  const beside = (sign, height) => {
+    const out = radiusX * Math.sqrt(1 - height ** 2);
+    const side = sign < 0 ? "left" : "right";
+    return { x: width / 2 + sign * out, y: radiusY * height, side, width: width / 2 - out - labelGap, lift: -0.3 * rowHeight * height };
+  };
+  const right = heights.map((height) => beside(1, height));
+  const left = heights.map((height) => beside(-1, height)).reverse();
+  const ring = count % 2 ? [above(right[0], width, radiusY, rowHeight), ...right, ...left] : [...left.slice(-1), ...right, ...left.slice(0, -1)];
+
+  const top = Math.min(...ring.map(({ y, lift }) => y - lift - rowHeight / 2));
+  const bottom = Math.max(...ring.map(({ y, lift }) => Math.max(y + labelGap, y - lift + rowHeight / 2)));
+  const places = new Map(members.map((m, i) => [m.id, { ...ring[i], y: ring[i].y - top, next: nextHop(m, members)?.id }]));
+  return { width, height: bottom - top + (count > 1 ? resultHeight : 0), isNarrow, isDense, places };
+}
+
+/**
+ * polygonHeights returns the heights of the corners on one side of a regular polygon, from -1 (top) to 1.
+ * @param {number} count of all corners; if it is odd, one more corner is at the top
+ */
+function polygonHeights(count) {
+  const first = count % 2 ? 1 : 0.5;
+  return Array.from({ length: Math.floor(count / 2) }, (_, i) => -Math.cos(2 * Math.PI * (first + i) / count));
+}
+
+/**
+ * rowHeights is like polygonHeights, with equal steps.
+ * @param {number} count
+ */
+function rowHeights(count) {
+  const rows = Math.floor(count / 2);
+  const before = count % 2 ? 0.6 : 0.2; // rows
+  const after = 0.2;
+  return Array.from({ length: rows }, (_, i) => 2 * (before + i) / (before + rows - 1 + after) - 1);
+}
+
+/**
+ * above returns the place at the top of the ring.
+ * @param {Place | undefined} neighbour whose label it must not cover
+ * @param {number} width of the diagram
+ * @param {number} radius
+ * @param {number} rowHeight
+ * @returns {Place}
+ */
+function above(neighbour, width, radius, rowHeight) {
+  const clearance = neighbour ? rowHeight + neighbour.lift - (neighbour.y + radius) : 0;
+  return { x: width / 2, y: -radius, side: "top", width: Math.min(width, 26), lift: Math.max(clearance, 0.6 + rowHeight / 2) };
 }
 
 /** @param {Member} m */
-const isLinked = (m) => m.state !== "offline";
+export const isLinked = (m) => m.state !== "offline";
 
 /**
- * addWideBand adds a hub with an arc of members on each side.
- * @param {Layout} layout
- * @param {Member} hub
- * @param {Member[]} leaves
+ * nextHop returns the relay of a member, or else this node.
+ * @param {Member} m
+ * @param {Member[]} members this node first
  */
-function addWideBand(layout, hub, leaves) {
-  const hubWidth = 12;
-  const leastReach = hubWidth / 2 + 2 + leastVoteWidth;
-  const rows = Math.ceil(leaves.length / 2);
-  const rowHeight = layout.isDense ? 1.5 : rows > 3 ? 3.2 : 4.6;
-  const height = Math.max(hubHeight, rows * rowHeight);
-  if (layout.height > 0) layout.height += hubGap;
-  const middle = { x: layout.width / 2, y: layout.height + height / 2 };
-  const reach = Math.max(leastReach, layout.isDense ? middle.x - 19 : Math.min(middle.x - 13, 22));
-  const bend = Math.min(rows / 4, reach - leastReach);
-  layout.places.set(hub.id, { ...middle, side: "hub", width: hubWidth, link: [] });
-  layout.height += height;
-
-  for (const [sign, column] of /** @type {const} */ ([[-1, leaves.slice(0, rows)], [1, leaves.slice(rows)]])) {
-    column.forEach((m, i) => {
-      const down = (i - (column.length - 1) / 2) * rowHeight;
-      const out = reach - bend * (2 * down / height) ** 2;
-      const dot = { x: middle.x + sign * out, y: middle.y + down };
-      const voteWidth = Math.max(leastVoteWidth, layout.isDense ? 0 : out - hubWidth / 2 - swingWidth);
-      const turn = { x: dot.x - sign * voteWidth, y: dot.y };
-      const edge = { x: middle.x + sign * (hubWidth / 2 - 0.2), y: middle.y + 3 * down / height };
-      const link = isLinked(m) ? [dot, ...swing(turn, edge)] : [];
-      layout.places.set(m.id, { ...dot, side: sign < 0 ? "left" : "right", width: middle.x - out, voteWidth, link, hub: hub.id });
-    });
-  }
+function nextHop(m, [self, ...others]) {
+  if (m === self || !isLinked(m)) return undefined;
+  return others.find((relay) => relay.name === m.via && !relay.via && isLinked(relay)) ?? self;
 }
 
 /**
- * addNarrowBand adds a hub with a column of members at its right. The hub stays near the top of a long column.
- * @param {Layout} layout
- * @param {Member} hub
- * @param {Member[]} leaves
- */
-function addNarrowBand(layout, hub, leaves) {
-  const hubWidth = Math.min(0.36 * layout.width, 12);
-  const rowHeight = layout.isDense ? 2.2 : 3.2;
-  const height = Math.max(hubHeight + hubGap, leaves.length * rowHeight);
-  const top = layout.height + (height - leaves.length * rowHeight) / 2;
-  const edge = { x: hubWidth, y: layout.height + Math.min(height / 2, hubHeight) };
-  const x = hubWidth + Math.max(1.9, 0.2 * layout.width - 2.5);
-  layout.places.set(hub.id, { x: hubWidth / 2, y: edge.y, side: "hub", width: hubWidth, link: [] });
-  layout.height += height;
-
-  leaves.forEach((m, i) => {
-    const dot = { x, y: top + (i + 0.5) * rowHeight };
-    const link = isLinked(m) ? elbow(dot, (hubWidth + x - 0.5) / 2, edge) : [];
-    layout.places.set(m.id, { ...dot, side: "right", width: Math.min(layout.width - x, 20), link, hub: hub.id });
-  });
-}
-
-/**
- * swing returns a curve that is horizontal at both ends.
- * @param {Point} from
- * @param {Point} to
- */
-function swing(from, to) {
-  const x = (from.x + to.x) / 2;
-  return curve(from, { x, y: from.y }, { x, y: to.y }, to);
-}
-
-/**
- * elbow returns a line that runs along a vertical lane, and so stays clear of the dots that it passes.
- * @param {Point} from
- * @param {number} x of the lane
- * @param {Point} to
- */
-function elbow(from, x, to) {
-  const radius = Math.max(-1, Math.min(1, (to.y - from.y) / 2));
-  const first = { x, y: from.y };
-  const second = { x, y: to.y };
-  return [...curve(from, first, first, { x, y: from.y + radius }), ...curve({ x, y: to.y - radius }, second, second, to)];
-}
-
-/**
- * curve returns points on a cubic Bezier curve.
- * @param {Point[]} controls four of them
- * @returns {Point[]}
- */
-const curve = (...controls) => Array.from({ length: curveSteps + 1 }, (_, step) => {
-  const t = step / curveSteps;
-  const shares = [(1 - t) ** 3, 3 * t * (1 - t) ** 2, 3 * t ** 2 * (1 - t), t ** 3];
-  const mix = (/** @type {"x" | "y"} */ axis) => controls.reduce((sum, point, i) => sum + shares[i] * point[axis], 0);
-  return { x: mix("x"), y: mix("y") };
-});
-
-/**
- * route returns the way from a member to this node, through its relay if it has one.
+ * route returns the way from a member to this node, through its relay if it has one. Without a link, it has one point.
  * @param {Layout} layout
  * @param {string} [id]
  * @returns {Point[]}
  */
 export function route(layout, id = "") {
   const place = layout.places.get(id);
-  return place?.link.length ? [...place.link, ...route(layout, place.hub)] : [];
+  return place ? [place, ...route(layout, place.next)] : [];
 }

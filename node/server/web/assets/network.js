@@ -1,6 +1,6 @@
-// The network diagram of the tab "Team": the members, this node's links to them, and the last rounds on those links.
+// The network diagram of the tab "Team": a ring of the members, their links, and the last rounds on those links.
 import { byId, colour, el, fill, percent, rowCount, svg, swatch, timeOrDay, whole } from "./dom.js";
-import { layOut, route } from "./layout.js";
+import { isLinked, layOut, route } from "./layout.js";
 import { grouped } from "./number.js";
 
 /**
@@ -76,8 +76,9 @@ function draw() {
   fill("network-caption", caption());
   diagram.setAttribute("aria-label", describe());
   byId("links").setAttribute("viewBox", `0 0 ${width} ${height}`);
-  fill("links", peers.map((m) => drawLink(m, placeOf(m))));
+  fill("links", drawMesh(places), peers.map((m) => drawLink(m, placeOf(m), places.get(placeOf(m).next ?? ""))));
   fill("peers", peers.map((m) => drawPeer(m, placeOf(m))));
+  fill("network-result", round && peers.length > 1 && el("span", { class: "peer-result" }, "ensemble prediction", drawVote(round.prediction)));
 }
 
 /** Weights depend on the row, so the votes on one row are shown with their own. */
@@ -95,21 +96,36 @@ function caption() {
 
 /** describe sums up the diagram for a screen reader. The table and the activity have the details. */
 function describe() {
-  const linked = peers.slice(1).filter((m) => m.state !== "offline");
+  const linked = peers.slice(1).filter(isLinked);
   const relayed = linked.filter((m) => m.via).length;
-  return `Diagram of this node\u2019s links: ${linked.length - relayed} direct, ${relayed} relayed.`;
+  return `The team as a ring of equal members. This node\u2019s links: ${linked.length - relayed} direct, ${relayed} relayed.`;
+}
+
+/** @param {Place} place */
+const coordinates = ({ x, y }) => `${x.toFixed(2)},${y.toFixed(2)}`;
+
+/**
+ * drawMesh joins the online teammates. Each pair keeps a session, but this node sees it only if one relays the other.
+ * @param {Map<string, Place>} places
+ */
+function drawMesh(places) {
+  const online = [...places].filter(([, place]) => place.next);
+  const lines = online.flatMap(([id, from], i) => online.slice(0, i)
+    .filter(([otherID, to]) => from.next !== otherID && to.next !== id)
+    .map(([, to]) => `M${coordinates(from)}L${coordinates(to)}`));
+  const opacity = Math.min(0.55, 4.5 / online.length);
+  return lines.length > 0 && svg("path", { class: "mesh", d: lines.join(""), opacity });
 }
 
 /**
  * @param {Peer} m
- * @param {Place} place
+ * @param {Place} from
+ * @param {Place} [to] its relay, or this node
  */
-function drawLink(m, { link }) {
+function drawLink(m, from, to) {
   const vote = round?.votes.get(m.id);
   const classes = ["link-line", m.via && "is-relayed", vote && hasTravelled(vote) && `has-vote ${ink(vote)}`];
-  // From the hub outwards, so that the dashes of links coincide where they overlap.
-  const points = link.map(({ x, y }) => `${x.toFixed(2)},${y.toFixed(2)}`).reverse().join(" ");
-  return link.length > 0 && svg("polyline", { class: classes.filter(Boolean).join(" "), "data-name": m.name, points });
+  return to && svg("polyline", { class: classes.filter(Boolean).join(" "), "data-name": m.name, points: [to, from].map(coordinates).join(" ") });
 }
 
 /** @param {NodeEvent} vote */
@@ -122,26 +138,27 @@ const ink = (event) => colour(event.label) || "accent";
  * @param {Peer} m
  * @param {Place} place
  */
-function drawPeer(m, { x, y, side, width, voteWidth }) {
-  const isSelf = m === peers[0];
+function drawPeer(m, { x, y, side, width, lift }) {
+  const isRelay = peers.some((other) => isLinked(other) && other.via === m.name);
+  const role = m === peers[0] ? "this node" : isRelay && "relay";
   const [mark, status] = condition(m);
   const vote = round?.votes.get(m.id);
   const weight = hasRoundWeights() ? vote?.weight : m.weight;
   const isSilenced = m.isMuted && percent(vote?.weight ?? 0) === "0%"; // a majority vote counts muted members, too
   const hasWeight = weight !== undefined && peers.length > 1 && !isSilenced && !m.down;
-  const peer = el("div", { class: `peer at-${side} ${mark} ${isSelf ? "is-self" : ""}`, "data-name": m.name },
-    side === "hub" && el("span", { class: "peer-role" }, isSelf ? "this node" : "relay"),
+  const peer = el("div", { class: `peer at-${side} ${mark}`, "data-name": m.name },
+    el("span", { class: `peer-dot ${mark}` }),
     el("span", { class: "peer-name" },
-      el("span", { class: `peer-dot ${mark}` }), whole(m.name),
+      whole(m.name),
+      role && el("span", { class: "peer-role" }, role),
       arrival?.peer_id === m.id && el("span", { class: "diamond", title: arrival.text })),
     el("span", { class: "peer-about" },
       m.model && whole(m.model),
       status && el("span", { class: "peer-status" }, status),
       hasWeight && el("span", { class: "peer-weight", title: "Weight" }, percent(weight))),
-    vote && drawVote(vote),
-    isSelf && round && peers.length > 1 && el("span", { class: "peer-result" }, "ensemble", drawVote(round.prediction)));
-  Object.assign(peer.style, { left: `${x}rem`, top: `${y}rem`, width: `${width}rem` });
-  if (voteWidth) peer.style.setProperty("--vote-width", `${voteWidth}rem`);
+    vote && drawVote(vote));
+  Object.assign(peer.style, { left: `${x}rem`, top: `${y - lift}rem`, maxWidth: `${width}rem` });
+  peer.style.setProperty("--lift", `${lift}rem`);
   return peer;
 }
 
@@ -187,7 +204,7 @@ function sendVotes(votes) {
  */
 function send(classes, id, duration) {
   const points = layout ? route(layout, id) : [];
-  if (points.length === 0 || reducedMotion.matches) return;
+  if (points.length < 2 || reducedMotion.matches) return;
   let length = 0;
   const distances = points.map(({ x, y }, i) => (length += i && Math.hypot(x - points[i - 1].x, y - points[i - 1].y)));
   const frames = points.map(({ x, y }, i) => ({ translate: `${x}rem ${y}rem`, offset: distances[i] / length }));
