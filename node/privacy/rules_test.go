@@ -95,6 +95,7 @@ var rules = map[string]map[string]rule{
 	"api.Anyone":      ofReply("Prediction Label"),
 	"api.Reason":      ofReply("Value Label Share Prediction"),
 	"api.Doubt":       ofReply("Row Sure"),
+	"advice.Advice":   {"Code": never, "Values": never, "Text": never}, // only the owner gets it
 
 	// The type of this message is not exported, so these are the names in its JSON.
 	"round": {"id": setting, "asked": name, "label": given, "status": given, "text": given, "votes": given, "time": setting},
