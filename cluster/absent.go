@@ -47,7 +47,10 @@ func (c *Cluster) Admits(id identity.ID, since TeamTag) bool {
 }
 
 func (c *Cluster) admits(id identity.ID, since TeamTag) bool {
-	return since == c.TeamTag() || slices.Contains(c.teamTags(), since) && !slices.Contains(c.removed, id)
+	if slices.Contains(c.removed, id) {
+		return since == c.TeamTag() && !c.standing().IsBehind
+	}
+	return slices.Contains(c.teamTags(), since)
 }
 
 // Introduce adds an absent member that a teammate has named, unless it was removed. The member is then listed by Away, and

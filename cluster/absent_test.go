@@ -26,7 +26,7 @@ func TestAnAbsentMemberStaysAdmittedDuringRemovals(t *testing.T) {
 	})
 	for range 10 {
 		ana.Introduce(identity.Generate().ID(), "ben", since)
-		if _, _, err := ana.Remove(t.Context(), "ben"); err != nil {
+		if _, _, err := ana.Remove(t.Context(), "ben", false); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
 	"caucus"
@@ -44,7 +43,9 @@ func (t TeamTag) seal() string {
 	return hex.EncodeToString(sum[:10])
 }
 
-func resignationText(at TeamTag) []byte { return []byte("resignation\x01" + at.seal()) }
+const resignationMagic = "resignation\x01"
+
+func resignationText(at TeamTag) []byte { return []byte(resignationMagic + at.seal()) }
 
 // takeResignation stores a resignation, if the pinned administrator has signed it for one of these tokens.
 func (s *adminState) takeResignation(signed []byte, tags ...TeamTag) (isValid bool) {
@@ -106,9 +107,7 @@ func (c *Cluster) formerAdmin() identity.ID {
 
 // isAdmin reports whether the node with this folder is the administrator of its team.
 func isAdmin(folder *state.Folder) bool {
-	var saved adminState
-	text, _ := os.ReadFile(folder.Path(adminFile)) // ignore the error: most teams have no administrator
-	_ = json.Unmarshal(text, &saved)               // the members supply a damaged pin again
+	saved := readSaved[adminState](folder, adminFile)
 	token, _ := folder.Token()
 	return saved.of(token) == folder.Key().ID()
 }
@@ -139,8 +138,7 @@ func (c *Cluster) found() error {
 		return err
 	}
 	c.admin = adminState{pin: pin{ID: c.self, Name: folder.Name()}}
-	c.removed = nil
-	c.removals = nil
+	c.forgetRecords()
 	if err := cmp.Or(folder.ProtectAdmin(), c.save()); err != nil { // a pin without its token does no harm
 		return err
 	}

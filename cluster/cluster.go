@@ -29,6 +29,10 @@
 // remove. alive.go detects offline members, members.go lists members, news.go spreads their metadata, and absent.go
 // adds those that only a teammate has met. records.go connects the replicated log, and gate.go filters outgoing
 // messages.
+//
+// Members that were offline catch up through signed records (package ledger). catchup.go exchanges those if the tokens
+// differ, and history.go if they are equal. rotate.go changes the token, departures.go handles leaves and retirements,
+// and standing.go says what the records mean for this node and its links.
 package cluster
 
 import (
@@ -107,6 +111,7 @@ type Cluster struct {
 	answering atomic.Int32      // members' requests in progress on a Drained topic
 	tokenMu   sync.Mutex        // held while the token changes
 	switching chan struct{}     // full until a node with a link's token knows which team that is; see switchToken
+	fetching  chan struct{}     // full while the node fetches membership records; see onDigest
 	saveMu    sync.Mutex        // guards saved
 	saved     map[string]string // last content written to each state file, by file name
 
@@ -125,6 +130,11 @@ const (
 	topicAdmin   = "cluster/admin"   // carries a pinMessage
 	topicRemoved = "cluster/removed" // tells a member that the sender removes it
 	topicRetire  = "cluster/retire"  // carries the ID of an offline member to forget
+
+	// These began with release 0.10.0.
+	topicDigest    = "cluster/digest"    // carries a historyDigest
+	topicHistory   = "cluster/history"   // asks for a sharedHistory
+	topicDeparture = "cluster/departure" // carries a ledger.Departure
 )
 
 // leavePermanently is the body of a topicBye message from a node that leaves the team permanently.
@@ -139,31 +149,36 @@ func New(config Config) (*Cluster, error) {
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.gate, c.released = openGate, make(chan struct{})
 	c.switching = make(chan struct{}, 1)
+	c.fetching = make(chan struct{}, 1)
 	c.wanted = c.newWanted(config.Links, config.Sources.TokenFile)
-	c.multicast = nearby.New(config.Port, func() identity.Token { token, _ := config.Folder.Token(); return token })
+	currentToken := func() identity.Token { token, _ := config.Folder.Token(); return token }
+	c.multicast = nearby.New(config.Port, currentToken, c.teamTokens)
 	c.load()
-	if err := c.found(); err != nil {
-		return nil, err
-	}
-	if err := c.adoptTokenFile(); err != nil {
-		return nil, err
-	}
-	if !HasMembers(config.Folder) || !slices.ContainsFunc(config.Links, c.finder().IsForeign) {
-		c.release()
-	}
-
 	c.sessions = session.New(session.Config{
-		Folder: config.Folder,
-		URLs:   c.addresses,
-		Dial:   c.dial,
-		Tap:    config.Machine.Tap,
-		Met:    c.onSessionStart,
+		Folder:     config.Folder,
+		URLs:       c.addresses,
+		Dial:       c.dial,
+		Tap:        config.Machine.Tap,
+		Membership: membership{c},
+		Met:        c.onSessionStart,
 		Lost: func(id identity.ID) {
 			c.onSessionEnd(id)
 			c.records.Lost(id)
 		},
 		Stream: func(from identity.ID, stream net.Conn) { c.gossip.TakeStream(from, stream) },
 	})
+	c.resumeTokenChange()
+	if err := c.found(); err != nil {
+		return nil, err
+	}
+	if err := c.adoptTokenFile(); err != nil {
+		return nil, err
+	}
+	c.ignoreOutdatedLinks()
+	if !HasMembers(config.Folder) || !slices.ContainsFunc(config.Links, c.finder().IsForeign) {
+		c.release()
+	}
+
 	c.gossip = gossip.New(c.self, c.sessions)
 	c.handleOwnTopics()
 	c.openRecords()
@@ -181,6 +196,9 @@ func (c *Cluster) handleOwnTopics() {
 	c.sessions.Handle(topicAdmin, noAnswer(c.onPin))
 	c.sessions.Handle(topicRemoved, noAnswer(c.onRemoved))
 	c.sessions.Handle(topicRetire, c.onRetire)
+	c.sessions.Handle(topicDigest, noAnswer(c.onDigest))
+	c.sessions.Handle(topicHistory, c.serveHistory)
+	c.sessions.Handle(topicDeparture, noAnswer(c.onDeparture))
 }
 
 // Ask sends a request to a member's handler for the topic, and waits for the reply.

@@ -14,10 +14,11 @@ import (
 
 const (
 	contactsFile     = "members.json"
-	removedFile      = "removed.json"  // ids of removed members; added in release 0.3.0
-	tagsFile         = "team.json"     // tags of the team's tokens; added in release 0.7.0
-	removalsFile     = "removals.json" // who removed whom; added in release 0.9.0
-	adminFile        = "admin.json"    // the team's administrator; added in release 0.9.0
+	removedFile      = "removed.json"    // ids of removed members; added in release 0.3.0
+	tagsFile         = "team.json"       // tags of the team's tokens; added in release 0.7.0
+	removalsFile     = "removals.json"   // who removed whom; added in release 0.9.0
+	adminFile        = "admin.json"      // the team's administrator; added in release 0.9.0
+	historyFile      = "membership.json" // signed membership records; added in release 0.10.0
 	contactRetention = 30 * 24 * time.Hour
 	maxURLs          = 3 // URLs remembered per member
 )
@@ -42,9 +43,7 @@ func HasMembers(folder *state.Folder) bool { return len(savedContacts(folder)) >
 
 // HasHadToken reports whether token is the current or an earlier token of the team that is saved in folder.
 func HasHadToken(folder *state.Folder, token identity.Token) bool {
-	var tags []TeamTag
-	text, _ := os.ReadFile(folder.Path(tagsFile)) // ignore the error: most teams have had only one token
-	json.Unmarshal(text, &tags)
+	tags := readSaved[[]TeamTag](folder, tagsFile)
 	own, _ := folder.Token()
 	return token == own || slices.Contains(tags, tagOf(own)) && slices.Contains(tags, tagOf(token))
 }
@@ -57,21 +56,27 @@ func MemberURLs(folder *state.Folder) (urls []string) {
 	return urls
 }
 
-func savedContacts(folder *state.Folder) (contacts []contact) {
-	b, _ := os.ReadFile(folder.Path(contactsFile)) // ignore the error: the file is missing at the first start
-	if json.Unmarshal(b, &contacts) != nil {
-		return nil
+func savedContacts(folder *state.Folder) []contact { return readSaved[[]contact](folder, contactsFile) }
+
+// readSaved returns the content of a state file, or the zero value if it is missing or damaged.
+func readSaved[T any](folder *state.Folder, file string) (zero T) {
+	var content T
+	text, _ := os.ReadFile(folder.Path(file)) // most teams need only some of the files
+	if json.Unmarshal(text, &content) != nil {
+		return zero
 	}
-	return contacts
+	return content
 }
 
 func (c *Cluster) load() {
 	files := map[string]any{removedFile: &c.removed, tagsFile: &c.tags, removalsFile: &c.removals, adminFile: &c.admin}
+	files[historyFile] = new(any) // decoded below, so that a damaged file leaves no unverified record
 	for file, content := range files {
 		text, _ := os.ReadFile(c.config.Folder.Path(file)) // ignore the error: most teams have removed nobody
 		json.Unmarshal(text, content)
 		c.saved[file] = cmp.Or(string(text), "null")
 	}
+	c.history = readSaved[history](c.config.Folder, historyFile)
 	b, err := os.ReadFile(c.config.Folder.Path(contactsFile))
 	if errors.Is(err, os.ErrNotExist) {
 		return
@@ -146,12 +151,16 @@ func (c *Cluster) save() error {
 	if c.admin.ID != "" || c.admin.Entry != nil {
 		admin = new(c.admin)
 	}
+	var records *history
+	if len(c.history.Chain)+len(c.history.Departures) > 0 {
+		records = new(c.history)
+	}
 	c.mu.Unlock()
 	oldest := newest.Add(-contactRetention).Format(time.DateOnly)
 	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.isPinned == nil || !c.isPinned(k.ID)) })
 	slices.SortFunc(contacts, func(a, b contact) int { return cmp.Compare(a.ID, b.ID) })
 	err := errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed), c.write(tagsFile, tags))
-	err = errors.Join(err, c.write(removalsFile, removals), c.write(adminFile, admin))
+	err = errors.Join(err, c.write(removalsFile, removals), c.write(adminFile, admin), c.write(historyFile, records))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.onDisk = contacts

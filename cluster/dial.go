@@ -41,9 +41,15 @@ func (c *Cluster) connect(id identity.ID) {
 	if k.tokenChanged && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
 		err = session.ErrOlder
 	}
+	isApart := c.isApart(k) && (errors.Is(err, session.ErrToken) || errors.Is(err, session.ErrOlder))
+	if isApart {
+		err = ErrApart
+	}
 	// Don't record the same error again. Never overwrite ErrNewer: the member still has a newer token when a later dial
 	// fails for another reason, for instance because the member is offline.
-	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() {
+	staysNewer := errors.Is(k.Problem, session.ErrNewer) && !isApart
+	isRepeated := k.Problem != nil && k.Problem.Error() == err.Error()
+	if staysNewer || isRepeated {
 		c.mu.Unlock()
 		return
 	}

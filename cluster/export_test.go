@@ -23,8 +23,8 @@ func (c *Cluster) ClaimByRemoval(ctx context.Context, removed Member) {
 	token := identity.NewTokenOf(c.self)
 	_, number := c.config.Folder.Token()
 	removal := c.signRemoval(removed, token, number+1)
-	c.changeToken(token, removal)
-	message, _ := json.Marshal(newToken{token.String(), removal.Number, removed.ID, removal.Signed})
+	c.changeToken(tokenChange{token: token, number: removal.Number, removals: []storedRemoval{removal}})
+	message, _ := json.Marshal(newToken{token.String(), removal.Number, removed.ID, removal.Signed, nil})
 	c.askMembers(ctx, topicToken, message)
 	c.mu.Lock()
 	c.admin = adminState{pin: pin{ID: c.self}}

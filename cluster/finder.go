@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
@@ -38,15 +39,28 @@ type Finder struct {
 	Sources
 }
 
-// IsForeign reports whether a link has another token than the node.
+// IsForeign reports whether a link has another token than the node, and is not merely outdated.
 func (f Finder) IsForeign(link identity.Link) bool {
 	own, _ := f.Folder.Token()
-	return link.Token != nil && *link.Token != own
+	return link.Token != nil && *link.Token != own && !f.isOutdated(link)
+}
+
+func (f Finder) isOutdated(link identity.Link) bool { return IsOutdated(f.Folder, link) }
+
+// IsRejoining reports whether the node has members, and all links are those of their team. It then needs none of them.
+func (f Finder) IsRejoining(links []identity.Link) bool {
+	mayLeadAway := func(link identity.Link) bool {
+		if link.Token == nil {
+			return f.TokenFile == nil || f.newerToken() != nil
+		}
+		return f.IsForeign(link)
+	}
+	return HasMembers(f.Folder) && !slices.ContainsFunc(links, mayLeadAway)
 }
 
 func isAccepted(err error) bool { return err == nil || errors.Is(err, session.ErrSelf) }
 
-// Check is a dry run of joining. It returns nil if one of the links would let the node in.
+// Check is a dry run of joining. It returns nil if one of the links would let the node in. It ignores outdated ones.
 func (f Finder) Check(ctx context.Context, links []identity.Link) []LinkError {
 	sessions := session.New(session.Config{Folder: f.Folder})
 	defer sessions.Close()
@@ -69,7 +83,7 @@ func (c *Cluster) CheckAddress(ctx context.Context, url string) error {
 
 func (f Finder) check(ctx context.Context, sessions *session.Manager, links []identity.Link) (failures []LinkError) {
 	checkJoin := func(ctx context.Context, link identity.Link) error { return f.checkJoin(ctx, sessions, link) }
-	for _, link := range links {
+	for _, link := range slices.DeleteFunc(slices.Clone(links), f.isOutdated) {
 		err := f.withVariants(ctx, link, func(ctx context.Context, link identity.Link) error {
 			return f.withAddresses(ctx, link, checkJoin)
 		})
@@ -109,7 +123,7 @@ func (f Finder) withTokens(link identity.Link, join func(session.Credential) err
 			return ErrAdminStays
 		}
 		err = join(session.Credential{Token: *link.Token})
-		// The link may be outdated, since a removal changes the token. A remote node cannot know a newcomer's own.
+		// The link may be from a removal that this node has missed. A remote node cannot know a newcomer's own.
 		if number == 0 && !HasMembers(f.Folder) && !f.Machine.IsLocal(link.URL) {
 			return err
 		}
@@ -117,10 +131,10 @@ func (f Finder) withTokens(link identity.Link, join func(session.Credential) err
 		// Only a team that has gone further counts, so that an outdated file cannot undo a removal.
 		err = join(session.Credential{Token: *newer, MinNumber: number + 1})
 	default:
-		return join(session.Credential{Token: own})
+		return join(session.Credential{Token: own, IsOwn: true})
 	}
 	if errors.Is(err, session.ErrToken) {
-		return join(session.Credential{Token: own})
+		return join(session.Credential{Token: own, IsOwn: true})
 	}
 	return err
 }
@@ -193,7 +207,7 @@ func otherScheme(address string) string {
 func (f Finder) Nearby(ctx context.Context, links []identity.Link) (found []identity.Link) {
 	sessions := session.New(session.Config{Folder: f.Folder})
 	defer sessions.Close()
-	for _, link := range links {
+	for _, link := range slices.DeleteFunc(slices.Clone(links), f.isOutdated) {
 		if other, ok := f.redirect(ctx, link, f.checkJoin(ctx, sessions, link)); ok {
 			found = append(found, other)
 		}
@@ -210,7 +224,7 @@ func (f Finder) Nearby(ctx context.Context, links []identity.Link) (found []iden
 func (f Finder) redirect(ctx context.Context, link identity.Link, failure error) (_ identity.Link, ok bool) {
 	_, replacements := f.Folder.Token()
 	switch {
-	case link.Token == nil, errors.Is(failure, session.ErrFull):
+	case link.Token == nil, f.isOutdated(link), errors.Is(failure, session.ErrFull):
 		return link, false
 	case f.IsForeign(link) && replacements > 0:
 		return link, false

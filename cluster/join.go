@@ -23,14 +23,17 @@ func (c *Cluster) joinAt(ctx context.Context, link identity.Link) (member identi
 	c.mu.Lock()
 	c.typed[link.URL] = !link.Discovered
 	c.mu.Unlock()
-	own, _ := c.config.Folder.Token()
 	before := c.teamList()
 	err = c.finder().withTokens(link, func(with session.Credential) error {
 		id, number, err := c.sessions.Join(ctx, link.URL, with)
 		if err != nil {
 			return err
 		}
-		if with.Token != own {
+		if !with.IsOwn {
+			if IsOutdated(c.config.Folder, identity.Link{Token: &with.Token}) { // this node has caught up meanwhile
+				c.sessions.Drop(id)
+				return session.ErrNewer
+			}
 			if err := c.switchToken(ctx, id, with.Token, number, before); err != nil {
 				return err
 			}
@@ -64,7 +67,9 @@ func (c *Cluster) switchToken(
 		c.mu.Unlock()
 	}
 	c.takeListedPin(peer, theirs) // the administrator decides which removals count
+	c.fetchHistory(ctx, peer)
 	c.applyRemovals(theirs)
+	c.announceHistory()
 	return err
 }
 
@@ -93,6 +98,9 @@ func (c *Cluster) adoptToken(id identity.ID, token identity.Token, number uint64
 	c.tokenMu.Lock()
 	defer c.tokenMu.Unlock()
 	err := c.config.Folder.SetToken(token, number)
+	c.mu.Lock()
+	c.history = c.history.of(token)
+	c.mu.Unlock()
 	for other := range c.sessions.Peers() {
 		if other != id {
 			c.sessions.Drop(other)
@@ -173,8 +181,7 @@ func (c *Cluster) enterTeam(peer identity.ID, theirs, before teamList, isSame bo
 	c.mu.Lock()
 	defer c.unlockAndSave()
 	if !isSame {
-		c.removed = nil
-		c.removals = nil
+		c.forgetRecords()
 		for _, old := range leftBehind {
 			delete(c.known, old)
 			// The old teammate may have connected just now. Drop that session, since only a new one adds it to c.known again.
@@ -198,9 +205,13 @@ func (c *Cluster) Leave() error {
 	c.ForgetLinks()
 	c.handOverRecords()
 	c.resign()
+	departure := c.signDeparture(c.self)
 	c.forgetAll() // do this before the rest, or a crash after the token change leaves the node waiting for a team that refuses it
 	token := identity.NewToken()
+	c.tokenMu.Lock()
 	c.config.Folder.SetToken(token, 0) // set it now, or a dial in progress could rejoin; adoptToken reports a failed save
+	c.tokenMu.Unlock()
+	c.sendDeparture(departure)
 	c.announceLeave(leavePermanently)
 	err := c.adoptToken("", token, 0)
 	c.forgetAll() // again, since a member may have connected meanwhile
@@ -212,6 +223,11 @@ func (c *Cluster) forgetAll() {
 	defer c.unlockAndSave()
 	clear(c.known)
 	c.admin.Entry = nil
-	c.removed = nil
-	c.removals = nil
+	c.forgetRecords()
+}
+
+func (s *roster) forgetRecords() {
+	s.removed = nil
+	s.removals = nil
+	s.history = history{}
 }

@@ -33,7 +33,8 @@ func testNewLink(t *simulation.T) {
 			inviter.join(start(t, root, "ana"))
 		}
 		cy = start(t, root, "cy")
-		cy.sees("ben") // both have the old token
+		time.Sleep(10 * time.Second)
+		cy.sees("") // ben has the same token, but knows of his removal
 		cy.join(inviter)
 		if knowsBen, knowsDan := cy.Knows(ben.Self().ID), cy.Knows(dan.Self().ID); knowsBen || knowsDan != keepsDan {
 			t.Errorf("with the link of %s, cy knows ben: %t, dan: %t", from, knowsBen, knowsDan)

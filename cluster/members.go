@@ -43,6 +43,7 @@ type roster struct {
 	removed               []identity.ID          // members removed from the team, the newest last
 	removals              []storedRemoval        // who removed whom, the newest last
 	admin                 adminState
+	history               history // read it with Cluster.currentHistory
 	wanted                *wanted
 	tags                  []TeamTag // the team's tokens so far; read them with Cluster.teamTags
 	version               uint32    // version of this node's model
@@ -69,6 +70,7 @@ type peerState struct {
 	tokenChanged bool      // this node has got a new team secret since its last session with the peer
 	sentMetadata bool      // the peer has sent its metadata directly during the current session
 	hasFalsePin  bool      // during the current session, the peer has named an administrator without proof
+	isApart      bool      // since its last session, the peer has shown a removal that does not count
 }
 
 // isListed reports whether the peer counts as a member of the running team.
@@ -229,6 +231,8 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 	k.Name, k.Program, k.Left, k.NeverMet, k.Problem = printable(name), printable(program), false, false, nil
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // in case it was removed, then reinvited
 	k.met, k.tokenChanged, k.lastSeen, k.givenUp, c.announced = true, false, time.Now(), time.Time{}, true
+	k.isApart = false
+	c.noteReunion(id)
 	k.nextDial = k.lastSeen.Add(2 * c.config.Pace) // give memberlist a moment to learn of the peer
 	if c.listsReceived == 0 {
 		k.nextDial = k.lastSeen
@@ -239,6 +243,7 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 		c.sessions.Tell(id, topicNews, c.metadata()) // the peer's memberlist may have metadata from before a restart
 		c.records.Repair(id)
 		c.tellPin(id)
+		c.tellDigest(id, c.historyDigest())
 		c.learnTokenNumber(id)
 		c.askForResignation(id)
 	})

@@ -185,7 +185,7 @@ func (n *node) invite(others ...*node) {
 
 func (n *node) remove(name string) {
 	n.t.Helper()
-	if _, _, err := n.Remove(n.t.Context(), name); err != nil {
+	if _, _, err := n.Remove(n.t.Context(), name, false); err != nil {
 		n.t.Fatal(err)
 	}
 }

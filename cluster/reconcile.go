@@ -138,6 +138,10 @@ func (p *pass) dialLinks() {
 	isFound := p.hasTeammate(p.connected) && p.hasOwnLink(w.links)
 	if isFound {
 		w.nextJoin = time.Time{}
+		select {
+		case w.found <- struct{}{}:
+		default:
+		}
 	}
 	if p.isDue(w.nextJoin) && p.start(&w.isJoining, p.join) {
 		w.nextJoin = p.now.Add(p.backoff(p.now.Sub(p.started), true))

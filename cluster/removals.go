@@ -112,14 +112,21 @@ func (c *Cluster) isSignedBy(r storedRemoval, author identity.ID) bool {
 	return r.Signed != nil && r.By == author && slices.ContainsFunc(c.teamTags(), isReplaced)
 }
 
-// refuse records a removal that this node does not obey. Its sender has another token now, so their session ends.
-func (c *Cluster) refuse(r storedRemoval, from identity.ID) {
-	r.IsRefused = true
-	r.Signed = nil
+// refuse records removals that this node does not obey. Their sender has another token now, so their session ends.
+func (c *Cluster) refuse(from identity.ID, removals ...storedRemoval) {
 	c.mu.Lock()
-	c.addRemoval(r)
+	for _, r := range removals {
+		r.IsRefused = true
+		r.Signed = nil
+		c.addRemoval(r)
+	}
+	if k := c.known[from]; k != nil {
+		k.isApart = true
+	}
 	c.unlockAndNotify()
-	time.AfterFunc(c.config.Pace/5, func() { c.sessions.Drop(from) }) // after the reply
+	if c.sessions.Program(from) != "" {
+		time.AfterFunc(c.config.Pace/5, func() { c.sessions.Drop(from) }) // after the reply
+	}
 }
 
 // addRemoval records a removal once. Refused ones, which any member can cause, cannot evict the others.
@@ -236,29 +243,26 @@ func (c *Cluster) onRemoved(by identity.ID, _ []byte) {
 	c.addRemoval(storedRemoval{Removal: r, Replaces: c.TeamTag().seal()})
 }
 
+// isOwnRemoval reports whether a removal is that of this node, and has replaced its present token.
+func (c *Cluster) isOwnRemoval(r storedRemoval) bool {
+	return r.ID == c.self && !r.IsRefused && r.Replaces == c.TeamTag().seal()
+}
+
 // RemovedBy returns the name of the member that has removed this node since it got its token, or "". A remover
 // that is still connected has not gone through with it.
 func (c *Cluster) RemovedBy() string {
 	c.mu.Lock()
 	removals := slices.Clone(c.removals)
+	standing := c.standing()
+	head := c.history.Chain.Head()
 	c.mu.Unlock()
 	for _, r := range removals {
-		isOwn := r.ID == c.self && !r.IsRefused && r.Replaces == c.TeamTag().seal()
-		if isOwn && c.sessions.Program(r.By) == "" {
+		if c.isOwnRemoval(r) && c.sessions.Program(r.By) == "" {
 			return r.ByName
 		}
 	}
-	return ""
-}
-
-// RefusedRemovers returns the authors of the removals that this node has refused since it got its token. They have a
-// newer token that does not count. An unknown author is "".
-func (c *Cluster) RefusedRemovers() (authors []identity.ID) {
-	_, number := c.config.Folder.Token()
-	for _, r := range c.Removals() {
-		if r.IsRefused && r.Number > number {
-			authors = append(authors, r.By)
-		}
+	if standing.IsLockedOut && head.Statement != nil && slices.Contains(head.Removed, c.self) {
+		return standing.Remover
 	}
-	return authors
+	return ""
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/ledger"
 	"caucus/cluster/session"
 )
 
@@ -24,39 +25,117 @@ type newToken struct {
 	Number  uint64      `json:"number"`
 	Removed identity.ID `json:"removed"`
 	Signed  []byte      `json:"signed,omitempty"` // see statement; since 0.9.0, and earlier releases forward it
+
+	Rotation *ledger.Rotation `json:"rotation,omitempty"` // since 0.10.0
 }
 
-// Remove takes a member out of the cluster. All others get a new token, so the removed one cannot come back. It returns
-// the names of the members that did not confirm the new token: they need a new link.
-func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, unconfirmed []string, err error) {
+var errBehind = errors.New("this node lacks the team's current join link, so it cannot remove anybody")
+
+// Remove takes a member out of the cluster. The online members get a new token, so the removed one cannot come back.
+// With keepOffline, the members of Keepable get it when they return. Remove returns the names of all that did not confirm.
+func (c *Cluster) Remove(
+	ctx context.Context, nameOrID string, keepOffline bool,
+) (removed Member, unconfirmed []string, err error) {
 	removed, err = c.find(nameOrID)
 	if err == nil {
 		err = c.checkMayRemove(c.self)
+	}
+	if err == nil && c.Standing().IsBehind {
+		err = errBehind
 	}
 	if err != nil {
 		return removed, nil, err
 	}
 	c.tellRemoved(ctx, removed.ID)
-	c.tokenMu.Lock()
-	_, number := c.config.Folder.Token()
-	token := identity.NewToken()
-	if c.Admin().ID == c.self {
-		token = identity.NewTokenOf(c.self)
+	message, err := c.commitRemoval(removed, keepOffline)
+	if message == nil {
+		return removed, nil, err
 	}
-	removal := c.signRemoval(removed, token, number+1)
-	err = c.changeToken(token, removal) // the new token takes effect even if saving it fails
-	c.tokenMu.Unlock()
-	message, _ := json.Marshal(newToken{token.String(), removal.Number, removed.ID, removal.Signed})
 	unconfirmed = c.askMembers(ctx, topicToken, message)
-	if now, _ := c.config.Folder.Token(); now != token {
+	if chain := c.sharedHistory().Chain; !chain.Removes(removed.ID) {
 		err = errors.New("another member's removal happened at the same time and took precedence: check the members and try again")
 	}
 	return removed, unconfirmed, err
 }
 
+// commitRemoval replaces this node's token, and returns the message for the others, even if saving fails.
+func (c *Cluster) commitRemoval(removed Member, keepOffline bool) (message []byte, err error) {
+	c.tokenMu.Lock()
+	defer c.tokenMu.Unlock()
+	if c.Standing().IsBehind {
+		return nil, errBehind
+	}
+	c.mu.Lock()
+	isMutual := slices.ContainsFunc(c.removals, func(r storedRemoval) bool { return r.By == removed.ID && c.isOwnRemoval(r) })
+	c.mu.Unlock()
+	_, number := c.config.Folder.Token()
+	token := c.newToken()
+	removal := c.signRemoval(removed, token, number+1)
+	change := c.rotate(token, ledger.Terms{
+		Number:    removal.Number,
+		Stays:     c.staying(removed.ID, keepOffline),
+		Removed:   []identity.ID{removed.ID},
+		Statement: removal.Signed,
+	})
+	change.removals = []storedRemoval{removal}
+	err = c.changeToken(change)
+	if isMutual {
+		c.noteConflict(Conflict{By: removed.ID, ByName: removed.Name, IsSplit: true})
+	}
+	message, _ = json.Marshal(newToken{token.String(), removal.Number, removed.ID, removal.Signed, new(change.chain.Head())})
+	return message, err
+}
+
+// staying returns the keys that a removal lists, with their names.
+func (c *Cluster) staying(removed identity.ID, keepOffline bool) map[identity.ID]string {
+	online, offline := c.listable()
+	members := append([]Member{c.Self()}, online...)
+	if keepOffline {
+		members = append(members, offline...)
+	}
+	stays := map[identity.ID]string{}
+	for _, m := range members[:min(len(members), ledger.MaxListed)] {
+		stays[m.ID] = fmt.Sprintf("%.24s", m.Name) // so that the longest list fits a chain
+	}
+	delete(stays, removed)
+	return stays
+}
+
+// Keepable returns the offline members that a removal can keep. Those that an earlier one has locked out stay out.
+func (c *Cluster) Keepable() []Member {
+	_, offline := c.listable()
+	return offline
+}
+
+// listable returns the other members that have the current token, or a right to it.
+func (c *Cluster) listable() (online, offline []Member) {
+	h := c.sharedHistory()
+	head := h.Chain.Head()
+	seen := map[identity.ID]bool{c.self: true}
+	members := c.others(func(m *Member, k *peerState, hasSession bool) bool {
+		isCurrent := hasSession || !k.tokenChanged || head.Lists(m.ID)
+		return isCurrent && !k.lastSeen.IsZero()
+	})
+	for _, m := range members {
+		seen[m.ID] = true
+		if m.Online && !m.Left {
+			online = append(online, m)
+		} else {
+			offline = append(offline, m)
+		}
+	}
+	for id, name := range head.Stays { // these may have been offline since before this node joined
+		if !seen[id] && !h.Departures.IsGone(id) {
+			offline = append(offline, Member{ID: id, Name: printable(name)})
+		}
+	}
+	slices.SortFunc(offline, byName)
+	return online, offline
+}
+
 // Retire makes all members forget one that is offline. The token stays, so that member can come back. It returns the
-// names of the members that did not confirm. Under an administrator, the others obey only her, but a member that has
-// missed her message can still do it for itself.
+// names of the members that did not confirm. Under an administrator, the others obey only her, but a member can still
+// do it for itself.
 func (c *Cluster) Retire(ctx context.Context, nameOrID string) (retired Member, unconfirmed []string, err error) {
 	retired, err = c.find(nameOrID)
 	if err != nil {
@@ -73,6 +152,9 @@ func (c *Cluster) Retire(ctx context.Context, nameOrID string) (retired Member, 
 		return retired, nil, fmt.Errorf("%s is online, and would rejoin at once. Stop it first", retired.Name)
 	}
 	c.Forget(retired.ID)
+	if record := c.signDeparture(retired.ID); c.takeDepartures(record) {
+		c.sendDeparture(record)
+	}
 	return retired, c.askMembers(ctx, topicRetire, []byte(retired.ID)), nil
 }
 
@@ -108,7 +190,8 @@ func (c *Cluster) askMembers(ctx context.Context, topic string, message []byte) 
 func (c *Cluster) find(nameOrID string) (Member, error) {
 	var found []Member
 	var which []string
-	for _, m := range append(c.others(wasSeen), c.Self()) {
+	onlyListed := slices.DeleteFunc(c.Keepable(), func(m Member) bool { return c.Knows(m.ID) })
+	for _, m := range slices.Concat(c.others(wasSeen), onlyListed, []Member{c.Self()}) {
 		if m.Name == nameOrID || m.Name+" ("+m.ID.Short()+")" == nameOrID || len(nameOrID) >= 4 && strings.HasPrefix(string(m.ID), nameOrID) {
 			found = append(found, m)
 			state := "offline"
@@ -131,8 +214,7 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 	return found[0], nil
 }
 
-// onNewToken accepts and forwards the new team token that a member sends after removing somebody. Tokens are numbered in
-// sequence, so an old message changes nothing. If two removals happen at once, the bytewise smaller token wins everywhere.
+// onNewToken accepts and forwards the new team token that a member sends after removing somebody.
 func (c *Cluster) onNewToken(ctx context.Context, from identity.ID, message []byte) ([]byte, error) {
 	var m newToken
 	if err := json.Unmarshal(message, &m); err != nil {
@@ -142,52 +224,70 @@ func (c *Cluster) onNewToken(ctx context.Context, from identity.ID, message []by
 	if err != nil {
 		return nil, err
 	}
+	c.tokenMu.Lock()
+	defer c.tokenMu.Unlock()
+	before, _ := c.config.Folder.Token()
+	peers := c.sessions.Peers()
+	if m.Rotation != nil {
+		err = c.takeRotation(from, m)
+	} else {
+		err = c.takeUnlistedRemoval(ctx, from, m, token)
+	}
+	switch now, _ := c.config.Folder.Token(); now {
+	case before:
+	case token: // forward it: the sender may go offline before it has told everyone
+		for id := range peers {
+			stays := m.Rotation == nil || m.Rotation.Lists(id)
+			if stays && id != from && id != m.Removed {
+				c.sessions.Tell(id, topicToken, message)
+			}
+		}
+	default: // this node has merged two removals
+		c.reconnect(peers)
+	}
+	return nil, err
+}
+
+func (c *Cluster) takeRotation(from identity.ID, m newToken) error {
+	verdict, err := c.applyOffer(from, offer{Chain: ledger.Chain{*m.Rotation}, Token: m.Token})
+	switch verdict {
+	case ledger.Unrelated: // the next handshake brings the whole chain
+		time.AfterFunc(c.config.Pace/5, func() { c.sessions.Drop(from) })
+		return errors.New("the removal replaces a token that this node does not know")
+	case ledger.Split:
+		return errors.New("the remover has been removed")
+	}
+	return err
+}
+
+// takeUnlistedRemoval obeys a release before 0.10.0, by its rules. Tokens are numbered in sequence, so an old message
+// changes nothing. If two removals happen at once, the bytewise smaller token wins everywhere.
+func (c *Cluster) takeUnlistedRemoval(ctx context.Context, from identity.ID, m newToken, token identity.Token) error {
 	removal := c.removalOf(m, token)
 	if removal.By == "" && !session.IsTold(ctx) { // only the remover asks for a confirmation
 		removal.By = from
 		removal.ByName = c.NameOrID(from)
 	}
-	c.tokenMu.Lock()
-	defer c.tokenMu.Unlock()
 	own, number := c.config.Folder.Token()
+	c.mu.Lock()
+	isStale := c.hasHad(token) || c.standing().IsBehind
+	isByRemoved := slices.Contains(c.removed, removal.By) && removal.Replaces != tagOf(own).seal()
+	c.mu.Unlock()
 	switch {
 	case m.Number == number && token == own: // a duplicate, which may name the remover at last
 		c.nameRemover(removal)
-		return nil, nil
+		return nil
 	case !c.obeys(removal):
-		c.refuse(removal, from)
-		return nil, NotAdminError{c.Admin().Name}
+		c.refuse(from, removal)
+		return NotAdminError{c.Admin().Name}
+	case isStale, isByRemoved:
+		return errors.New("another removal has come first")
 	case removal.Replaces == tagOf(own).seal(): // a token file or an inviter may have left this node with a wrong number
 	case m.Number == number+1, m.Number == number && bytes.Compare(token[:], own[:]) < 0:
 	default:
-		return nil, fmt.Errorf("the new token has the number %d, but the one here has %d", m.Number, number)
+		return fmt.Errorf("the new token has the number %d, but the one here has %d", m.Number, number)
 	}
-	err = c.changeToken(token, removal)
-	for id := range c.sessions.Peers() { // forward the token: the sender may go offline before it has told everyone
-		if id != from && id != m.Removed {
-			c.sessions.Tell(id, topicToken, message)
-		}
-	}
-	return nil, err
-}
-
-// changeToken sets the new token before it disconnects the removed node, so that the node cannot reconnect.
-func (c *Cluster) changeToken(token identity.Token, removal storedRemoval) error {
-	old, _ := c.config.Folder.Token()
-	c.mu.Lock()
-	c.keepEntry(old)
-	// Append the new tag before setting the token. teamTags discards a list that lacks the current token's tag.
-	c.tags = append(c.teamTags(), tagOf(token))
-	c.mu.Unlock()
-	c.saveOrWarn() // after a crash, a token without its tag would seem to be another team's
-	err := c.config.Folder.SetToken(token, removal.Number)
-	c.sessions.Drop(removal.ID)
-	c.mu.Lock()
-	defer c.unlockAndSave()
-	c.remove(removal.ID)
-	c.addRemoval(removal)
-	c.forgetRefusals()
-	return err
+	return c.changeToken(tokenChange{token: token, number: m.Number, removals: []storedRemoval{removal}})
 }
 
 // remove forgets a member, and records its id so that members who are offline can learn of the removal.

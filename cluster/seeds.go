@@ -264,6 +264,7 @@ func (c *Cluster) learnTokenNumber(peer identity.ID) {
 	c.tokenMu.Unlock()
 	if isCurrent {
 		c.takeListedPin(peer, theirs)
+		c.fetchHistory(c.ctx, peer)
 		c.applyRemovals(theirs)
 	}
 }

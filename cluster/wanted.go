@@ -25,6 +25,7 @@ type wanted struct {
 	ctx      context.Context // ends the attempts
 	cancel   context.CancelFunc
 	attempts sync.WaitGroup
+	found    chan struct{} // signals that a teammate is online while a link of its team is pending
 
 	nextJoin                       time.Time
 	lookedUp, searched, redirected time.Time // when each source was last asked
@@ -49,10 +50,28 @@ type LinkError struct {
 }
 
 func (c *Cluster) newWanted(links []identity.Link, tokenFile func() *identity.Token) *wanted {
-	w := &wanted{links: links, tokenFile: tokenFile}
+	w := &wanted{links: links, tokenFile: tokenFile, found: make(chan struct{}, 1)}
 	w.IsPending = len(links) > 0
 	w.ctx, w.cancel = context.WithCancel(c.ctx)
 	return w
+}
+
+// outdatedNote tells the user about a link for which IsOutdated is true.
+const outdatedNote = "the join link is from before a member was removed, so this node ignores it and stays in its team"
+
+// ignoreOutdatedLinks takes such links out of a starting node's wanted team. Their DNS names still serve as seeds.
+func (c *Cluster) ignoreOutdatedLinks() {
+	w := c.wanted
+	current := slices.DeleteFunc(slices.Clone(w.links), c.finder().isOutdated)
+	if len(current) == len(w.links) {
+		return
+	}
+	c.config.Log.Warn(outdatedNote)
+	w.IsPending = len(current) > 0
+	if !w.IsPending {
+		current = c.seedLinks(w.links)
+	}
+	w.links = current
 }
 
 // Joining returns the state of the join.
@@ -85,7 +104,7 @@ func (c *Cluster) finder() Finder {
 
 // join is one attempt to follow the links.
 func (c *Cluster) join(ctx context.Context, w *wanted) {
-	result := c.tryLinks(ctx, w)
+	result := c.awaitLinks(ctx, w)
 	if ctx.Err() != nil {
 		return
 	}
@@ -101,6 +120,29 @@ func (c *Cluster) join(ctx context.Context, w *wanted) {
 	if !result.IsPending {
 		w.links = c.seedLinks(w.links)
 		w.lookedUp = time.Now() // the member list brings most addresses before the next lookup
+	}
+}
+
+// awaitLinks returns the result of tryLinks. A member that finds a teammate meanwhile does not wait for that, since its
+// inviter may be frozen. The attempt goes on, as the link may have the inviter's new address.
+func (c *Cluster) awaitLinks(ctx context.Context, w *wanted) JoinState {
+	c.mu.Lock()
+	links := w.links
+	c.mu.Unlock()
+	if !c.finder().IsRejoining(links) {
+		return c.tryLinks(ctx, w)
+	}
+	done := make(chan JoinState, 1)
+	w.attempts.Add(1)
+	c.running.Go(func() {
+		defer w.attempts.Done()
+		done <- c.tryLinks(ctx, w)
+	})
+	select {
+	case result := <-done:
+		return result
+	case <-w.found:
+		return JoinState{}
 	}
 }
 
@@ -125,7 +167,7 @@ func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 			err = c.tryLink(ctx, link, searches)
 		}
 		switch {
-		case err == nil || c.IsInTeamOf(link):
+		case err == nil, c.IsInTeamOf(link), c.isCatchingUp(link):
 			return JoinState{}
 		case errors.Is(err, session.ErrSelf):
 			isFirst = true
@@ -139,6 +181,14 @@ func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 	}
 	result.IsPending = true
 	return result
+}
+
+// isCatchingUp reports whether a removal that keeps this node has replaced the token of a link, so that it needs none.
+func (c *Cluster) isCatchingUp(link identity.Link) bool {
+	f := c.finder()
+	s := c.Standing()
+	isWaiting := s.IsBehind && !s.IsLockedOut && !f.IsForeign(link)
+	return isWaiting || f.isOutdated(link)
 }
 
 // problemAt returns why the saved member at a link's address cannot be dialled, if a retry can leave that address to

@@ -25,7 +25,10 @@ func (n *Node) addAdmin(reply *api.Members) {
 		reply.Admin = &api.Admin{ID: string(admin.ID), Name: admin.Name}
 	}
 	reply.RemovedBy = n.cluster.RemovedBy()
-	reply.AdminNotes = n.adminNotes(admin)
+	reply.AdminNotes = append(n.adminNotes(admin), conflictNotes(n.cluster.Standing().Conflict)...)
+	for _, m := range n.cluster.Keepable() {
+		reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
+	}
 	for _, r := range slices.Backward(n.cluster.Removals()) {
 		if time.Since(r.Time) < removalAge && len(reply.Removals) < listedRemovals {
 			removal := api.Removal{Name: r.Name, By: r.ByName, Time: r.Time, IsRefused: r.IsRefused}
@@ -41,6 +44,21 @@ func removalEvent(r cluster.Removal) api.Event {
 		e.Kind = api.EventRefusal
 	}
 	return e
+}
+
+// conflictNotes reports concurrent removals that could not be merged.
+func conflictNotes(c cluster.Conflict) []string {
+	switch {
+	case c.By == "":
+		return nil
+	case c.IsSplit:
+		const text = "the team has split: %s and a member on this side have locked each other out. " +
+			"To reunite it, one side joins by the other's link"
+		return []string{fmt.Sprintf(text, c.ByName)}
+	}
+	const text = "a removal by %s is undone, since that member had been locked out itself. " +
+		"Check the members, and repeat the removal if needed"
+	return []string{fmt.Sprintf(text, c.ByName)}
 }
 
 // adminNotes warns of members that may not follow this node when somebody is removed.
@@ -61,13 +79,14 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 	}
 	var dropouts []string
 	for _, m := range n.cluster.Away() {
+		hasOtherLink := errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, cluster.ErrApart)
 		if m.ID == admin.ID && errors.Is(m.Problem, session.ErrOlder) {
 			notes = append(notes, "the administrator "+admin.Name+" has an older join link, or has left the team")
-		} else if m.ID != admin.ID && errors.Is(m.Problem, session.ErrNewer) {
+		} else if m.ID != admin.ID && hasOtherLink {
 			dropouts = append(dropouts, m.Name)
 		}
 	}
-	if dropouts != nil && n.JoinProblem() == nil {
+	if dropouts != nil && n.JoinProblem() == nil && !n.cluster.Standing().Conflict.IsSplit {
 		link := "This node's link"
 		if admin.ID != "" && !admin.IsPresent { // she may have replaced this node's link, too
 			link = "The link of " + admin.Name

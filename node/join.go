@@ -60,6 +60,9 @@ func (n *Node) CheckLinks(ctx context.Context, c Config) error {
 // CheckLinks is Node.CheckLinks for a node that has not started yet.
 func CheckLinks(ctx context.Context, c Config) error {
 	f := c.finder("")
+	if f.IsRejoining(c.Join) { // its inviter may be frozen, or have a newer token that only a running node can get
+		return nil
+	}
 	return describeFailures(f, f.Check(ctx, c.Join))
 }
 
@@ -151,16 +154,18 @@ func (n *Node) joinProblem(here []string) error {
 	if problem := n.joinErr(); problem != nil {
 		return problem
 	}
-	if remover := n.cluster.RemovedBy(); remover != "" {
-		return lockedOut(remover+" has removed this node, so your team has a new join link", remover, session.ErrNewer)
+	if problem := n.provenLockout(); problem != nil {
+		return problem
 	}
 	isAlone := len(here) == 0
 	for _, m := range n.cluster.Away() { // check even if teammates are online: they may have missed a token change, too
-		hasOtherToken := errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, session.ErrToken) && isAlone
-		if hasOtherToken && n.mayHaveTeamToken(m, isAlone) {
-			const why = "your team has a new join link, perhaps because a member was removed"
-			source := cmp.Or(n.cluster.Admin().Name, m.Name) // only an administrator's link is sure to count
-			return lockedOut(why, source, m.Problem)
+		// A removal by a release before 0.10.0 leaves no record, so only the handshake shows it.
+		isRefused := errors.Is(m.Problem, session.ErrToken) && isAlone
+		if isRefused || errors.Is(m.Problem, session.ErrNewer) {
+			if admin := n.cluster.Admin(); !admin.IsPresent {
+				const why = "your team has a new join link, perhaps because a member was removed"
+				return lockedOut(why, cmp.Or(admin.Name, m.Name), m.Problem)
+			}
 		}
 		if errors.Is(m.Problem, session.ErrFull) && isAlone {
 			return errFull
@@ -169,18 +174,20 @@ func (n *Node) joinProblem(here []string) error {
 	return nil
 }
 
-// mayHaveTeamToken reports whether the other token of a member may be the valid one. Under an administrator, it can also
-// come from a removal that does not count.
-func (n *Node) mayHaveTeamToken(m cluster.Member, isAlone bool) bool {
-	refused := n.cluster.RefusedRemovers() // they keep their token after the administrator has left
-	switch admin := n.cluster.Admin(); {
-	case admin.ID == "":
-		return isAlone || !slices.Contains(refused, m.ID)
-	case admin.ID == m.ID:
-		return true
-	default:
-		return !admin.IsPresent && refused == nil
+// provenLockout returns an error if this node knows of a removal that has replaced its token.
+func (n *Node) provenLockout() error {
+	if remover := n.cluster.RemovedBy(); remover != "" {
+		return lockedOut(remover+" has removed this node, so your team has a new join link", remover, session.ErrNewer)
 	}
+	switch s := n.cluster.Standing(); {
+	case s.IsLockedOut:
+		const why = "your team has a new join link, because a member was removed while this node was offline"
+		return lockedOut(why, s.Remover, session.ErrNewer)
+	case s.IsBehind:
+		const text = "%s has removed a member, and no teammate with the new join link is online yet.%s"
+		return fmt.Errorf(text, s.Remover, KeepsTrying)
+	}
+	return nil
 }
 
 // lockedOut says whom to ask for the team's new link.
@@ -204,17 +211,21 @@ func (n *Node) HasNotJoined() bool {
 	return !slices.ContainsFunc(n.links, func(link identity.Link) bool { return hasTokenOf(n.finder, link) })
 }
 
-// ready returns an error while the node has not joined its team, was removed from it, or is shutting down. After
+// ready returns an error while the node has not joined its team, is locked out of it, or is shutting down. After
 // joinTimeout, a node is ready although its team is unreachable.
 func (n *Node) ready() error {
 	if n.port.isStopping() {
 		return errors.New("this node is shutting down")
 	}
-	if time.Since(n.started) > joinTimeout && n.cluster.RemovedBy() == "" {
-		return nil
+	if problem := n.provenLockout(); problem != nil {
+		return problem
 	}
 	here, _ := n.others()
 	problem := n.joinProblem(here)
+	isRefused := errors.Is(problem, session.ErrToken) && len(here) == 0
+	if time.Since(n.started) > joinTimeout && !isRefused {
+		return nil
+	}
 	isUntried := func(m cluster.Member) bool { return m.Problem == nil }
 	if problem == nil && len(here) == 0 && slices.ContainsFunc(n.cluster.Away(), isUntried) {
 		return errStillJoining // a restarted node dials its saved members

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -137,4 +138,35 @@ func TestANodeIsNotReadyBeforeItHasJoined(t *testing.T) {
 			t.Errorf("joining: %v; probed: %v", err, hasProbed.Load())
 		}
 	})
+}
+
+func TestAFrozenInviterDelaysNoMember(t *testing.T) {
+	for name, isOutdated := range map[string]bool{"with its team's link": false, "with an outdated link": true} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			root, model := t.TempDir(), passengers(1, "Age")
+			ana := start(t, root, "ana", model)
+			link := ana.JoinLink()
+			bo, cy := start(t, root, "bo", model, ana), start(t, root, "cy", model, ana)
+			if isOutdated {
+				start(t, root, "eve", model, ana)
+				if _, err := clientOf(ana).Remove(t.Context(), "eve"); err != nil {
+					t.Fatal(err)
+				}
+			}
+			time.Sleep(time.Minute)
+			bo.Close()
+			ana.Close()
+			t.Local.Serve(addressOf(ana), http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+			began := time.Now()
+			bo, err := follow(t, root, "bo", "127.0.0.1:0", link)
+			eventually(t, "<nil>", func() string { return fmt.Sprint(clientOf(bo).Ready(t.Context())) })
+			eventually(t, "true", func() string {
+				return fmt.Sprint(strings.Contains(get(bo, "/consensus?Age=3&wait=all"), `"counted":2`))
+			})
+			t.Log("it took", time.Since(began))
+			if err != nil || !inOneTeam(bo, cy) || time.Since(began) >= 10*time.Second {
+				t.Errorf("after %v: %v", time.Since(began), err)
+			}
+		})
+	}
 }

@@ -22,6 +22,7 @@ import (
 	"fmt"
 	"io"
 	"math/big"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -89,9 +90,17 @@ func (k *Key) ForTunnel() ed25519.PrivateKey {
 // its Caucus version (program) and, since 0.6.0, how often the team has replaced its token (number).
 func (k *Key) Certificate(token Token, number uint64, name, program string, serial uint32) (tls.Certificate, error) {
 	subject := pkix.Name{CommonName: name, Organization: []string{program}, SerialNumber: strconv.FormatUint(number, 10)}
+	subject.OrganizationalUnit = []string{catchUpMark}
 	template := &x509.Certificate{SerialNumber: big.NewInt(int64(serial)), Subject: subject}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, k.private.Public(), token.signer())
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: k.private}, err
+}
+
+const catchUpMark = "r"
+
+// CatchesUp reports whether a certificate's node exchanges membership records if the tokens differ, as since 0.10.0.
+func CatchesUp(c *x509.Certificate) bool {
+	return slices.Contains(c.Subject.OrganizationalUnit, catchUpMark)
 }
 
 // ErrToken says that a certificate was made with another token.
@@ -114,6 +123,9 @@ func OfCertificate(c *x509.Certificate, token Token) (id ID, serial uint32, err 
 func (t Token) signer() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(derive(t[:], "caucus member", ed25519.SeedSize))
 }
+
+// Key derives a key whose signature proves knowledge of the token, also to those who know only that key's ID.
+func (t Token) Key() *Key { return KeyFromSeed(derive(t[:], "caucus rotation", ed25519.SeedSize)) }
 
 // Tag returns the team's mDNS identifier for a day (UTC). Without the token, nobody can tell that the tags of two days
 // belong to the same team.

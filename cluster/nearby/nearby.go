@@ -5,11 +5,15 @@
 // such as 7f3kq2mzt5yhw4xa-K6PAQ2DN. Its first part is a hash of the team's token and the day, the second
 // part is random. No name of a team, a person or a machine is in them. A node that forges a record
 // is dialled, but fails the handshake because it lacks the token.
+//
+// A removal replaces the token. So the TXT record has such hashes of the IDs of the team's recent tokens, and one in
+// common is enough.
 package nearby
 
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"io"
 	"log"
 	"net"
@@ -33,9 +37,10 @@ var silent = log.New(io.Discard, "", 0) // silences mdns, which logs each foreig
 
 // Network announces a node in the local network, and discovers its teammates.
 type Network struct {
-	port   int
-	token  func() identity.Token
-	random string
+	port    int
+	token   func() identity.Token
+	history func() []string
+	random  string
 
 	mu     sync.Mutex
 	card   *net.Interface // the interface that server answers on; nil if there is none
@@ -44,8 +49,9 @@ type Network struct {
 }
 
 // New returns the Network of a node that listens on port. Nothing is announced until Announce or Find is called.
-func New(port int, token func() identity.Token) *Network {
-	return &Network{port: port, token: token, random: rand.Text()[:8]}
+// history returns the IDs of the team's tokens, the newest last.
+func New(port int, token func() identity.Token, history func() []string) *Network {
+	return &Network{port: port, token: token, history: history, random: rand.Text()[:8]}
 }
 
 // Find returns the URLs of other members that answer within a second. From now on, this node answers
@@ -63,7 +69,7 @@ func Lookup(ctx context.Context, token identity.Token) []string {
 	if card == nil {
 		return nil
 	}
-	n := &Network{card: card, token: func() identity.Token { return token }}
+	n := &Network{card: card, token: func() identity.Token { return token }, history: func() []string { return nil }}
 	return n.query(ctx)
 }
 
@@ -81,11 +87,26 @@ func (n *Network) query(ctx context.Context) (urls []string) {
 	}
 	for e := range entries {
 		tag, random, _ := strings.Cut(strings.TrimSuffix(e.Name, "."+service+".local."), "-")
-		if random != n.random && slices.Contains(n.tags(), tag) && e.AddrV4 != nil {
+		if random != n.random && n.isOfTeam(tag, e.InfoFields) && e.AddrV4 != nil {
 			urls = append(urls, "http://"+net.JoinHostPort(e.AddrV4.String(), strconv.Itoa(e.Port)))
 		}
 	}
 	return urls
+}
+
+// isOfTeam reports whether a record with this name tag and TXT fields has a token in common with this node.
+func (n *Network) isOfTeam(tag string, fields []string) bool {
+	known := slices.Concat(n.historyTags(-1), n.historyTags(0), n.historyTags(1))
+	isKnown := func(field string) bool { return slices.Contains(known, field) }
+	return slices.Contains(n.tags(), tag) || slices.ContainsFunc(fields, isKnown)
+}
+
+// historyTags returns a hash of each token's ID, for the day that is so many days from now.
+func (n *Network) historyTags(days int) (tags []string) {
+	for _, id := range n.history() {
+		tags = append(tags, identity.Token(sha256.Sum256([]byte(id))).Tag(time.Now().AddDate(0, 0, days)))
+	}
+	return tags
 }
 
 // tags returns the team's mDNS identifiers, which change daily, for today, yesterday and tomorrow: clocks may differ.
@@ -140,7 +161,10 @@ type zone struct {
 
 func (z zone) Records(q dns.Question) []dns.RR {
 	name := z.tags()[0] + "-" + z.random
-	s, err := mdns.NewMDNSService(name, service, "", name+".local.", z.port, []net.IP{z.ip.AsSlice()}, []string{""})
+	const maxFields = 32 // so that the reply fits one packet
+	fields := z.historyTags(0)
+	fields = fields[max(0, len(fields)-maxFields):]
+	s, err := mdns.NewMDNSService(name, service, "", name+".local.", z.port, []net.IP{z.ip.AsSlice()}, fields)
 	if err != nil {
 		return nil // only happens if the port is 0
 	}

@@ -22,6 +22,7 @@ func (m *Manager) Accept(conn net.Conn) { m.start(m.ctx, conn, &session{}) }
 // A Credential is what a node joins with.
 type Credential struct {
 	Token     identity.Token // may differ from the node's current one
+	IsOwn     bool           // Token was the current one, so a removal that replaces it meanwhile also replaces it here
 	MinNumber uint64         // refuse a peer whose team has replaced its token less often
 }
 
@@ -29,7 +30,7 @@ type Credential struct {
 // successive tokens.
 func (m *Manager) Join(ctx context.Context, url string, with Credential) (identity.ID, uint64, error) {
 	own, _ := m.config.Folder.Token()
-	s := &session{dialled: true, joins: with.Token != own, token: with.Token, minNumber: with.MinNumber}
+	s := &session{dialled: true, joins: !with.IsOwn && with.Token != own, token: with.Token, minNumber: with.MinNumber}
 	return m.dial(ctx, url, s)
 }
 
@@ -39,7 +40,22 @@ func (m *Manager) Meet(ctx context.Context, url string) (identity.ID, error) {
 	return id, err
 }
 
-func (m *Manager) dial(ctx context.Context, url string, s *session) (identity.ID, uint64, error) {
+// dial starts a session at url. It dials again if either side gets a new token meanwhile.
+func (m *Manager) dial(ctx context.Context, url string, s *session) (peer identity.ID, number uint64, err error) {
+	for range 3 { // after concurrent removals, each side may need a turn
+		before, _ := m.config.Folder.Token()
+		peer, number, err = m.dialOnce(ctx, url, new(*s))
+		after, afterNumber := m.config.Folder.Token()
+		hasRotated := after != before && afterNumber > 0 // leaving resets the number
+		hasNewToken := hasRotated || errors.Is(err, errCaughtUp)
+		if err == nil || s.joins || !hasNewToken {
+			break
+		}
+	}
+	return peer, number, err
+}
+
+func (m *Manager) dialOnce(ctx context.Context, url string, s *session) (identity.ID, uint64, error) {
 	conn, err := m.config.Dial(ctx, url)
 	if err != nil {
 		return "", 0, err
@@ -171,7 +187,7 @@ func (m *Manager) CheckJoin(ctx context.Context, conn net.Conn, token identity.T
 	ctx, cancel := context.WithTimeout(ctx, HandshakeTimeout)
 	defer cancel()
 	context.AfterFunc(ctx, func() { conn.Close() })
-	secured, err := m.secure(ctx, conn, &session{dialled: true, token: token})
+	secured, err := m.secure(ctx, conn, &session{dialled: true, joins: true, token: token})
 	if err == nil {
 		_, err = awaitWelcome(secured)
 	}

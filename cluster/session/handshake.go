@@ -109,6 +109,9 @@ const HandshakeTimeout = 20 * time.Second
 // replaced its token, according to the accepting side.
 func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number uint64, err error) {
 	token, number := m.config.Folder.Token()
+	if m.isLockedOut() {
+		token = m.decoy
+	}
 	if !s.joins {
 		s.token = token
 	}
@@ -124,6 +127,9 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	conn, err := m.secure(ctx, s.conn, s)
 	if err != nil {
 		return 0, err
+	}
+	if s.mismatch != nil {
+		return 0, m.catchUp(conn, s)
 	}
 	if s.dialled {
 		number, err = awaitWelcome(conn)
@@ -144,7 +150,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 
 // certificate returns this node's certificate for a token. It caches the last one, which saves a fifth of a handshake's time.
 func (m *Manager) certificate(token identity.Token) (tls.Certificate, error) {
-	_, number := m.config.Folder.Token()
+	number := m.tokenNumber(token)
 	if last := m.lastCert.Load(); last != nil && last.token == token && last.number == number {
 		return last.certificate, nil
 	}
@@ -188,33 +194,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 		InsecureSkipVerify:     true, // VerifyConnection checks the certificate instead
 		SessionTicketsDisabled: true,
 		NextProtos:             s.protocols(),
-		VerifyConnection: func(state tls.ConnectionState) error {
-			peer, process, err := identity.OfCertificate(state.PeerCertificates[0], s.token)
-			switch {
-			case err != nil && s.peer != "" && s.peer != peer:
-				return errors.New("a node of another team has this address now")
-			case err != nil && s.peer != "":
-				return m.tokenMismatch(state.PeerCertificates[0])
-			case errors.Is(err, ErrToken) && state.PeerCertificates[0].Subject.SerialNumber == "0":
-				return ErrOtherTeam
-			case err != nil:
-				return err
-			case peer == m.self && process == m.process:
-				return ErrSelf
-			case peer == m.self:
-				return ErrSameKey
-			case s.peer != "" && s.peer != peer && (s.via != "" || m.session(peer) != nil):
-				return errors.New("another node responded, which is already connected")
-			}
-			s.peer, s.process = peer, process
-			subject := state.PeerCertificates[0].Subject
-			s.name, s.program = subject.CommonName, firstRelease
-			s.number, _ = strconv.ParseUint(subject.SerialNumber, 10, 64) // 0 before release 0.6.0
-			if len(subject.Organization) > 0 {
-				s.program = subject.Organization[0]
-			}
-			return nil
-		},
+		VerifyConnection:       func(state tls.ConnectionState) error { return m.verify(s, state.PeerCertificates[0]) },
 	}
 	conn := tls.Server(raw, config)
 	if s.dialled {
@@ -226,6 +206,42 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 	}
 	s.compresses = conn.ConnectionState().NegotiatedProtocol == protocolDeflate
 	return conn, err
+}
+
+// verify checks the peer's certificate, and stores its content in s.
+func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
+	peer, process, err := identity.OfCertificate(theirs, s.token)
+	isUnexpected := s.peer != "" && s.peer != peer
+	switch {
+	case err != nil && isUnexpected:
+		s.mismatch = errors.New("a node of another team has this address now")
+	case err != nil && s.peer != "":
+		s.mismatch = m.tokenMismatch(theirs)
+	case err != nil && theirs.Subject.SerialNumber == "0":
+		s.mismatch = ErrOtherTeam
+	case err != nil:
+		s.mismatch = err
+	case peer == m.self && process == m.process:
+		return ErrSelf
+	case peer == m.self:
+		return ErrSameKey
+	case isUnexpected && (s.via != "" || m.session(peer) != nil):
+		return errors.New("another node responded, which is already connected")
+	case !m.admits(s, peer):
+		return errNotAdmitted
+	}
+	if s.mismatch != nil && !m.canCatchUp(s, peer, theirs) {
+		return s.mismatch
+	}
+	s.peer = peer
+	s.process = process
+	s.name = theirs.Subject.CommonName
+	s.number = numberOf(theirs)
+	s.program = firstRelease
+	if len(theirs.Subject.Organization) > 0 {
+		s.program = theirs.Subject.Organization[0]
+	}
+	return nil
 }
 
 // protocols returns the protocol names that this side offers, the preferred one first.

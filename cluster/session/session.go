@@ -62,6 +62,8 @@ type Config struct {
 	Lost func(identity.ID)
 	// Stream is called with each stream that a peer opens with Manager.Open.
 	Stream func(from identity.ID, stream net.Conn)
+	// Membership, if set, lets nodes catch up on removals; see catchup.go.
+	Membership Membership
 	// Tap, if set, returns a writer for each session, which gets a copy of all outgoing bytes before encryption.
 	Tap func() io.Writer
 }
@@ -70,7 +72,8 @@ type Config struct {
 type Manager struct {
 	config     Config
 	self       identity.ID
-	process    uint32 // tells apart two running nodes with the same key
+	process    uint32         // tells apart two running nodes with the same key
+	decoy      identity.Token // stands in for the token while this node is locked out; nobody else has it
 	lastCert   atomic.Pointer[cachedCert]
 	questions  map[string]Handler
 	fetches    map[string]FetchHandler
@@ -102,6 +105,7 @@ type session struct {
 	number    uint64 // sequence number of the token, according to the peer
 	joins     bool   // token is not this node's current one
 	minNumber uint64 // see Credential
+	mismatch  error  // set if the peer has proved only its key; see catchup.go
 
 	compresses bool // whether long messages are compressed; before the handshake, whether to offer compression
 
@@ -114,6 +118,7 @@ func New(config Config) *Manager {
 		config:    config,
 		self:      config.Folder.Key().ID(),
 		process:   rand.Uint32() | 1,
+		decoy:     identity.NewToken(),
 		questions: map[string]Handler{},
 		fetches:   map[string]FetchHandler{},
 		dialSlots: make(chan struct{}, maxDials),
@@ -231,6 +236,9 @@ func (m *Manager) add(s *session) error {
 	}
 	if now, _ := m.config.Folder.Token(); s.token != now && !s.joins {
 		return ErrToken // the token changed during the handshake
+	}
+	if !m.admits(s, s.peer) {
+		return errNotAdmitted
 	}
 	stillOpen := slices.DeleteFunc(slices.Clone(others), (*session).IsClosed)
 	all := append([]*session{s}, stillOpen...)

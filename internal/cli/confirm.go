@@ -13,8 +13,9 @@ import (
 	"caucus/node/api"
 )
 
-// confirmRemoval asks before a member is removed, but only if a person can see the prompt and answer it.
-func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string) error {
+// confirmRemoval asks before a member is removed, but only if a person can see the prompt and answer it. It also
+// asks for options.KeepOffline, unless that is set.
+func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string, options *api.RemoveOptions) error {
 	if !thisHost.Terminal.Interactive || !term.IsTerminal(int(os.Stderr.Fd())) {
 		return nil
 	}
@@ -30,11 +31,33 @@ func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string) error {
 			say("%s handed out your table. Removing this member ends the lesson for the whole class.", m.Name)
 		}
 	}
-	fmt.Fprintf(os.Stderr, "Remove %s? It can come back only with a new join link. [y/N] ", clean(nameOrID))
 	defer exitOnInterrupt(ctx)()
-	typed, _ := bufio.NewReader(os.Stdin).ReadString('\n') // ignore the error: no answer means no
-	if answer := strings.ToLower(strings.TrimSpace(typed)); answer != "y" && answer != "yes" {
+	input := bufio.NewReader(os.Stdin)
+	if !agrees(input, "Remove "+clean(nameOrID)+"? It can come back only with a new join link.") {
 		return errors.New("nobody was removed")
 	}
+	if offline := offlineKeys(team, nameOrID); offline != nil && !options.KeepOffline {
+		fmt.Fprintf(os.Stderr, "These members are offline: %s\n", clean(strings.Join(offline, ", ")))
+		options.KeepOffline = agrees(input, "Let them return without the new link? Agree only if you know them all.")
+	}
 	return nil
+}
+
+func agrees(input *bufio.Reader, question string) bool {
+	fmt.Fprintf(os.Stderr, "%s [y/N] ", question)
+	typed, _ := input.ReadString('\n') // ignore the error: no answer means no
+	answer := strings.ToLower(strings.TrimSpace(typed))
+	return answer == "y" || answer == "yes"
+}
+
+// offlineKeys names the members that a removal can keep, except the one that it removes.
+func offlineKeys(team api.Members, removed string) (keys []string) {
+	for _, m := range team.Keepable {
+		key := fmt.Sprintf("%s (%.4s)", m.Name, m.ID)
+		matchesID := len(removed) >= 4 && strings.HasPrefix(m.ID, removed)
+		if removed != m.Name && removed != key && !matchesID {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }

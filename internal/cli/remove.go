@@ -13,12 +13,14 @@ import (
 
 func removeCommand(a *asker) *cobra.Command {
 	var yes, keepToken bool
+	var options api.RemoveOptions
 	cmd := &cobra.Command{
 		Use:   "remove NAME",
 		Short: "Remove a member from the team",
-		Long: `Remove a member from the team. It cannot rejoin with the old join link. In a terminal, you are asked to confirm.
-If the team has an administrator, only that node can remove members.`,
+		Long: `Remove a member from the team. It cannot rejoin with the old join link. In a terminal, you are asked to confirm,
+and whether to keep the members that are offline. If the team has an administrator, only that node can remove members.`,
 		Example: `  caucus remove svm
+  caucus remove svm --yes --keep-offline
   caucus remove caucus-2 --keep-token`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -28,15 +30,16 @@ If the team has an administrator, only that node can remove members.`,
 			}
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Removed, error) {
 				if !yes && !a.json {
-					if err := confirmRemoval(ctx, c, args[0]); err != nil {
+					if err := confirmRemoval(ctx, c, args[0], &options); err != nil {
 						return api.Removed{}, err
 					}
 				}
-				return c.Remove(ctx, args[0])
+				return c.RemoveWith(ctx, args[0], options)
 			}, showRemoved)
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "Do not ask for confirmation")
+	cmd.Flags().BoolVar(&options.KeepOffline, "keep-offline", false, "Let offline members return without the new join link")
 	cmd.Flags().BoolVar(&keepToken, "keep-token", false, "Only forget a stopped member, as after scaling down; it can rejoin")
 	return cmd
 }
@@ -45,6 +48,9 @@ func showRemoved(r api.Removed) {
 	fmt.Printf("%s is removed. The team has a new join link:\n\n  %s\n", clean(r.Name), describe.LineToPaste(r.Invitation))
 	if r.Note != "" {
 		fmt.Printf("\n%s To do so, start your node without it in --with.\n", clean(r.Note))
+	}
+	if len(r.Kept) > 0 {
+		fmt.Printf("\nThese get it when they return, with Caucus 0.10.0 or later: %s\n", clean(strings.Join(r.Kept, ", ")))
 	}
 	if len(r.Unconfirmed) > 0 {
 		fmt.Printf("\nSend it to those who were not reached: %s\n", clean(strings.Join(r.Unconfirmed, ", ")))
@@ -57,7 +63,7 @@ func showRetired(r api.Removed) {
 		return
 	}
 	fmt.Printf("This node no longer waits for %s. The team's join link is unchanged.\n", clean(r.Name))
-	const text = "These members did not confirm. If they still list it, repeat this command there: %s\n"
+	const text = "These members did not confirm. If they still list it after reconnecting, repeat this command there: %s\n"
 	fmt.Printf(text, clean(strings.Join(r.Unconfirmed, ", ")))
 }
 

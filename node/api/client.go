@@ -124,6 +124,11 @@ func (c *Client) Remove(ctx context.Context, nameOrID string) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/remove", nil)
 }
 
+// RemoveWith is Remove with options.
+func (c *Client) RemoveWith(ctx context.Context, nameOrID string, o RemoveOptions) (Removed, error) {
+	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/remove", o)
+}
+
 // Retire makes the team forget an offline member, and keeps its token.
 func (c *Client) Retire(ctx context.Context, nameOrID string) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/retire", nil)

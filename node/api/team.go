@@ -40,6 +40,19 @@ type Members struct {
 	AdminNotes []string  `json:"admin_notes,omitempty" description:"warnings about members that may obey other removals (since 0.9.0)"`
 	RemovedBy  string    `json:"removed_by,omitempty" description:"name of the member that has removed this node, if it was told (since 0.9.0)"`
 	Removals   []Removal `json:"removals,omitempty" description:"the removals of the last day, the newest first (since 0.9.0)"`
+
+	Keepable []MemberKey `json:"keepable,omitempty" description:"the offline members that a removal with keep_offline keeps (since 0.10.0)"`
+}
+
+// A MemberKey identifies a member.
+type MemberKey struct {
+	ID   string `json:"id" description:"its id, the hash of its public key"`
+	Name string `json:"name" description:"its name"`
+}
+
+// RemoveOptions is the optional body of POST /members/{name}/remove.
+type RemoveOptions struct {
+	KeepOffline bool `json:"keep_offline,omitempty" description:"offline members get the new token when they return (since 0.10.0)"`
 }
 
 // Admin is a team's administrator, as a node has pinned it.
@@ -132,6 +145,8 @@ type Removed struct {
 	Unconfirmed []string `json:"unconfirmed" description:"members that did not confirm; after a removal, they need the new join link"`
 	Invitation  string   `json:"invitation" description:"the new arguments of caucus serve with which teammates join"`
 	Note        string   `json:"note,omitempty" description:"set if the member's model still votes here, because it was loaded with --with"`
+
+	Kept []string `json:"kept,omitempty" description:"offline members that get the new token when they return, if they run 0.10.0 or later (since 0.10.0)"`
 }
 
 // Finding is one line of GET /doctor.

@@ -201,6 +201,8 @@ func exampleBody(kind any, card ml.Card) any {
 		return api.Table{CSV: table.String()}
 	case api.TestTable:
 		return api.TestTable{CSV: table.String()}
+	case api.RemoveOptions:
+		return kind
 	case api.Settings:
 		return api.Settings{Model: new("tree")}
 	case []api.Labelled:

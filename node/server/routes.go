@@ -90,7 +90,7 @@ func (s *Server) addCoreRoutes() {
 		"List the members of the team.")
 	s.Route("GET /compare", Owner, s.compare).Doc(nil, api.Comparison{},
 		"Compare the members' tables, and list likely mismatches.")
-	s.Route("POST /members/:name/remove", Owner, s.remove).Doc(nil, api.Removed{},
+	s.Route("POST /members/:name/remove", Owner, s.remove).Doc(api.RemoveOptions{}, api.Removed{},
 		"Remove a member permanently. The others get a new token.")
 	s.Route("POST /members/:name/retire", Owner, s.retire).Doc(nil, api.Removed{},
 		"Make the team forget an offline member. The token stays, so that member can rejoin.")

@@ -27,13 +27,19 @@ func (s *Server) members(c *gin.Context) (any, error) {
 }
 
 func (s *Server) remove(c *gin.Context) (any, error) {
+	var options api.RemoveOptions
+	if c.Request.ContentLength != 0 {
+		if err := DecodeJSON(c, &options); err != nil {
+			return nil, err
+		}
+	}
 	before := s.Team.Now()
 	for _, m := range before.Members {
 		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.Knows(m.ID) {
 			return nil, fmt.Errorf("%s votes from a model file. %w", m.Name, advice.RemoveModelFile)
 		}
 	}
-	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"))
+	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"), options.KeepOffline)
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		const text = "%s is removed, but a restart would undo that on this node until its disk has space: %w"
 		return nil, diskProblem(fmt.Errorf(text, removed.Name, err))
@@ -49,12 +55,23 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	s.forget(string(removed.ID))
 	s.Team.Refresh()
 	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}
+	if options.KeepOffline {
+		s.addKept(&reply)
+	}
 	for _, m := range s.Team.Now().Members {
 		if m.IsMailed() && (m.ID == removed.ID || before.Member(m.ID) == nil) {
 			reply.Note = fmt.Sprintf("The exported model file of %s still votes on your node, until you remove it.", m.Name)
 		}
 	}
 	return reply, nil
+}
+
+// addKept lists the offline members that a removal has kept. They need no link, so they are not unconfirmed.
+func (s *Server) addKept(reply *api.Removed) {
+	for _, m := range s.Team.Cluster.Keepable() {
+		reply.Kept = append(reply.Kept, m.Name)
+	}
+	reply.Unconfirmed = slices.DeleteFunc(reply.Unconfirmed, func(name string) bool { return slices.Contains(reply.Kept, name) })
 }
 
 func (s *Server) retire(c *gin.Context) (any, error) {

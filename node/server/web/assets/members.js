@@ -1,9 +1,9 @@
 // The table of the tab "Team". A row opens to show the details of its member.
 import { mayRemove } from "./admin.js";
-import { call } from "./api.js";
-import { byId, count, el, fill, keepNames, percent, rowCount, sentence, task, timeOrDay, whole } from "./dom.js";
+import { count, el, fill, keepNames, percent, rowCount, sentence, task, timeOrDay, whole } from "./dom.js";
 import { baselineName, factLines, scoreFormat } from "./facts.js";
 import { showNetwork } from "./network.js";
+import { remove } from "./remove.js";
 import { term } from "./terms.js";
 import { showWeighting } from "./weighting.js";
 
@@ -191,20 +191,4 @@ function drawDetails(m, format, ownBaseline) {
     el("dl", null, values.map(([name, value]) => value && el("div", null, el("dt", null, term(name)), el("dd", null, value)))),
     notes.map((note) => note && el("p", null, sentence(note))),
     canRemove && el("button", { id: `remove-${m.id}`, class: "chip remove", "aria-label": `Remove ${m.name}`, onclick: () => remove(m) }, "Remove"))));
-}
-
-/** @param {Member} member */
-async function remove(member) {
-  if (!confirm(`Remove ${member.name}? It can come back only with a new join link.`)) return;
-  let text;
-  try {
-    const { name, unconfirmed, note } = await call(`/members/${encodeURIComponent(member.id)}/remove`, {});
-    text = `${name} is removed.`;
-    if (note) text += ` ${note}`;
-    if (unconfirmed?.length) text += ` Send the new join link to ${unconfirmed.join(", ")}: they did not get it.`;
-  } catch (problem) {
-    text = sentence(/** @type {Error} */ (problem).message);
-  }
-  byId("removed").textContent = text;
-  byId("removed").focus(); // the button is gone
 }
