@@ -54,6 +54,7 @@ func TestCompare(t *testing.T) {
 	withoutD := first.remove("b", "d", "abce")
 	byC := first.remove("c", "d", "abce")
 	merged := withoutD.merge("b", withoutC)
+	forged := Terms{Stays: byC.chain.Head().Stays, Covers: withoutC.chain.Tokens()}
 	for name, c := range map[string]struct {
 		ours, theirs branch
 		want         Verdict
@@ -68,7 +69,7 @@ func TestCompare(t *testing.T) {
 		"a removal that the merge lacks":     {withoutC.remove("a", "e", "abd"), merged, Merge},
 		"a removed key is ignored":           {withoutC, byC, Keep},
 		"a removed key's followers yield":    {byC, withoutC, Yield},
-		"a removed key cannot merge":         {withoutC, byC.merge("c", withoutC), Keep},
+		"a removed key cannot merge":         {withoutC, byC.rotate("c", forged), Keep},
 		"a new key with the old token":       {withoutC, first.remove("x", "d", "abex"), Keep},
 		"a mutual removal splits":            {withoutC, first.remove("c", "a", "bcde"), Split},
 	} {

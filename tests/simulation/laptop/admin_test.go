@@ -178,7 +178,10 @@ func TestNobodyIsSentToTheLinkOfARemovalThatDoesNotCount(t *testing.T) {
 		mustRemove(t, eve, "ana")
 		mustServe(t, bo)
 		time.Sleep(time.Minute)
-		expectText(t, membersOf(t, bo).JoinProblem, "Ask ana")
+		expectText(t, membersOf(t, bo).Removals, "eve tried to remove ana")
+		if problem := membersOf(t, bo).JoinProblem; problem != "" {
+			t.Error(problem)
+		}
 		mustServe(t, ana)
 		time.Sleep(time.Minute)
 		if problem := membersOf(t, bo).JoinProblem; problem != "" {
@@ -289,8 +292,6 @@ func TestAnAdministratorReturnsFromABackup(t *testing.T) {
 		}
 		mustServe(t, ana, "--name", "ana")
 		time.Sleep(time.Minute)
-		expectText(t, membersOf(t, ana).AdminNotes, "If this node was restored from a backup")
-		mustServe(t, ana, "--name", "ana", "--join", membersOf(t, bo).JoinLink)
 		mustRemove(t, ana, "cy")
 		expectAdmin(t, "ana", ana, bo)
 		if got := namesAt(t, bo); got != "ana bo" {

@@ -128,11 +128,10 @@ func TestAReplicaWithAnOutdatedTokenFileIsTold(t *testing.T) {
 		if _, err := kept.API().Remove(t.Context(), "n1-knn"); err != nil {
 			t.Fatal(err)
 		}
-		s.start(second) // it can join only the removed node
-		time.Sleep(10 * time.Second)
+		refused := second.Serve(s.flags...) // also by the removed node, whose token it has
 		s.publish(kept, third)
 		err := third.Serve(s.flags...)
-		for _, text := range []string{second.Terminal(), fmt.Sprint(err)} {
+		for _, text := range []string{fmt.Sprint(refused), fmt.Sprint(err)} {
 			if !strings.Contains(text, "write it into the --token-file") {
 				t.Error(text)
 			}

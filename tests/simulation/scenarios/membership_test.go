@@ -14,7 +14,6 @@ import (
 	"caucus/cluster/session"
 	"caucus/node/api"
 	"caucus/tests/simulation"
-	"caucus/tests/simulation/laptop"
 )
 
 // These steps are about who is in which team. Their nodes predict Iris, and their scenarios end with "all heal".
@@ -74,7 +73,7 @@ func (s *scenario) deploy(p *person, _ []string) {
 	}
 	p.Stop()
 	mustRun := slices.ContainsFunc(s.running(), func(other *person) bool {
-		return s.cutSince.IsZero() && other.membership.isReplica && s.fileLeadsTo(p, other)
+		return s.cutSince.IsZero() && other.membership.isReplica && s.fileLeadsTo(p, other) && !s.isLockedOut(other)
 	})
 	runs := s.restartWith(p, "--join", serviceName+":5001", "--token-file", s.tokenFile())
 	if mustRun && !runs {
@@ -125,6 +124,9 @@ func (s *scenario) follow(p *person, words []string) {
 	}
 	p.membership.tokenNumber = 0 // a link may lead back, if that is what the user types
 	inviter.membership.hasLeft = false
+	p.followed = inviter.link
+	p.hasFollowed = false
+	p.changedTeam = time.Now()
 	if s.restartWith(p, "--join", inviter.link) {
 		p.membership.inviter = inviter
 		if p.isJoining && p.storedToken() != inviter.token() {
@@ -139,6 +141,8 @@ func (s *scenario) quit(p *person, _ []string) {
 		s.broken("a node does not leave", "%s: %v", p.Name, err)
 	}
 	s.members(p)
+	p.hasFollowed = false
+	p.changedTeam = time.Now()
 	time.Sleep(30 * time.Second) // for the dials that were under way
 	p.membership = membership{hasLeft: true, callsAtExit: p.Traffic().Calls}
 }
@@ -148,6 +152,7 @@ func (s *scenario) expel(p *person, words []string) {
 	if slices.Contains(words, "anyway") {
 		p.Stop()
 		p.disownAdmin()
+		p.hasCheated = true
 		if !s.restartWith(p) {
 			return
 		}
@@ -160,7 +165,8 @@ func (s *scenario) expel(p *person, words []string) {
 			loyal[other] = team
 		}
 	}
-	_, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+victim.Name+"/remove", nil)
+	made, err := s.removeMember(p, victim, slices.Contains(words, "keeping"))
+	s.removals = append(s.removals, made...)
 	s.note("%v", cmpOr(err, "done"))
 	time.Sleep(10 * time.Second)
 	for other, before := range loyal {
@@ -221,12 +227,25 @@ func (s *scenario) heal(*person, []string) {
 			}
 		}
 	}
+	s.checkListedAreTogether()
+}
+
+// isLockedOut reports whether a removal has omitted p, and its node says so. Its token then opens no session.
+func (s *scenario) isLockedOut(p *person) bool {
+	isUnlisted := slices.ContainsFunc(s.removals, func(r removal) bool {
+		return !slices.Contains(r.listed, p.Name) || !p.isSettledSince(r.time)
+	})
+	team, _ := s.members(p)
+	return isUnlisted && team.LinkOutdated
 }
 
 // mustFind reports whether p wants the team of another node, and has its token and its address.
 func (s *scenario) mustFind(p, other *person) bool {
 	m := p.membership
-	hasToken := p.storedToken() == other.storedToken()
+	if s.isLockedOut(other) {
+		return false
+	}
+	hasToken := p.storedToken() == other.storedToken() && !s.isLockedOut(p)
 	if m.isReplica && other.membership.isReplica {
 		return hasToken || s.fileLeadsTo(p, other)
 	}

@@ -55,6 +55,7 @@ type scenario struct {
 	published    []*simulation.Host // the replicas behind the DNS name
 	sharedFolder string             // has their token file
 	firstToken   string             // of that file
+	removals     []removal
 }
 
 // A person has a laptop, some files, and beliefs about the node: these are the model.
@@ -88,6 +89,7 @@ type person struct {
 	offSince time.Time // when her node stopped; zero while it runs
 
 	membership membership
+	linkHistory
 }
 
 // play plays a scenario, and fails the test at the first rule that is broken. It ends each scenario with a calm minute.
@@ -114,6 +116,7 @@ func play(t *testing.T, text string) {
 				}
 				s.noteAbsence(p)
 				s.noteMembership(p)
+				s.checkRemovalsHold(p)
 				s.checkSent(p, p.settings)
 				s.checkNoCopyIsBack(p)
 			}

@@ -58,7 +58,9 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"follows":      (*scenario).follow,     // bo follows ana: starts with her link, whether or not she runs
 	"resumes":      func(s *scenario, p *person, _ []string) { s.restartWith(p) },
 	"quits":        whileRunning((*scenario).quit),
-	"expels":       whileRunning((*scenario).expel), // ana expels bo [anyway]
+	"expels":       whileRunning((*scenario).expel), // ana expels bo [anyway|keeping]
+	"races":        (*scenario).race,
+	"repeats":      (*scenario).repeat,
 	"heal":         (*scenario).heal,
 
 	// The network. A calm repairs single cuts. Islands and delays stay.
@@ -77,7 +79,7 @@ var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|heal|writes-token|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
 	is-at-home|tunnels|renames|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
-	deploys|scales-down|writes-token|founds|resumes|quits|follows PERSON|expels PERSON( anyway)?|
+	deploys|scales-down|writes-token|founds|resumes|quits|follows PERSON|expels PERSON( anyway| keeping)?|repeats|races PERSON PERSON PERSON|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| id=(id|none)| with=(none|PERSON)|
