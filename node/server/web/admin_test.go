@@ -43,8 +43,8 @@ func TestATeacherBecomesTheAdministrator(t *testing.T) {
 	teacher.see("#members-online", "2 of 2 online")
 	teacher.openTab("#to-team")
 	teacher.press("#members tr:last-child .opener", kb.Enter)
-	teacher.eval("window.confirm = () => true")
 	teacher.press(".remove", kb.Enter)
+	teacher.press("#removal .primary", kb.Enter)
 	teacher.see("#removals", " removed ana")
 	teacher.see("#notices", " removed ana")
 	teacher.expectAccessible("a removal")
@@ -68,4 +68,31 @@ func TestOnlyTheAdministratorIsOfferedRemoving(t *testing.T) {
 		p.holds(`!document.body.classList.contains("may-found")`)
 		p.clean()
 	}
+}
+
+func TestARemovalAsksAboutOfflineMembers(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	ana := startNode(t, contestant(t, "ana", 3), nil)
+	bo := startNode(t, contestant(t, "bo", 5), []*node.Node{ana})
+	cy := startNode(t, contestant(t, "cy", 7), []*node.Node{ana})
+	p := openInFront(t, ana.PageLink())
+	p.see("#members-online", "3 of 3 online")
+	if err := bo.Close(); err != nil {
+		t.Fatal(err)
+	}
+	p.see("#members-online", "2 of 3 online")
+	p.openTab("#to-team")
+	p.press("#member-"+cy.Members(t.Context()).Self, kb.Enter)
+	p.press(".remove", kb.Enter)
+	p.press("#removal [autofocus]", kb.Enter) // cancels
+	p.wait(`!document.getElementById("removal")`)
+	p.press(".remove", kb.Enter)
+	p.see("#removal", "Keep the offline members: bo (")
+	p.holds(`!document.getElementById("keep-offline").checked`)
+	p.expectAccessible("the removal dialog")
+	p.look("removal-dialog")
+	p.press("#keep-offline", " ")
+	p.press("#removal .primary", kb.Enter)
+	p.see("#removed", "cy is removed. bo will get the new join link")
+	p.clean()
 }

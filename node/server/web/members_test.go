@@ -31,8 +31,10 @@ func TestTheTeamIsOneTableWithAbsentMembers(t *testing.T) {
 	p.see("#node", "Team of 2")
 	p.press("#members tr:last-child .opener", kb.Enter)
 	p.see(".member-details", "Last seen")
-	p.eval("window.confirm = () => true")
 	p.press(".member-details button", kb.Enter)
+	p.see("#removal", "new join link")
+	p.holds(`!document.getElementById("keep-offline")`) // nobody else is offline
+	p.press("#removal .primary", kb.Enter)
 	p.see("#members-online", "2 of 2 online")
 	p.clean()
 }

@@ -41,10 +41,10 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 	p.click(".big .plot")
 	p.see("#decided", "versicolor")
 
-	p.eval(`window.confirm = () => true`)
 	p.click("#to-team")
 	p.eval(`document.querySelector("#members tbody tr:last-child").click()`) // find and click in one step: a member update replaces the row
 	p.eval(`document.querySelector(".member-details button").click()`)
+	p.click("#removal .primary")
 	p.see("#removed", "is removed")
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.clean()
