@@ -38,6 +38,11 @@ func (c *Cluster) hasHad(token identity.Token) bool {
 	return slices.Contains(c.teamTags(), tagOf(token))
 }
 
+// hasSeal is hasHad for the seal of a token. The caller must hold c.mu.
+func (c *Cluster) hasSeal(seal string) bool {
+	return slices.ContainsFunc(c.teamTags(), func(tag TeamTag) bool { return tag.seal() == seal })
+}
+
 // Admits reports whether node id still belongs to this team. since is the tag of the token that the team had when id was a
 // member. A removed node is admitted only if since is the current tag: knowing that token means that it was invited again.
 func (c *Cluster) Admits(id identity.ID, since TeamTag) bool {

@@ -83,6 +83,15 @@ func TestCatchingUp(t *testing.T) {
 				r.t.Errorf("bo waits for %v, after %v", bo.Away(), bo.Removals())
 			}
 		},
+		"a remover that is killed has told one member": func(r roster) {
+			ana := r.nodes["ana"]
+			ana.RemoveTelling(r.nodes["cy"].Self(), r.nodes["bo"].Self())
+			ana.stop(ana.Kill)
+			time.Sleep(15 * time.Second)
+			if di := r.nodes["di"]; di.TeamTag() != ana.TeamTag() {
+				r.t.Errorf("di has the old token, and sees %s", di.online())
+			}
+		},
 		"a newcomer passes the token on": func(r roster) {
 			r.sleep("bo")
 			r.removeKeeping("ana", "cy")

@@ -32,7 +32,7 @@
 //
 // Members that were offline catch up through signed records (package ledger). catchup.go exchanges those if the tokens
 // differ, and history.go if they are equal. rotate.go changes the token, departures.go handles leaves and retirements,
-// and standing.go says what the records mean for this node and its links.
+// newtoken.go receives a removal while online, and standing.go says what the records mean for this node and its links.
 package cluster
 
 import (
@@ -132,6 +132,7 @@ const (
 	topicRetire  = "cluster/retire"  // carries the ID of an offline member to forget
 
 	// These began with release 0.10.0.
+	topicRotated   = "cluster/rotated"   // carries the seal of the sender's new token
 	topicDigest    = "cluster/digest"    // carries a historyDigest
 	topicHistory   = "cluster/history"   // asks for a sharedHistory
 	topicDeparture = "cluster/departure" // carries a ledger.Departure
@@ -196,6 +197,7 @@ func (c *Cluster) handleOwnTopics() {
 	c.sessions.Handle(topicAdmin, noAnswer(c.onPin))
 	c.sessions.Handle(topicRemoved, noAnswer(c.onRemoved))
 	c.sessions.Handle(topicRetire, c.onRetire)
+	c.sessions.Handle(topicRotated, noAnswer(c.onRotated))
 	c.sessions.Handle(topicDigest, noAnswer(c.onDigest))
 	c.sessions.Handle(topicHistory, c.serveHistory)
 	c.sessions.Handle(topicDeparture, noAnswer(c.onDeparture))

@@ -56,8 +56,7 @@ func (c *Cluster) takeDepartures(records ...ledger.Departure) (hasNews bool) {
 
 // departureCounts reports whether a record is of this team, and its author may sign it. The caller must hold c.mu.
 func (c *Cluster) departureCounts(d ledger.Departure) bool {
-	isOfTeam := slices.ContainsFunc(c.teamTags(), func(tag TeamTag) bool { return tag.seal() == d.Team })
-	if !isOfTeam || slices.Contains(c.removed, d.Author) {
+	if !c.hasSeal(d.Team) || slices.Contains(c.removed, d.Author) {
 		return false
 	}
 	if d.Author == d.Member {

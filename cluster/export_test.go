@@ -52,3 +52,9 @@ func (c *Cluster) ListAsRemoved(id identity.ID) {
 	defer c.mu.Unlock()
 	c.removed = append(c.removed, id)
 }
+
+// RemoveTelling removes a member, but tells only one of the others.
+func (c *Cluster) RemoveTelling(removed, told Member) {
+	message, _ := c.commitRemoval(removed, false)
+	_, _ = c.sessions.Ask(c.ctx, told.ID, topicToken, message)
+}

@@ -108,8 +108,7 @@ func (c *Cluster) obeys(r storedRemoval) bool {
 
 // isSignedBy reports whether a node has signed a removal in this team. The caller must hold c.mu.
 func (c *Cluster) isSignedBy(r storedRemoval, author identity.ID) bool {
-	isReplaced := func(tag TeamTag) bool { return tag.seal() == r.Replaces }
-	return r.Signed != nil && r.By == author && slices.ContainsFunc(c.teamTags(), isReplaced)
+	return r.Signed != nil && r.By == author && c.hasSeal(r.Replaces)
 }
 
 // refuse records removals that this node does not obey. Their sender has another token now, so their session ends.
@@ -235,12 +234,16 @@ func (c *Cluster) tellRemoved(ctx context.Context, id identity.ID) {
 }
 
 func (c *Cluster) onRemoved(by identity.ID, _ []byte) {
+	c.tokenMu.Lock()
+	defer c.tokenMu.Unlock()
 	_, number := c.config.Folder.Token()
 	r := Removal{ID: c.self, Name: c.NameOrID(c.self), By: by, ByName: c.NameOrID(by), Time: time.Now(), Number: number + 1}
 	r.IsRefused = c.checkMayRemove(by) != nil
 	c.mu.Lock()
 	defer c.unlockAndNotify()
-	c.addRemoval(storedRemoval{Removal: r, Replaces: c.TeamTag().seal()})
+	if !slices.Contains(c.removed, by) { // its own removal may have overtaken this message
+		c.addRemoval(storedRemoval{Removal: r, Replaces: c.TeamTag().seal()})
+	}
 }
 
 // isOwnRemoval reports whether a removal is that of this node, and has replaced its present token.

@@ -33,6 +33,12 @@ var (
 	errNotAdmitted = errors.New("a removal has separated the two nodes")
 )
 
+// CatchesUp reports whether a peer is connected, and its release exchanges offers.
+func (m *Manager) CatchesUp(peer identity.ID) bool {
+	s := m.session(peer)
+	return s != nil && s.catchesUp
+}
+
 func (m *Manager) isLockedOut() bool {
 	return m.config.Membership != nil && m.config.Membership.IsLockedOut()
 }

@@ -237,6 +237,7 @@ func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 	s.process = process
 	s.name = theirs.Subject.CommonName
 	s.number = numberOf(theirs)
+	s.catchesUp = identity.CatchesUp(theirs)
 	s.program = firstRelease
 	if len(theirs.Subject.Organization) > 0 {
 		s.program = theirs.Subject.Organization[0]

@@ -105,6 +105,7 @@ type session struct {
 	number    uint64 // sequence number of the token, according to the peer
 	joins     bool   // token is not this node's current one
 	minNumber uint64 // see Credential
+	catchesUp bool   // see Manager.CatchesUp
 	mismatch  error  // set if the peer has proved only its key; see catchup.go
 
 	compresses bool // whether long messages are compressed; before the handshake, whether to offer compression
