@@ -103,7 +103,7 @@ type Cluster struct {
 	multicast *nearby.Network
 	started   time.Time
 	// released is closed once the node may contact its known members. If a link leads to another team, that is after the
-	// first attempt, so that the old team does not see the settings that are meant for the new one.
+	// first attempt. With Config.AvoidsOldTeam it is after the join, so that the old team never sees the new settings.
 	released  chan struct{}
 	ctx       context.Context // cancelled by Close
 	cancel    context.CancelFunc

@@ -203,6 +203,7 @@ func (s *roster) forgetRefusals() {
 // It also stops a pending join.
 func (c *Cluster) Leave() error {
 	c.ForgetLinks()
+	defer c.release()
 	c.handOverRecords()
 	c.resign()
 	departure := c.signDeparture(c.self)

@@ -90,7 +90,9 @@ func (c *Cluster) ForgetLinks() {
 	old.cancel()
 	c.mu.Unlock()
 	old.attempts.Wait()
-	c.release()
+	if !c.config.AvoidsOldTeam {
+		c.release()
+	}
 }
 
 // finder returns the Finder for the wanted team.

@@ -19,11 +19,7 @@ func (n *Node) register() error {
 	}
 	forget, err := running.Save(n.machine)
 	if err == nil && n.port.unregister == nil {
-		events := n.events // the port outlives n
-		n.port.unregister = func() {
-			forget()
-			events.End() // before the port cuts off the streams
-		}
+		n.port.unregister = forget
 	}
 	return err
 }

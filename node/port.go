@@ -226,6 +226,7 @@ func (p *Port) Close() error {
 	}
 	if p.unregister != nil { // do this before freeing the port: the next node on it registers under the same file name
 		p.unregister()
+		p.events.End() // before the streams are cut off
 	}
 	ctx, cancel := p.beginDrain()
 	defer cancel()

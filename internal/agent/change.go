@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/internal/advice"
 	"caucus/internal/agent/loader"
@@ -165,11 +166,11 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	last := settings.ReadLast(h.folder.Path(""))
 	last.Record = h.plan.Record
 	last.Notes = nil
-	last = resume.CancelJoin(last, asked)
+	last = resume.CancelJoin(h.folder, last, asked)
 	if asked.OtherTask, err = h.checkTask(ctx, c, asked.Typed, last); err != nil {
 		return nil, err
 	}
-	d := resume.Decide(last, asked)
+	d := resume.Decide(h.folder, last, asked)
 	if shown := typed.Without(settings.Join).Merge(d.Invited); !shown.IsEmpty() {
 		h.Terminal.Say("\nChanging:%s", shown.Flags())
 	}
@@ -228,8 +229,7 @@ func (h *runner) leftBehind(ctx context.Context, request settings.Request, links
 		left = append(left, "your labelled rows")
 	}
 	leadsAway := func(link identity.Link) bool {
-		token := node.LinkVariants(ctx, h.Machine, link)[0].Token
-		return token != nil && *token != last.Token
+		return cluster.Finder{Folder: h.folder}.IsForeign(node.LinkVariants(ctx, h.Machine, link)[0])
 	}
 	switch what := strings.Join(left, " and "); {
 	case left == nil:

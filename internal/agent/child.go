@@ -85,7 +85,8 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	ctx = n.parent.follow(ctx, stdin, c.Parent.HeldOut)
 	c.Change.Typed = n.parent.arguments(c.Change.Typed)
 	n.parent.person = c.Change.Typed.Person
-	return n.run(ctx, resume.Decide(resume.CancelJoin(settings.ReadLast(folder.Path("")), c.Change), c.Change))
+	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
+	return n.run(ctx, resume.Decide(folder, last, c.Change))
 }
 
 // arguments returns the settings of a call of share: its flags, and what its data imply.

@@ -24,7 +24,7 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	}
 	var none settings.Last
 	c.SameTable = none.OthersWithTable(given, h.savedNodes())
-	decided := resume.Decide(&none, c)
+	decided := resume.Decide(nil, &none, c)
 	if !decided.Inherited.IsEmpty() {
 		h.Terminal.Say("Using the settings of your node with this table:%s", decided.Inherited.Flags())
 	}

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
@@ -40,7 +42,7 @@ const (
 // awaitOffer returns the team's offer and the link that gave it, or nil. Joining reports a failure later.
 func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, takesTable bool) (*identity.Link, hiddentest.Offer) {
 	timeout := newcomerTimeout
-	if model.last.IsInTeamOf(model.Join) {
+	if resume.IsInTeamOf(config.Folder, model.Join) {
 		timeout = memberTimeout
 	}
 	ask := func(links []identity.Link) (*identity.Link, hiddentest.Offer) {
@@ -68,6 +70,8 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	if !c.Takes && (model.Data == "" || model.Label != "" && model.As != "") {
 		return c, nil
 	}
+	isOutdated := func(link identity.Link) bool { return cluster.IsOutdated(config.Folder, link) } // it may be a removed member's
+	config.Join = slices.DeleteFunc(slices.Clone(config.Join), isOutdated)
 	link, offer := h.awaitOffer(ctx, config, *model, c.Takes)
 	token, _ := config.Folder.Token()
 	staysInTeam := link == nil || link.Token == nil || *link.Token == token

@@ -116,6 +116,13 @@ func TestAPendingJoin(t *testing.T) {
 			}
 		})
 	}
+	simulation.RunCase(t, "stops no start once its link is refused", func(t *simulation.T) {
+		ana, bo, cy := changingTeams(t)
+		ana.Stop()
+		cy.serve().want(200, "", "POST /leave", "{}")
+		ana.serve().shows("NOT joined: this join link is no longer valid")
+		bo.hasNoCopy()
+	})
 	simulation.RunCase(t, "ends with leave", func(t *simulation.T) {
 		ana, bo, cy := changingTeams(t)
 		ana.want(200, "", "POST /leave", "{}")

@@ -21,7 +21,7 @@ import (
 // For a .caucus file, the report begins with what the file contains. A file of "caucus export" cannot be a node's own
 // model, so its report has only that part.
 func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet, err error) {
-	wanted := specOf(resume.Decide(new(settings.Last), c))
+	wanted := specOf(resume.Decide(nil, new(settings.Last), c))
 	typed := c.Given().Absolute().Without(settings.KeysWith(settings.OneStart)...)
 	if wanted.IsExternal() {
 		return sheet, terminal.UsageError(`the report needs details from the model server. Start the node, and then run "caucus privacy"`)

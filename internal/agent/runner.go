@@ -95,8 +95,10 @@ func (h *runner) startFirst(ctx context.Context, d resume.Decision) error {
 	if err := h.start(ctx, first); err != nil {
 		return err
 	}
-	if err := awaitJoin(ctx, h.node); err != nil || ctx.Err() != nil {
-		return err
+	refusal := awaitJoin(ctx, h.node)
+	isGiven := d.Change.Given().Has(settings.Join) // a saved link must not keep the node, and its web UI, from starting
+	if ctx.Err() != nil || refusal != nil && isGiven {
+		return refusal
 	}
 	first.Record = h.owner.record(first, h.node.Card())
 	if !h.node.IsJoining() {

@@ -16,7 +16,7 @@ import (
 // confirmRemoval asks before a member is removed, but only if a person can see the prompt and answer it. It also
 // asks for options.KeepOffline, unless that is set.
 func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string, options *api.RemoveOptions) error {
-	if !thisHost.Terminal.Interactive || !term.IsTerminal(int(os.Stderr.Fd())) {
+	if !canPrompt() {
 		return nil
 	}
 	team, err := c.Members(ctx)
@@ -42,6 +42,8 @@ func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string, options
 	}
 	return nil
 }
+
+func canPrompt() bool { return thisHost.Terminal.Interactive && term.IsTerminal(int(os.Stderr.Fd())) }
 
 func agrees(input *bufio.Reader, question string) bool {
 	fmt.Fprintf(os.Stderr, "%s [y/N] ", question)

@@ -18,7 +18,6 @@ import (
 	"caucus/node/api"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 )
 
 func setCommand(a *asker) *cobra.Command {
@@ -57,11 +56,13 @@ func set(ctx context.Context, c *api.Client, typed settings.Settings) (api.Setup
 	case typed.IsEmpty():
 		return before, nil
 	}
+	defer exitOnInterrupt(ctx)()
+	input := bufio.NewReader(os.Stdin)
 	now, err := setWithProgress(ctx, c, typed, false)
 	for problem := (*api.Problem)(nil); errors.As(err, &problem) && problem.Status == http.StatusConflict; {
 		if !canPrompt() {
 			return now, fmt.Errorf("%w\nNothing has changed. To answer, run this in a terminal", err)
-		} else if !agrees(ctx, err.Error()) {
+		} else if !agrees(input, clean(err.Error())) {
 			return now, errors.New("nothing has changed")
 		}
 		now, err = setWithProgress(ctx, c, typed, true)
@@ -102,14 +103,4 @@ func showSettings(now api.Setup, typed settings.Settings) {
 		}
 	}
 	printTable(os.Stdout, rows)
-}
-
-func canPrompt() bool { return thisHost.Terminal.Interactive && term.IsTerminal(int(os.Stderr.Fd())) }
-
-func agrees(ctx context.Context, question string) bool {
-	fmt.Fprintf(os.Stderr, "%s [y/N] ", clean(question))
-	defer exitOnInterrupt(ctx)()
-	typed, _ := bufio.NewReader(os.Stdin).ReadString('\n') // ignore the error: no answer means no
-	answer := strings.ToLower(strings.TrimSpace(typed))
-	return answer == "y" || answer == "yes"
 }

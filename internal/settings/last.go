@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
@@ -91,13 +90,6 @@ func read(folder, file string) *Last {
 	l.TeamTasks = func() []Task { return nil }
 	l.readTeam(folder)
 	return l
-}
-
-// IsInTeamOf reports whether the node has teammates, and none of the links has another team's token.
-func (l *Last) IsInTeamOf(links []string) bool {
-	found, _ := identity.FindLinks(strings.Join(links, ",")) // the start reports an invalid link
-	isForeign := func(link identity.Link) bool { return link.Token != nil && *link.Token != l.Token }
-	return len(l.Teammates) > 0 && !slices.ContainsFunc(found, isForeign)
 }
 
 // WithoutJoin returns the node as it was before its pending join. Restrictions that the owner has stated since then stay.

@@ -3,7 +3,11 @@ package resume
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/internal/settings"
 )
 
@@ -16,7 +20,8 @@ type Decision struct {
 }
 
 // Decide applies a change to a node. It adds what settings.Apply leaves out: the working directory, and a pending join.
-func Decide(last *settings.Last, c settings.Change) Decision {
+// folder is nil for a command that starts no node.
+func Decide(folder *state.Folder, last *settings.Last, c settings.Change) Decision {
 	d := Decision{Result: settings.Apply(last.Stored, c.Absolute()), Change: c, Last: last, Record: last.Record}
 	d.Notes = slices.Concat(last.Notes, d.Notes)
 	d.Record.Stored = d.Stored
@@ -25,7 +30,7 @@ func Decide(last *settings.Last, c settings.Change) Decision {
 	switch {
 	case !given.Has(settings.Join) && len(last.Joining) > 0:
 		d.Settings.Join = last.Joining
-	case last.IsInTeamOf(c.Typed.Join):
+	case IsInTeamOf(folder, c.Typed.Join):
 		d.Record.Joining = nil
 	default: // a link in the environment or the file comes again by itself
 		d.Record.Joining = c.Typed.Join
@@ -33,12 +38,18 @@ func Decide(last *settings.Last, c settings.Change) Decision {
 	return d
 }
 
+// IsInTeamOf reports whether a node has teammates, and none of the links has another team's token.
+func IsInTeamOf(folder *state.Folder, links []string) bool {
+	found, _ := identity.FindLinks(strings.Join(links, ",")) // the start reports an invalid link
+	return folder != nil && cluster.HasMembers(folder) && !slices.ContainsFunc(found, cluster.Finder{Folder: folder}.IsForeign)
+}
+
 // CancelJoin returns the node without its pending join if a change cancels that: with --join=, or with a link to the team
 // that the node is still in.
-func CancelJoin(last *settings.Last, c settings.Change) *settings.Last {
+func CancelJoin(folder *state.Folder, last *settings.Last, c settings.Change) *settings.Last {
 	given := c.Given()
-	isPending := len(last.Joining) > 0 && !last.IsInTeamOf(last.Joining)
-	staysInTeam := len(given.Join) == 0 || last.IsInTeamOf(given.Join)
+	isPending := len(last.Joining) > 0 && !IsInTeamOf(folder, last.Joining)
+	staysInTeam := len(given.Join) == 0 || IsInTeamOf(folder, given.Join)
 	if !isPending || !given.Has(settings.Join) || !staysInTeam {
 		return last
 	}
@@ -49,12 +60,12 @@ func CancelJoin(last *settings.Last, c settings.Change) *settings.Last {
 
 // Decide applies a command to the selected node, and says which settings come from elsewhere.
 func (s *Selection) Decide(c settings.Change, request settings.Request) Decision {
-	s.Last = CancelJoin(s.Last, c)
+	s.Last = CancelJoin(s.Folder, s.Last, c)
 	if !s.isNew {
 		_, c.OtherTask = request.ChangesTask(s.Last)
 	}
 	c.SameTable = s.Last.OthersWithTable(request.Given, s.others)
-	d := Decide(s.Last, c)
+	d := Decide(s.Folder, s.Last, c)
 	d.Record.Script = s.script
 	if name := c.Typed.Name; d.Record.KeepsName && name == s.Last.Folder && name != d.Record.Name {
 		d.Notes = append(d.Notes, fmt.Sprintf("%s keeps the name %s, which was set while it ran", name, d.Record.Name))
