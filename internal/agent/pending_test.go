@@ -111,7 +111,7 @@ func TestAPendingJoin(t *testing.T) {
 			ana, bo, _ := changingTeams(t)
 			ana.serve("--join=" + link(bo)).serve()
 			bo.hasNoCopy()
-			if s := ana.settings(); *s.Lend || *s.Here || !*s.MembersOnly || !ana.sees("bo") {
+			if s := ana.settings(); *s.Lend || *s.Here != (link(bo) != "") || !*s.MembersOnly || !ana.sees("bo") {
 				t.Error(ana.Terminal())
 			}
 		})

@@ -92,13 +92,14 @@ func read(folder, file string) *Last {
 	return l
 }
 
-// WithoutJoin returns the node as it was before its pending join. Restrictions that the owner has stated since then stay.
-func (l *Last) WithoutJoin() *Last {
+// WithoutJoin returns the node as it was before its pending join, but with the restrictions added since. liftsInvited
+// excepts those of the invitation, unless they are dropped columns, which share a list with the owner's.
+func (l *Last) WithoutJoin(liftsInvited bool) *Last {
 	before := ReadBeforeJoin(l.Path)
-	own := l.Saved().Where(func(k Key) bool {
-		return k == Drop || l.Effective.Source(k) != FromInvitation // an invitation only adds to the owner's columns
+	kept := l.Saved().Where(func(k Key) bool {
+		return !liftsInvited || k == Drop || l.Effective.Source(k) != FromInvitation
 	})
-	before.Effective = before.Effective.Merge(before.Effective.tighteningBy(own))
+	before.Effective = before.Effective.Merge(before.Effective.tighteningBy(kept))
 	return before
 }
 

@@ -53,8 +53,13 @@ func CancelJoin(folder *state.Folder, last *settings.Last, c settings.Change) *s
 	if !isPending || !given.Has(settings.Join) || !staysInTeam {
 		return last
 	}
-	before := last.WithoutJoin()
-	before.Notes = append(before.Notes, "the pending join is cancelled, and so are the settings that came with it")
+	before := last.WithoutJoin(len(given.Join) == 0)
+	note := "the pending join is cancelled"
+	pending := last.Saved().Without(given.Keys()...)
+	if ended := pending.Differences(before.Effective, pending.Keys()...); len(ended) > 0 {
+		note += ", and with it" + pending.Only(ended...).Flags()
+	}
+	before.Notes = append(before.Notes, note)
 	return before
 }
 
