@@ -178,7 +178,7 @@ func (w *writer) useTeam(who string) {
 		w.step(who, "weighs", w.anybody())
 	}
 	for range 1 + w.IntN(3) {
-		w.step(who, w.pick("asks", "asks here", "labels 2", "labels 5", "labels 11", "labels undo", "labels clear", "asks", "rotates"))
+		w.step(who, w.pick("asks", "asks here", "labels 2", "labels 5", "labels 11", "labels undo", "labels clear", "sets", "rotates"))
 		if w.chance(0.4) {
 			w.step("all wait", w.delay())
 		}

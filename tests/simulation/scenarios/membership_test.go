@@ -111,6 +111,17 @@ func (s *scenario) writeToken(p *person, _ []string) {
 	}
 }
 
+// resume starts a node without flags. A pending join must go on.
+func (s *scenario) resume(p *person, _ []string) {
+	before := p.membership
+	if s.restartWith(p) && before.linkToken != "" {
+		p.membership = before
+		if !p.isJoining && !p.hasFollowed && p.storedNumber() == 0 && p.storedToken() != before.linkToken {
+			s.broken("a pending join is forgotten", "%s", p.Name)
+		}
+	}
+}
+
 func (s *scenario) found(p *person, _ []string) { s.restartWith(p, "--admin") }
 
 // follow starts a node with the link that another has shown last, even if that one does not run now.
@@ -301,17 +312,22 @@ func (w *writer) changeClass(who string) {
 		w.step(w.pick(who, w.people[0]), "expels", w.anybody())
 	case 1:
 		w.step(who, "expels", w.anybody(), "anyway")
-	case 2: // leaving during a join
-		inviter := w.anybody()
-		w.step(inviter, "stops")
-		w.step(who, "follows", inviter)
-		w.step(who, "quits")
-		w.step(inviter, "resumes")
+	case 2:
+		w.interruptJoin(who)
 	case 3:
 		w.step(who, "resumes")
 	default:
 		w.step(who, "follows", w.anybody())
 	}
+}
+
+// interruptJoin leaves or restarts while the inviter is off.
+func (w *writer) interruptJoin(who string) {
+	inviter := w.anybody()
+	w.step(inviter, "stops")
+	w.step(who, "follows", inviter)
+	w.step(who, w.pick("quits", "resumes"))
+	w.step(inviter, "resumes")
 }
 
 func TestMembership(t *testing.T) {
@@ -358,6 +374,19 @@ func TestMembership(t *testing.T) {
 			bo follows ana
 			bo quits
 			ana resumes
+			all heal`,
+		"a join outlasts a crash, with an administrator and without": `
+			ana founds
+			cy resumes
+			ana stops
+			cy stops
+			bo follows ana
+			di follows cy
+			bo is-killed
+			bo resumes
+			di resumes
+			ana resumes
+			cy resumes
 			all heal`,
 		"a join succeeds hours later": `
 			ana founds

@@ -75,6 +75,7 @@ type person struct {
 	isJoining   bool     // the node keeps trying a link, so its team may change at any time
 	settings    settings // the last confirmed settings; nil before the first start
 	unsure      settings // were asked for, and the process was killed or could not write them down
+	pending     settings // were asked for with a link or since, and end if another link cancels that join
 	read        []row    // training and test rows, as they were at the last start
 	isEdited    bool     // a file has changed since then
 	labelled    []int    // how many labelled rows it has; several counts if it was killed while they changed

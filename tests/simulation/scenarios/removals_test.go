@@ -167,6 +167,8 @@ func (w *writer) generateRemovals() {
 			w.step(who, "races", w.anybody(), w.anybody(), w.anybody())
 		case 9:
 			w.step(who, w.pick("quits", "follows "+w.anybody()))
+		case 10:
+			w.interruptJoin(who)
 		default:
 			w.step(who, "repeats")
 		}

@@ -58,6 +58,9 @@ func (s *scenario) wish(p *person, words []string) (asked settings, saysYes bool
 	}
 	p.mayHaveLent = p.mayHaveLent || asked.isOn("lend")
 	p.contest.hasKeptATest = p.contest.hasKeptATest || asked.isOn("hand-out") || asked["test"] != ""
+	if asked["join"] != "" && p.pending != nil {
+		p.doubt(p.pending)
+	}
 	switch name := asked["join"]; name {
 	case "":
 	case "nowhere":
@@ -74,6 +77,12 @@ func (s *scenario) wish(p *person, words []string) (asked settings, saysYes bool
 			s.hasMoved = s.hasMoved || p.settings != nil
 			p.contest.board = nil
 		}
+	}
+	if asked["join"] != "" && p.pending == nil {
+		p.pending = settings{}
+	}
+	if p.pending != nil {
+		maps.Copy(p.pending, asked)
 	}
 	return asked, slices.Contains(words, "yes")
 }
@@ -101,6 +110,9 @@ func (s *scenario) typeCommand(p *person, words []string) {
 	s.checkSent(p, p.settings)
 	asked, saysYes := s.wish(p, words)
 	args, mustWork := s.commandLine(p, asked), s.mustWork(p, asked, saysYes)
+	if asked["join"] == nowhere { // with new settings, the node stays away from its team
+		s.forget(p)
+	}
 	err := p.Serve(args...)
 	if code := yesCode.FindStringSubmatch(cmpOr(err, "")); code != nil && saysYes {
 		s.note("says yes to: %v", err)
@@ -272,6 +284,11 @@ func (s *scenario) confirm(p *person, asked settings, mustWork bool) {
 	s.checkHandedOut(p)
 	s.checkExportPolicy(p)
 	s.noteJoin(p, asked["join"])
+	if p.isJoining && p.pending != nil {
+		s.forget(p)
+	} else if !p.isFull && !p.mayCrash {
+		p.pending = nil
+	}
 	if link := asked["join"]; link != "" && mustWork && p.Runs() && !strings.HasSuffix(link, "="+p.token()) {
 		s.broken("a good link has not let a node in", "%s has %s, and was given %s", p.Name, p.link, link)
 	}
@@ -315,6 +332,20 @@ func (s *scenario) rename(p *person, _ []string) {
 		setup, err := laptop.Call[api.Setup](p.Laptop, "PATCH /settings", api.Settings{Name: &name})
 		if err != nil || *setup.Settings.Name != name {
 			s.broken("a node does not take a new name", "%s: %v", name, err)
+		}
+	}
+	s.confirm(p, nil, true)
+}
+
+// set fixes a weight as "caucus set" does, and clears it again. All other settings must stay.
+func (s *scenario) set(p *person, _ []string) {
+	if p.isFull || p.mayCrash || p.isEdited {
+		return
+	}
+	for _, weights := range [][]string{{p.Name + "=2"}, {}} {
+		setup, err := p.API().Set(s.t.Context(), api.Settings{Weights: &weights}, false)
+		if err != nil || !slices.Equal(*setup.Settings.Weights, weights) {
+			s.broken("a node does not take new weights", "%s: %v", p.Name, err)
 		}
 	}
 	s.confirm(p, nil, true)

@@ -31,6 +31,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	// In the terminal there are also answers=asked|none, id=id|none, allow-guessing=true, and with=PERSON|none for an exported file.
 	"types":      (*scenario).typeCommand,          // stops the node, and types "caucus serve" with some settings
 	"clicks":     whileRunning((*scenario).click),  // changes settings in the web UI
+	"sets":       whileRunning((*scenario).set),    // changes the weighting as "caucus set" does, and then back
 	"renames":    whileRunning((*scenario).rename), // takes another name in the web UI, and then the old one
 	"rotates":    whileRunning((*scenario).rotatePassword),
 	"stops":      func(_ *scenario, p *person, _ []string) { p.Stop() },
@@ -56,7 +57,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"writes-token": (*scenario).writeToken, // into the token file; "all" writes the first one again
 	"founds":       (*scenario).found,      // with --admin
 	"follows":      (*scenario).follow,     // bo follows ana: starts with her link, whether or not she runs
-	"resumes":      func(s *scenario, p *person, _ []string) { s.restartWith(p) },
+	"resumes":      (*scenario).resume,
 	"quits":        whileRunning((*scenario).quit),
 	"expels":       whileRunning((*scenario).expel), // ana expels bo [anyway|keeping]
 	"races":        (*scenario).race,
@@ -78,7 +79,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|heal|writes-token|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
-	is-at-home|tunnels|renames|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
+	is-at-home|tunnels|sets|renames|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	deploys|scales-down|writes-token|founds|resumes|quits|follows PERSON|expels PERSON( anyway| keeping)?|repeats|races PERSON PERSON PERSON|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
