@@ -37,8 +37,13 @@ func hasTokenOf(f cluster.Finder, link identity.Link) bool {
 }
 
 // meet waits for the teammates' model cards, and copies any label and column names that this node's model lacks.
-func (n *Node) meet(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+// A returning member waits only briefly, since its teammates still count a frozen one as online.
+func (n *Node) meet(ctx context.Context, isRejoining bool) {
+	timeout := joinTimeout
+	if isRejoining {
+		timeout = rejoinTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if !n.cluster.IsAlone() {
 		n.team.Refresh()

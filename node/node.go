@@ -139,6 +139,7 @@ func (n *Node) openFolder(c *Config) (err error) {
 // newTeam creates the cluster, the team and the privacy filter for outgoing messages. Nothing is sent until the cluster
 // starts.
 func (n *Node) newTeam(c Config) (err error) {
+	isRejoining := n.finder.IsRejoining(c.Join)
 	n.cluster, err = cluster.New(cluster.Config{
 		Machine:  c.Machine,
 		Folder:   n.folder,
@@ -149,7 +150,7 @@ func (n *Node) newTeam(c Config) (err error) {
 		Links:    c.Join,
 		Sources:  n.finder.Sources,
 		Port:     n.port.address().Port,
-		OnJoined: n.meet,
+		OnJoined: func(ctx context.Context) { n.meet(ctx, isRejoining) },
 		Admin:    c.Admin,
 		Metered:  c.isRemoteStudent(),
 		Records:  consensus.Records(c.Here),

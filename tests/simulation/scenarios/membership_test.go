@@ -87,7 +87,8 @@ func (s *scenario) deploy(p *person, _ []string) {
 
 // fileLeadsTo reports whether the token file has the token of another replica, which is not behind p's.
 func (s *scenario) fileLeadsTo(p, other *person) bool {
-	isAhead := other.storedNumber() > p.storedNumber() || other.storedToken() == p.storedToken()
+	hasToken := other.storedToken() == p.storedToken() && !s.isRevoked(p)
+	isAhead := other.storedNumber() > p.storedNumber() || hasToken
 	return other.storedToken() == s.fileToken() && isAhead
 }
 

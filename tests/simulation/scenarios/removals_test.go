@@ -27,6 +27,7 @@ type linkHistory struct {
 type removal struct {
 	by, victim *person
 	listed     []string // names of the members that were online, or kept
+	replaced   string   // the token before
 	token      string   // the remover's, just afterwards
 	time       time.Time
 	isVoid     bool // the node has replied that another removal took precedence
@@ -38,10 +39,10 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 	if err != nil {
 		return nil, err
 	}
-	r := removal{by: p, victim: victim, time: time.Now()}
+	r := removal{by: p, victim: victim, replaced: p.storedToken(), time: time.Now()}
 	reply, err := p.API().RemoveWith(s.t.Context(), victim.Name, api.RemoveOptions{KeepOffline: keepOffline})
 	r.token = p.storedToken()
-	if strings.HasSuffix(before.JoinLink, r.token) {
+	if r.token == r.replaced {
 		return nil, err
 	}
 	r.isVoid = err != nil
@@ -85,6 +86,13 @@ func (p *person) isSettledSince(then time.Time) bool {
 // isContested reports whether another removal has locked out the author of r, which may void r.
 func (s *scenario) isContested(r removal) bool {
 	return slices.ContainsFunc(s.removals, func(other removal) bool { return !slices.Contains(other.listed, r.by.Name) })
+}
+
+// isRevoked reports whether a removal that omits p has replaced p's token.
+func (s *scenario) isRevoked(p *person) bool {
+	return slices.ContainsFunc(s.removals, func(r removal) bool {
+		return r.replaced == p.storedToken() && !slices.Contains(r.listed, p.Name)
+	})
 }
 
 // checkRemovalsHold runs after each step.
