@@ -61,13 +61,6 @@ func (f Finder) IsRejoining(links []identity.Link) bool {
 func isAccepted(err error) bool { return err == nil || errors.Is(err, session.ErrSelf) }
 
 // Check is a dry run of joining. It returns nil if one of the links would let the node in. It ignores outdated ones.
-func (f Finder) Check(ctx context.Context, links []identity.Link) []LinkError {
-	sessions := session.New(session.Config{Folder: f.Folder})
-	defer sessions.Close()
-	return f.check(ctx, sessions, links)
-}
-
-// Check is Finder.Check for a running node, which recognises a link to itself.
 func (c *Cluster) Check(ctx context.Context, f Finder, links []identity.Link) []LinkError {
 	return f.check(ctx, c.sessions, links)
 }

@@ -62,15 +62,6 @@ func (n *Node) CheckLinks(ctx context.Context, c Config) error {
 	return describeFailures(f, n.cluster.Check(ctx, f, c.Join))
 }
 
-// CheckLinks is Node.CheckLinks for a node that has not started yet.
-func CheckLinks(ctx context.Context, c Config) error {
-	f := c.finder("")
-	if f.IsRejoining(c.Join) { // its inviter may be frozen, or have a newer token that only a running node can get
-		return nil
-	}
-	return describeFailures(f, f.Check(ctx, c.Join))
-}
-
 func describeFailures(f cluster.Finder, failures []cluster.LinkError) (problems error) {
 	for _, failure := range failures {
 		problems = errors.Join(problems, advise(f, failure.Link, failure.Err))

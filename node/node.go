@@ -180,6 +180,11 @@ func (n *Node) newTeam(c Config) (err error) {
 // newServer returns the node's HTTP server, without add-ons. It handles no request until serve is called.
 func (n *Node) newServer(c Config) *server.Server {
 	facts := c.PrivacyFacts()
+	if set, restart := c.Setup.Command, facts.Again; set != nil {
+		facts.Again = func(setting, value string) string {
+			return cmp.Or(set(strings.TrimPrefix(n.url, "http://"), setting, value), restart(setting, value))
+		}
+	}
 	return &server.Server{
 		Version: c.Version, Origins: c.Origins, Port: n.port.localPort, Events: n.events, Stop: c.Stop,
 		Password: n.folder.Password, OldPasswords: n.folder.OldPasswords, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,

@@ -115,15 +115,20 @@ func (h *Host) assemble(d draft, wanted settings.Settings) node.Config {
 }
 
 // groups clusters the model's rows into groups of at least minRows. It returns nil if minRows is 0, or there are no rows.
-func (d *draft) groups(minRows int) *groups.Set {
-	switch card := d.Model.Card().CountingPersons(d.PersonCounts); {
+func (d *draft) groups(minRows int) (set *groups.Set) {
+	byRows := d.Model.Card()
+	card := byRows.CountingPersons(d.PersonCounts)
+	switch {
 	case minRows <= 0 || d.lacksPersons:
 	case d.parent.rows != nil:
-		return d.groupsOfParent(card.Columns, minRows)
+		set = d.groupsOfParent(card.Columns, minRows)
 	case d.Table != nil:
-		return groups.Of(d.Table, minRows, card)
+		set = groups.Of(d.Table, minRows, card)
 	}
-	return nil
+	if set != nil && len(card.RareCategories(minRows)) > len(byRows.RareCategories(minRows)) {
+		set.Columns = set.ColumnsOf(card) // the model's own card lists more categories than the centroids have
+	}
+	return set
 }
 
 // fewCentroidsNote warns if a table of many rows has so few persons that its centroids say little about teammates.
@@ -163,7 +168,7 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
 		return values
 	}
 	set := groups.OfRows(columns, len(rows), row, minRows, persons)
-	if set != nil && (len(kept) < len(all) || d.PersonCounts != nil) {
+	if set != nil && len(kept) < len(all) {
 		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
 	}
 	return set

@@ -52,7 +52,7 @@ func (h *runner) setup(ctx context.Context, fixed string) server.Setup {
 			return api.NewProblem(http.StatusServiceUnavailable, "your node is stopping. Restart it, and then change it")
 		}
 	}
-	return server.Setup{Fixed: fixed, Now: now, Change: ask}
+	return server.Setup{Fixed: fixed, Now: now, Change: ask, Command: setCommand}
 }
 
 // watch prints status updates and applies changes from the web UI, until ctx ends or the node fails.
@@ -154,7 +154,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		return nil, err
 	}
 	if c.MustLast {
-		if err := h.plan.Stored.CheckLasting(typed, h.command); err != nil {
+		if err := h.checkSet(typed); err != nil {
 			return nil, err
 		}
 	}
@@ -187,6 +187,23 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		return h.reweightedPlan(d)
 	}
 	return h.makePlan(ctx, d)
+}
+
+// checkSet refuses what "caucus set" cannot do.
+func (h *runner) checkSet(typed settings.Settings) error {
+	if target := h.plan.label; target != "" && typed.Drops(target) && !typed.Has(settings.Label) {
+		return fmt.Errorf("%s is the target, so it cannot be dropped. Restart the node with another one first", target)
+	}
+	return h.plan.Stored.CheckLasting(typed, h.command)
+}
+
+// setCommand returns the "caucus set" command that changes a setting of the node at an address, or "" if there is none.
+func setCommand(address, setting, value string) string {
+	k := settings.Key(setting)
+	if !slices.Contains(settings.KeysOf("set"), k) {
+		return ""
+	}
+	return terminal.Program() + " set --node " + address + k.Flag(value)
 }
 
 // checkTask reports whether a change may make the node predict something else. It fails with a question if that, or a link,

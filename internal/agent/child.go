@@ -225,7 +225,7 @@ func (n *notebook) startNotes(team api.Members) (notes []string) {
 	default:
 		notes = []string{"You are still in your team, but " + team.JoinProblem}
 	}
-	if len(n.plan.Record.Joining) > 0 && !n.plan.Change.Typed.Has(settings.Join) {
+	if len(n.plan.Record.Joining) > 0 && !n.plan.Change.Given().Has(settings.Join) {
 		notes = append(notes, `your last join is still pending. To cancel it, pass join=""`)
 	}
 	notes = slices.Concat(notes, n.plan.Notes, n.plan.warnings)

@@ -45,6 +45,8 @@ func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, t
 	if resume.IsInTeamOf(config.Folder, model.Join) {
 		timeout = memberTimeout
 	}
+	slow := time.AfterFunc(memberTimeout+time.Second, func() { fmt.Fprintln(h.Terminal.Err, "Waiting for the team to answer ...") })
+	defer slow.Stop()
 	ask := func(links []identity.Link) (*identity.Link, hiddentest.Offer) {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()

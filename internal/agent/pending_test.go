@@ -123,6 +123,13 @@ func TestAPendingJoin(t *testing.T) {
 		ana.serve().shows("NOT joined: this join link is no longer valid")
 		bo.hasNoCopy()
 	})
+	simulation.RunCase(t, "may come from a config file", func(t *simulation.T) {
+		ana, bo, cy := changingTeams(t)
+		ana.serve("--join=")
+		config := ana.write("c.yaml", []string{"lend: true", "join: " + cy.link().String()})
+		ana.serve(config).serve(config).serve().shows("NOT joined")
+		bo.hasNoCopy()
+	})
 	simulation.RunCase(t, "ends with leave", func(t *simulation.T) {
 		ana, bo, cy := changingTeams(t)
 		ana.want(200, "", "POST /leave", "{}")

@@ -23,6 +23,11 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 		const text = "your table has no column %s to drop. If it has another name here, drop that too"
 		h.note(d, fmt.Sprintf(text, question.ListNames(d.Table.NotDropped)))
 	}
+	isArray := d.parent.rows != nil && card.Find("feature0") >= 0
+	if isArray && slices.ContainsFunc(wanted.Drop, func(name string) bool { return card.Find(name) < 0 }) {
+		const text = "X has no column names, so %s may be among the features that teammates see. Name them with columns="
+		h.note(d, fmt.Sprintf(text, question.ListNames(wanted.Drop)))
+	}
 	h.addParentTable(d, wanted.Drop)
 	switch {
 	case wanted.Person == "":
@@ -37,7 +42,8 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 		return fmt.Errorf("the model has no feature %q with enough persons. Share it again, with person=", wanted.Person)
 	case d.parent.rows != nil || isOwnFile:
 		d.lacksPersons = true
-		const text = "no centroids leave, since your rows do not have the persons of %s. %v"
+		d.PersonCounts = make([]map[string]int, len(card.Columns))
+		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. %v"
 		h.note(d, fmt.Sprintf(text, wanted.Person, advice.ChoosePerson))
 		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
 	}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"caucus/cluster"
 	"caucus/cluster/state"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
@@ -145,7 +146,9 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 		debug.FreeOSMemory() // the node may now idle for hours, so release the memory used for training
 	}
 	for _, link := range config.Join {
-		h.Terminal.Say("Joining %s ...", link.URL)
+		if !cluster.IsOutdated(h.folder, link) {
+			h.Terminal.Say("Joining %s ...", link.URL)
+		}
 	}
 	return nil
 }

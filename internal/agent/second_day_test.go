@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -43,21 +44,27 @@ func (p *person) cardOf(teammate *person) (card team.Card) {
 	return cards[teammate.members().Self].Card
 }
 
+// train saves a model of visits, and returns its path.
+func (p *person) train(name, table string, drop ...string) string {
+	whole, err := dataset.Open(table, dataset.Options{Label: "stays", Drop: drop})
+	p.check(err)
+	model, err := train.New(p.Context(), whole, train.Options{Kind: "tree", Save: true})
+	p.check(err)
+	var file bytes.Buffer
+	p.check(model.Save(&file))
+	p.check(os.WriteFile(p.path(name), file.Bytes(), 0o600))
+	return p.path(name)
+}
+
 func TestAModelFileKeepsDropAndPerson(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
-		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
+		bo.serve(bo.write("own.csv", visits()[:200]), "--model=bayes", "--label=stays")
 		table := ana.write("t.csv", visits())
-		whole, err := dataset.Open(table, dataset.Options{Label: "stays", Drop: []string{"nr"}})
-		ana.check(err)
-		model, err := train.New(t.Context(), whole, train.Options{Kind: "tree", Save: true})
-		ana.check(err)
-		var file bytes.Buffer
-		ana.check(model.Save(&file))
-		ana.check(os.WriteFile(ana.path("m.caucus"), file.Bytes(), 0o600))
-
 		for _, args := range [][]string{
 			{"--model=tree", "--person=nr", "--drop=illness", "--join", bo.link().String()},
-			{"--model-file", ana.path("m.caucus")},
+			{"--model-file", ana.train("all.caucus", table, "nr")},
+			{"--model-file", ana.train("fewer.caucus", table, "nr", "illness")},
 		} {
 			card := bo.cardOf(ana.serve(append(args, "--data", table, "--label=stays")...))
 			sent, _ := json.Marshal(card)
@@ -76,8 +83,8 @@ func TestNoCentroidsLeaveUntilThePersonsAreFound(t *testing.T) {
 		ana.serve(ana.write("t.csv", lines), "--model=tree", "--person=nr", "--join", bo.link().String())
 		lines[0] = strings.Replace(lines[0], "nr", "case", 1)
 		ana.serve(ana.write("renamed.csv", lines)).shows("no centroids leave")
-		if bo.cardOf(ana.serve()).Groups != nil {
-			t.Error("centroids have left")
+		if card := bo.cardOf(ana.serve()); card.Groups != nil || card.Columns[card.Find("ward")].Values != nil {
+			t.Error("centroids or categories have left")
 		}
 		ana.want(200, "", "PATCH /settings", `{"person":"case"}`)
 		if !bo.cardOf(ana).Groups.ByPersons {
@@ -135,5 +142,22 @@ func TestReweightingReadsNoTable(t *testing.T) {
 		teacher.check(os.Remove(teacher.path("plants.csv")))
 		teacher.want(200, `"weights":["ana=0"]`, "PATCH /settings?lasting=true", `{"weights":["ana=0"]}`)
 		teacher.eventually("GET /board", `"name":"ana","model":"bayes","rank"`)
+	})
+}
+
+func TestHiddenRowsAreFoundInARoundedCopy(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher := newPerson(t, "teacher")
+		table := func(name, format string) string {
+			lines := []string{"age,visits,weight,height,ill"}
+			for i := range 200 {
+				x := float64(i)
+				lines = append(lines, fmt.Sprintf(format, i*37%61, i*i%53, 70+9*math.Sin(x), 170+9*math.Cos(3*x), i%3 == 0))
+			}
+			return teacher.write(name, lines)
+		}
+		teacher.serve(table("raw.csv", "%d,%d,%.3f,%.3f,%t"), "--model=bayes", "--hand-out")
+		err := teacher.Serve(table("rounded.csv", "%d,%d,%.0f,%.0f,%t"), "--model=bayes", "--hand-out", "--name=second")
+		teacher.has(fmt.Sprint(err), `at least [345]\d rows from the hidden test`)
 	})
 }

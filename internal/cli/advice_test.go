@@ -69,7 +69,7 @@ func (o typist) sheet(url string) (text string, commands []string) {
 			if strings.HasPrefix(line.Stop, "caucus ") && !strings.Contains(line.Stop, " --node ") {
 				o.t.Errorf("%q names no node", line.Stop)
 			}
-			if strings.HasPrefix(line.Stop, "caucus serve") && !slices.Contains(commands, line.Stop) {
+			if strings.HasPrefix(line.Stop, "caucus se") && !slices.Contains(commands, line.Stop) {
 				commands = append(commands, line.Stop)
 			}
 		}
@@ -95,7 +95,7 @@ func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
 		table += fmt.Sprintf("%s,%s,%d.5,%t\n", []string{"Quill", "Zebulon"}[i%2], []string{"oncology", "cardiology", "skin"}[i%3], i*7%60, i*7%60 > 30)
 	}
 	putFile(t, filepath.Join(o.dir, "lab.csv"), table)
-	url, stop := o.serve("caucus serve lab.csv --label sick --drop doctor --model tree --lend")
+	url, _ := o.serve("caucus serve lab.csv --label sick --drop doctor --model tree --lend")
 	flowers, _ := o.serve("caucus serve --name flowers") // commands ask the newest node by default
 	_, commands := o.sheet(url)
 
@@ -113,12 +113,9 @@ func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
 		}
 		line := strings.Replace(commands[i], "COLUMN", "ward", 1)
 		commands = slices.Delete(commands, i, i+1)
-		out, err := o.command(line).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), "-tree runs. To change it") || !strings.Contains(string(out), strings.Replace(line, " serve ", " set ", 1)) {
-			t.Fatalf("%s, beside its node: %v, %s", line, err, out)
+		if out, err := o.command(line).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v, %s", line, err, out)
 		}
-		stop()
-		url, stop = o.serve(line)
 		sheet, _ := o.sheet(url)
 		got := strangerGets(t, url)
 		if !strings.Contains(sheet, c.sheet) || !strings.Contains(got, c.stranger) || strings.Contains(got, c.never) || strings.Contains(got, "Quill") {

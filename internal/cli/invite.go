@@ -33,6 +33,9 @@ func inviteCommand(a *asker) *cobra.Command {
 				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
 					say("Note: %s", m.InvitationNote)
 				}
+				if m.JoinProblem != "" {
+					say("Note: this link may not lead to your team, since this node is not in it: %s", m.JoinProblem)
+				}
 				showTunnelProblem(m)
 			})
 		},

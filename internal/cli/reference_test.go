@@ -161,7 +161,7 @@ A setting comes from the first of these that has it:
 - These last for one start: %s. A join that has not succeeded yet [stays pending](../guides/team.md).
 - Changing --data resets %s.
 - **Omitting a restriction never lifts it:** %s. The one exception: a non-interactive "serve" or a "PATCH /settings" that replaces one table by another ends --drop, with a warning.
-- A kept column that the table lacks stays saved. If that is --person, no centroids leave until you name another column, or clear it.
+- A kept column that the table lacks stays saved. If that is --person, no centroids or categories leave until you name another column, or clear it.
 - An invitation only tightens restrictions. It never replaces your --person, or your --groups 20 by 0. Restrictions beside --join count as invited, except for a --drop without "+".
 - "caucus.share" saves and restores only the restrictions, and the weighting that "set" or the web UI has changed. Its other arguments last for one call.
 

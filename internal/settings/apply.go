@@ -85,6 +85,7 @@ func apply(stored Stored, c Change) (r Result) {
 	now = now.Merge(r.Inherited)
 	r.Invited = now.tighteningBy(invited)
 	now = now.Merge(r.Invited)
+	now = now.saving(added).saving(invited)
 	r.Notes = append(r.Notes, declinedNotes(now, invited)...)
 	typed := withoutColumns(slices.Concat(given.columns(), added.Drop), before.columns()...)
 	r.Optional = withoutColumns(now.columns(), typed...)
@@ -132,6 +133,18 @@ func (s Settings) sharedForTask(given Settings) Settings {
 func (s Settings) tighteningBy(other Settings) Settings {
 	other.Drop = withoutTarget(other.Drop, s.Label)
 	return s.tightened(other).Where(func(k Key) bool { return s.isTightenedBy(other, k) })
+}
+
+// saving gives a restriction the source that it has in stated, if a variable or the file happens to include it already.
+// It then outlasts those.
+func (s Settings) saving(stated Settings) Settings {
+	for _, k := range stated.Keys() {
+		isUnsaved := s.Source(k) == FromEnvironment || s.Source(k) == FromFile
+		if isUnsaved && (k == Drop || s.agrees(stated, k)) {
+			s = s.Stating(stated.Source(k), k)
+		}
+	}
+	return s
 }
 
 // inherited returns what the restrictions of other nodes with the same table change.

@@ -39,3 +39,13 @@ func TestSwitchesOutliveDamagedSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestATypedRestrictionOutlastsAnEqualVariable(t *testing.T) {
+	root := t.TempDir()
+	t.Setenv("CAUCUS_HERE", "true")
+	start(t, root, "--here --join http://a:1")
+	t.Setenv("CAUCUS_HERE", "")
+	if got, _ := start(t, root, ""); got != "here=true" {
+		t.Errorf("got %q", got)
+	}
+}

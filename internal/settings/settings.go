@@ -92,4 +92,4 @@ const Example = "flowers"
 const YesToAll = "all"
 
 // UnnamedPersons is the value of Person if a notebook has stated the persons by their ids, and not by a column.
-const UnnamedPersons = "(ids from a notebook)"
+const UnnamedPersons = "the ids that you passed to share"

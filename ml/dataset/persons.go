@@ -24,7 +24,7 @@ func (f *file) findPersons() error {
 	if f.person, err = f.find(name); err != nil && slices.Contains(f.options.Optional, name) {
 		return nil
 	} else if err != nil {
-		return fmt.Errorf("--person: %w (--person= clears the setting)", err)
+		return fmt.Errorf("cannot find the persons: %w (--person= clears the setting)", err)
 	}
 	for cell := range f.person.RawCells() {
 		f.personIDs = append(f.personIDs, rowmatch.NormalID(cell))

@@ -16,6 +16,9 @@ type Setup struct {
 	Fixed  string // why the web UI cannot change the node's table and model; if Change is nil, nothing can change
 	Now    func() api.Setup
 	Change func(Change) error // restarts the node, and returns when it runs again
+
+	// Command returns the shell command that changes a setting of the node at an address, or "". It may be nil.
+	Command func(address, setting, value string) string
 }
 
 // A Change is a request of PATCH /settings.

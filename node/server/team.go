@@ -28,11 +28,7 @@ func (s *Server) members(c *gin.Context) (any, error) {
 
 func (s *Server) remove(c *gin.Context) (any, error) {
 	var options api.RemoveOptions
-	if c.Request.ContentLength != 0 {
-		if err := DecodeJSON(c, &options); err != nil {
-			return nil, err
-		}
-	}
+	_ = DecodeJSON(c, &options) // clients of earlier releases may send any body, or none
 	before := s.Team.Now()
 	for _, m := range before.Members {
 		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.Knows(m.ID) {

@@ -155,7 +155,7 @@ class Node(contextlib.AbstractContextManager):
         ----------
         **settings
             `here`, `members_only`, `groups`, `drop`, `person`, `weights`, `trust`, `for_` and `labels_from` are
-            saved for the next `share` under this name. `name` and `lend` last until then.
+            saved for the next `share` under this name. `name` and `lend=False` last until then.
             A list or dict replaces the earlier one, and an empty one clears it.
 
         Returns

@@ -147,7 +147,8 @@ def share(
         except NotLentError as e:
             not_lent = str(e)
     unnamed, name = not name, name or voter.card["kind"]
-    for old in [node for node in shared if node._folder == name]:
+    replaced = [node for node in shared if node._folder == name]
+    for old in replaced:
         old.close()  # the cell ran again
     server = Server(voter, apply_settings)
     settings.update(upstream=server.url, join=join, name=name)
@@ -177,6 +178,7 @@ def share(
     if folds:
         units = started.get("units", [])  # these lack rows if the node has only a sample
         folds.start(child.send, units if len(units) == len(voter.right) else persons)
+    _tell_membership(node, started, is_added=not replaced)
     _tell(node, voter, started, bool(lent_rows), not_lent)
     lends_answers = bool(lent_rows) and "in_copy" in started
     holders = await_copies(node, with_votes=lends_answers)
@@ -201,7 +203,6 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     if "left_behind" in started:
         names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
         print(f"This is a new node in a new team. To rejoin your teammates with this model, add {names}.")
-    _tell_membership(node, started)
     print("Web UI: node.page. Teammates' join=: node.join_link. Both grant access, so do not publish them.")
     print(f"Leaderboard: node.evaluate(). Privacy report: !caucus privacy --node {node.url}")
     if "rare_labels" in started:
@@ -217,13 +218,14 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
         print(f"Teammates can keep a copy of {what}. {started['in_copy']}")
 
 
-def _tell_membership(node: "Node", started: dict[str, Any]) -> None:
+def _tell_membership(node: "Node", started: dict[str, Any], is_added: bool) -> None:
     """Say whom the node has joined, and which of its settings are not from this call."""
     teammates = started.get("teammates", [])
     if teammates:
         more = f" and {len(teammates) - LISTED} more" if len(teammates) > LISTED else ""
         print(in_python(f"{node.name} is in a team with {', '.join(teammates[:LISTED])}{more}."))
-    if own := [other for other in shared if other is not node and other.name in teammates]:
+    own = [other for other in shared if other is not node and other.name in teammates]
+    if own and is_added:
         first = own[0]
         print(f"This adds another member from this process. To replace {first.name}, use name={first._folder!r}.")
     if started.get("kept"):

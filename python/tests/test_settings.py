@@ -108,3 +108,9 @@ def test_a_list_arrives_as_a_list(share: Share) -> None:
     request = urllib.request.Request(node.url + "/card", headers={"Origin": "https://b.example"})
     with urllib.request.urlopen(request) as reply:
         assert reply.headers["Access-Control-Allow-Origin"] == "https://b.example"
+
+
+def test_a_kept_drop_cannot_find_its_column_in_an_array(share: Share) -> None:
+    share(LINEAR, X, y, name="a", drop=["c"])
+    with pytest.warns(UserWarning, match="X has no column names, so c may be"):
+        share(LogisticRegression().fit(X.values, y), X.values, y, name="a")

@@ -91,7 +91,8 @@ var machineCount atomic.Int32
 
 func newMachine(t *testing.T) *machine {
 	n := machineCount.Add(1)
-	m := &machine{t: t, name: fmt.Sprint("m", n), address: fmt.Sprintf("10.0.%d.2", n), router: fmt.Sprintf("10.0.%d.1", n), home: t.TempDir()}
+	network := fmt.Sprintf("10.%d.%d.", n/256, n%256)
+	m := &machine{t: t, name: fmt.Sprint("m", n), address: network + "2", router: network + "1", home: t.TempDir()}
 	sh(t, `
 		ip netns add NAME
 		ip link add NAME type veth peer name eth0 netns NAME

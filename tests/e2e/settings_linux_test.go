@@ -75,7 +75,7 @@ func writeSettingInputs(t *testing.T) (dir string) {
 			t.Fatal(err)
 		}
 	}
-	sh(t, "cd DIR; CAUCUS_STATE_DIR=DIR OLD train a.csv --model tree --save m.caucus", "DIR", dir, "OLD", oldProgram+"0.9.0")
+	sh(t, "cd INPUTS; CAUCUS_STATE_DIR=INPUTS OLD train a.csv --model tree --save m.caucus", "INPUTS", dir, "OLD", oldProgram+"0.9.0")
 	return dir
 }
 

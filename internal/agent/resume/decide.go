@@ -30,10 +30,10 @@ func Decide(folder *state.Folder, last *settings.Last, c settings.Change) Decisi
 	switch {
 	case !given.Has(settings.Join) && len(last.Joining) > 0:
 		d.Settings.Join = last.Joining
-	case IsInTeamOf(folder, c.Typed.Join):
+	case IsInTeamOf(folder, given.Join):
 		d.Record.Joining = nil
-	default: // a link in the environment or the file comes again by itself
-		d.Record.Joining = c.Typed.Join
+	default:
+		d.Record.Joining = given.Join
 	}
 	return d
 }
@@ -79,7 +79,7 @@ func (s *Selection) Decide(c settings.Change, request settings.Request) Decision
 	s.say("As your other node with this table:", d.Inherited)
 	s.say("To lift these restrictions, restart with", d.Kept.Merge(d.Inherited).Restrictions().Reset())
 	s.say("As the invitation asks:", d.Invited.Without(c.Typed.Keys()...))
-	if len(d.Record.Joining) > 0 && !c.Typed.Has(settings.Join) {
+	if len(d.Record.Joining) > 0 && !request.Given.Has(settings.Join) {
 		s.terminal.Say("Your last join is still pending. To cancel it, and the settings that came with it, restart with --join=")
 	}
 	return d

@@ -1,7 +1,6 @@
 package resume
 
 import (
-	"fmt"
 	"os"
 	"slices"
 
@@ -40,11 +39,13 @@ func (s *Selection) WarnOfUndropped(t *terminal.Terminal, d Decision, card ml.Ca
 		return
 	}
 	names := shell.Columns(columns)
-	warning := fmt.Sprintf(what+", so others can see data about it", names)
-	if d.Change.FrontEnd != settings.API {
-		warning += ". To drop it, press Ctrl-C and run:\n  " + Restart(s.Name, settings.Drop.Flag(shell.Columns(slices.Concat(now.Drop, columns))))
+	warning := "Note: " + what + ", so others can see data about it"
+	if d.Change.FrontEnd == settings.API {
+		t.Say(warning, names)
+		return
 	}
-	t.Say("Note: %s", warning)
+	again := Restart(s.Name, settings.Drop.Flag(shell.Columns(slices.Concat(now.Drop, columns))))
+	t.Say(warning+". To drop it, press Ctrl-C and run:\n  %s", names, again)
 }
 
 // columnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an

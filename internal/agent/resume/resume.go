@@ -139,12 +139,16 @@ func (s *Selection) Save(next settings.Record, joins bool) {
 	}
 	now := settings.ReadLast(s.Folder.Path(""))
 	if changed, back := s.Last.Changes(now); !changed.IsEmpty() {
+		if len(now.Joining) > 0 && len(s.Last.Joining) == 0 {
+			back = settings.Settings{}.Stating(settings.FromFlag, settings.Join)
+		}
 		s.terminal.Say("Your node has changed:%s. To undo this, press Ctrl-C and run:\n  %s", changed.Flags(), Restart(s.Name, back.Flags()))
 	}
 	all := append(slices.Clone(s.others), now)
 	inTeam := slices.IndexFunc(s.others, func(l *settings.Last) bool { return len(l.Teammates) > 0 && l.Effective.Name == "" && !l.Running })
 	switch called, stopped := now.CalledBy(all), s.stoppedOthers(); {
 	case len(s.others) == 0:
+	case s.isNew && len(s.Last.Teammates) > 0: // a notebook has run it before
 	case s.isNew && now.Effective.Name != "" && !joins && inTeam >= 0:
 		s.terminal.Say("A new name creates a new node, which is not in your team. To go back, press Ctrl-C and run:\n  %s\n"+
 			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), ""), settings.Name.Flag(now.Effective.Name))

@@ -55,7 +55,7 @@ var (
 		"Members would get %s that you have hidden so far, with the answers.",
 	}
 	otherTestLeaves = consequence{
-		"Members would get %s from the hidden test of your node %s, with their labels.",
+		"Members would get at least %s from the hidden test of your node %s, with their labels.",
 		"%s of the node %s",
 	}
 	earlierTestLeaves = consequence{

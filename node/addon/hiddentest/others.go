@@ -1,5 +1,12 @@
 package hiddentest
 
+import (
+	"slices"
+
+	"caucus/ml/rowmatch"
+	"caucus/ml/table"
+)
+
 // An OtherTest is the hidden test of another node of the same user.
 type OtherTest struct {
 	Node       string
@@ -29,9 +36,47 @@ func (c *change) listRowsOfOthers() {
 		if leaving.IsSource = other.State.CountHidden(whole) > 0; leaving.IsSource {
 			count = max(count, other.State.CountHidden(leaving))
 		}
+		for _, known := range other.State.Tables {
+			count = max(count, c.countDespiteRewriting(other.State, known, newlyOffered))
+		}
 		if count > 0 {
 			c.News.OtherRows = append(c.News.OtherRows, OtherRows{other.Node, count})
 			c.News.content = c.Source.content
 		}
 	}
+}
+
+// countDespiteRewriting returns how many of some rows a table keeps back, if the columns that were not rounded or rescaled
+// pair most rows.
+func (c *change) countDespiteRewriting(s State, known *record, rows []int) (count int) {
+	rewritten := rewrittenColumns(known, c.Source.cells)
+	if len(rewritten) == 0 {
+		return 0
+	}
+	from := equalRows(known.without(rewritten...), c.Source.cells.without(rewritten...), c.answer)
+	if paired := len(from) - rowmatch.Count(from)[-1]; 2*paired <= min(len(from), len(known.Rows)) {
+		return 0
+	}
+	for _, i := range table.Pick(from, rows) {
+		if i >= 0 && s.isKeptBack(known.Rows[i]) {
+			count++
+		}
+	}
+	return count
+}
+
+// rewrittenColumns returns the columns of which most old values are gone.
+func rewrittenColumns(old, now *record) (names []string) {
+	for j, name := range old.Names {
+		k := slices.Index(now.Names, name)
+		if k < 0 {
+			continue
+		}
+		present := rowmatch.Count(now.Cells[k])
+		gone := slices.DeleteFunc(slices.Clone(old.Cells[j]), func(cell uint32) bool { return present[cell] > 0 })
+		if 2*len(gone) > len(old.Cells[j]) {
+			names = append(names, name)
+		}
+	}
+	return names
 }

@@ -29,21 +29,22 @@ var (
 	// terminalOnly matches "FILE: TEXT" if the page never shows that text. It belongs to a command, or to a setting that
 	// only a command line has.
 	terminalOnly = regexp.MustCompile(strings.Join([]string{
-		`^internal/(cli/|terminal/\w+\.go|agent/resume/|agent/(screen|loader/upstream|demo|export)\w*\.go)`,
-		`^internal/settings/(args|load|flags|service|token)\.go`,
+		`^internal/(cli/|terminal/\w+\.go|agent/resume/|agent/(config|screen|loader/upstream|demo|export)\w*\.go)`,
+		`^internal/settings/service\.go`,
 		`^node/(addon/(batch|pack)/|model/(upstream|llm)/|names/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,
 		`^node/model/answers/`,
-		`description:"|--child|--node starts|a notebook cannot|add --drop %q|add --lend=false|--groups 5 --here=false|caucus serve --join`,
+		`description:"|--child|--node starts|a notebook cannot|add --drop %q|add --lend=false|caucus serve --join`,
 		`--label-names|caucus export|as a file for --with|start with --tunnel [a-z]`,
 	}, "|"))
 )
 
-func flagsWithControls() []string {
-	flags := []string{"for"}
+func flagsWithControls() (flags []string) {
 	for field := range reflect.TypeFor[api.Settings]().Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		flags = append(flags, name)
+		if name != "labels-from" { // only "caucus set" changes it
+			flags = append(flags, name)
+		}
 	}
 	return flags
 }

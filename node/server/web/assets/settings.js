@@ -118,10 +118,16 @@ export async function change(settings, outcome, describe) {
   return ended.finally(() => { running = undefined; });
 }
 
+/**
+ * mustLast reports whether a change is refused if a variable or a config file would undo it, as by "caucus set".
+ * @param {Settings} settings
+ */
+const mustLast = (settings) => "groups" in settings || "weights" in settings;
+
 /** @type {typeof change} */
 async function apply(settings, outcome, describe) {
   try {
-    const setup = await sendAndAsk("/settings", settings, outcome);
+    const setup = await sendAndAsk(mustLast(settings) ? "/settings?lasting=true" : "/settings", settings, outcome);
     if (!setup) return false;
     await refresh();
     showDone(describe(setup), setup.command);
