@@ -132,6 +132,9 @@ func (c *Cluster) findUnauthorised(chain ledger.Chain, admin identity.ID) (_ led
 	for _, tag := range c.teamTags() {
 		seals = append(seals, tag.seal())
 	}
+	for _, r := range c.currentHistory().Chain { // a node that is behind has never had these tokens
+		seals = append(seals, r.Seal)
+	}
 	c.mu.Unlock()
 	for _, r := range chain {
 		author, text, err := identity.Verify(r.Resignation)

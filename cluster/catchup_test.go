@@ -155,7 +155,9 @@ func TestCatchingUp(t *testing.T) {
 			r.removeKeeping("ana", "cy")
 			_ = r.nodes["ana"].Leave()
 			r.removeKeeping("eve", "di")
+			r.sleep("di eve") // so bo first hears of one removal from cy, who lacks its token
 			r.wake("bo")
+			r.wake("di eve")
 			r.expectTeam("bo eve")
 			if bo := r.nodes["bo"]; bo.Admin().Former != "" || len(bo.Away()) > 0 {
 				r.t.Errorf("bo has %+v, and waits for %v", bo.Admin(), bo.Away())

@@ -3,6 +3,7 @@ package node_test
 import (
 	"testing"
 
+	"caucus/node"
 	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
 )
@@ -16,11 +17,12 @@ func testThePortOfTheModelServerStaysFree(t *simulation.T) {
 	root := t.TempDir()
 	yesterday := start(t, root, "ana", passengers(0, "Age"))
 	yesterday.Close()
-	server, err := upstream.Open(t.Context(), "http://"+addressOf(yesterday)+"/score", upstream.Options{Machine: t.Local.Machine})
+	url := "http://" + addressOf(yesterday) + "/score"
+	server, err := upstream.Open(t.Context(), url, upstream.Options{Machine: t.Local.Machine})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if today := startAt(t, "127.0.0.1:", root, "ana", server); today.URL() == yesterday.URL() {
+	if today := run(t, root, node.Config{Name: "ana", Model: server, ServerURL: url, Listen: "127.0.0.1:"}); today.URL() == yesterday.URL() {
 		t.Errorf("the node has taken %s, and asks itself", today.URL())
 	}
 }

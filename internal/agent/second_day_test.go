@@ -44,8 +44,8 @@ func (p *person) cardOf(teammate *person) (card team.Card) {
 	return cards[teammate.members().Self].Card
 }
 
-// train saves a model of visits, and returns its path.
-func (p *person) train(name, table string, drop ...string) string {
+// saveModel saves a model of visits, and returns its path.
+func (p *person) saveModel(name, table string, drop ...string) string {
 	whole, err := dataset.Open(table, dataset.Options{Label: "stays", Drop: drop})
 	p.check(err)
 	model, err := train.New(p.Context(), whole, train.Options{Kind: "tree", Save: true})
@@ -63,8 +63,8 @@ func TestAModelFileKeepsDropAndPerson(t *testing.T) {
 		table := ana.write("t.csv", visits())
 		for _, args := range [][]string{
 			{"--model=tree", "--person=nr", "--drop=illness", "--join", bo.link().String()},
-			{"--model-file", ana.train("all.caucus", table, "nr")},
-			{"--model-file", ana.train("fewer.caucus", table, "nr", "illness")},
+			{"--model-file", ana.saveModel("all.caucus", table, "nr")},
+			{"--model-file", ana.saveModel("fewer.caucus", table, "nr", "illness")},
 		} {
 			card := bo.cardOf(ana.serve(append(args, "--data", table, "--label=stays")...))
 			sent, _ := json.Marshal(card)
