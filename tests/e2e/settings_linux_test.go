@@ -123,7 +123,7 @@ func (m *machine) outcome(program string, args []string) map[string]string {
 			all["saved "+name] = value
 		}
 	}
-	all["next drop"] = nodes[0].Effective.Text(settings.Drop)
+	all["next drop"] = strings.ReplaceAll(nodes[0].Effective.Text(settings.Drop), "+", "") // 0.9.0 saved a variable's +
 	all["invited drop"] = n.output.find(`--drop \+(\S+) .*--join "`)
 	return all
 }
