@@ -9,7 +9,7 @@ from ._copies import with_flag
 from ._overrule import trust_flag, weights_flag
 
 LISTS = "drop", "labels-from", "trust", "weights"
-CHANGEABLE = "drop", "person", "groups", "here", "members-only", "for", "labels-from", "weights", "trust", "lend", "name"
+CHANGEABLE = *LISTS, "person", "groups", "here", "members-only", "for", "lend", "name"
 
 
 def setting_name(keyword: str) -> str:

@@ -37,7 +37,7 @@ func TestAnInvitedDropAndTheControlsLastUntilTheNextDay(t *testing.T) {
 	ana.look("weighting")
 	ana.click("#to-privacy")
 	ana.click("#centroids-title")
-	ana.enter("#groups", "20")
+	ana.pick("#groups", "20")
 	ana.click("#centroids-save")
 	ana.see("#centroids-outcome", "Saved")
 	ana.look("centroids")
