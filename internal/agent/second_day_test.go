@@ -152,12 +152,12 @@ func TestHiddenRowsAreFoundInARoundedCopy(t *testing.T) {
 			lines := []string{"age,visits,weight,height,ill"}
 			for i := range 200 {
 				x := float64(i)
-				lines = append(lines, fmt.Sprintf(format, i*37%61, i*i%53, 70+9*math.Sin(x), 170+9*math.Cos(3*x), i%3 == 0))
+				lines = append(lines, fmt.Sprintf(format, i*37%61, i*i%53%3, 70+9*math.Sin(x), 170+9*math.Cos(3*x), i%3 == 0))
 			}
 			return teacher.write(name, lines)
 		}
 		teacher.serve(table("raw.csv", "%d,%d,%.3f,%.3f,%t"), "--model=bayes", "--hand-out")
 		err := teacher.Serve(table("rounded.csv", "%d,%d,%.0f,%.0f,%t"), "--model=bayes", "--hand-out", "--name=second")
-		teacher.has(fmt.Sprint(err), `at least [345]\d rows from the hidden test`)
+		teacher.has(fmt.Sprint(err), `at least [2-5]\d rows from the hidden test`)
 	})
 }

@@ -1,6 +1,7 @@
 package hiddentest
 
 import (
+	"maps"
 	"slices"
 
 	"caucus/ml/rowmatch"
@@ -46,23 +47,45 @@ func (c *change) listRowsOfOthers() {
 	}
 }
 
-// countDespiteRewriting returns how many of some rows a table keeps back, if the columns that were not rounded or rescaled
-// pair most rows.
+// countDespiteRewriting returns how many of some rows a table keeps back, going by the columns that were not rounded or
+// rescaled. It uses only rows that are unique in those. In an independent sample, such a row is unique again with a chance
+// of at most 1/e, and in a copy always.
 func (c *change) countDespiteRewriting(s State, known *record, rows []int) (count int) {
-	rewritten := rewrittenColumns(known, c.Source.cells)
+	const minUnique = 30
+	now := c.Source.cells
+	rewritten := rewrittenColumns(known, now)
 	if len(rewritten) == 0 {
 		return 0
 	}
-	from := equalRows(known.without(rewritten...), c.Source.cells.without(rewritten...), c.answer)
-	if paired := len(from) - rowmatch.Count(from)[-1]; 2*paired <= min(len(from), len(known.Rows)) {
+	ignored := slices.Concat(rewritten, known.Counters, now.Counters)
+	oldKeys, keys, _ := newMatching(known.without(ignored...), now.without(ignored...)).CommonKeys()
+	inOld, inNew := uniqueRows(oldKeys), uniqueRows(keys)
+	shared := maps.Clone(inOld)
+	maps.DeleteFunc(shared, func(key uint64, _ int) bool {
+		_, isUniqueAgain := inNew[key]
+		return !isUniqueAgain
+	})
+	if len(shared) < minUnique || 3*len(shared) < 2*min(len(inOld), len(inNew)) {
 		return 0
 	}
-	for _, i := range table.Pick(from, rows) {
-		if i >= 0 && s.isKeptBack(known.Rows[i]) {
+	for _, key := range table.Pick(keys, rows) {
+		if i, ok := shared[key]; ok && s.isKeptBack(known.Rows[i]) {
 			count++
 		}
 	}
 	return count
+}
+
+// uniqueRows returns the row of each key that occurs once.
+func uniqueRows(keys []uint64) map[uint64]int {
+	counts := rowmatch.Count(keys)
+	rows := map[uint64]int{}
+	for i, key := range keys {
+		if counts[key] == 1 {
+			rows[key] = i
+		}
+	}
+	return rows
 }
 
 // rewrittenColumns returns the columns of which most old values are gone.
