@@ -83,6 +83,7 @@ class Lesson(unittest.TestCase):
     def test_labels_keep_their_spelling(self) -> None:
         for name, labels in {"versions": ["01", "02", "1.1", "1.10"], "digits": [0, 1, 2, 3]}.items():
             table = ALL[:120].assign(state=labels * 30, paid=[True, False] * 60)
+            table[["a", "b", "c"]] = random.normal(size=(120, 3)).round(3)  # no hidden rows of the other teachers
             with contextlib.redirect_stdout(io.StringIO()):
                 train = caucus.table(self.hand_out(table, name))
             self.assertEqual(dict(train.dtypes), dict(table.dtypes))
