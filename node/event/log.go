@@ -24,6 +24,9 @@ type logger struct {
 
 func (l *logger) write(e api.Event) {
 	k := kinds[e.Kind]
+	if e.Kind == api.EventStop { // the process logs its own end
+		k.level = debug
+	}
 	if isFailedVote(e) && l.isWarningDue(e.MemberID) {
 		k.level = warn
 		k.message = "vote failed"
