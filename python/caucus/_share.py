@@ -24,7 +24,7 @@ from ._server import Server
 from ._settings import as_arguments, flag_value, setting_name
 from ._thread import copy_settings, doubt_in_thread
 
-LISTED = 5  # teammates that share names
+_LISTED = 5  # teammates that share names
 
 
 def share(
@@ -222,8 +222,8 @@ def _tell_membership(node: "Node", started: dict[str, Any], is_added: bool) -> N
     """Say whom the node has joined, and which of its settings are not from this call."""
     teammates = started.get("teammates", [])
     if teammates:
-        more = f" and {len(teammates) - LISTED} more" if len(teammates) > LISTED else ""
-        print(in_python(f"{node.name} is in a team with {', '.join(teammates[:LISTED])}{more}."))
+        more = f" and {len(teammates) - _LISTED} more" if len(teammates) > _LISTED else ""
+        print(in_python(f"{node.name} is in a team with {', '.join(teammates[:_LISTED])}{more}."))
     own = [other for other in shared if other is not node and other.name in teammates]
     if own and is_added:
         first = own[0]
