@@ -87,6 +87,41 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 	return ml.WithPercentSigns(row, columns)
 }
 
+// A Mean summarises one column in one group.
+type Mean struct {
+	Number     float64
+	Categories []string  // nil for a number
+	Shares     []float64 // of each category; they sum to less than 1 if some rows have another
+}
+
+// OfColumn returns each group's mean of the named column, or nil if s, which may be nil, has none. card is as for ColumnsOf.
+func (s *Set) OfColumn(card ml.Card, name string) (means []Mean) {
+	if s == nil {
+		return nil
+	}
+	columns := s.ColumnsOf(card)
+	j := slices.IndexFunc(columns, func(c ml.Column) bool { return c.Name == name })
+	if j < 0 || columns[j].Text && len(columns[j].Values) == 0 {
+		return nil
+	}
+	c, start := columns[j], len(features(columns[:j], nil))
+	for group, all := range s.Means {
+		if c.Text {
+			common := c.CommonCategories()
+			means = append(means, Mean{Categories: common, Shares: all[start : start+len(common)]})
+			continue
+		}
+		x := c.Min + all[start]*(c.Max-c.Min)
+		for _, cycle := range s.Cycles {
+			if cycle.Column == j {
+				x = cycle.Cycle.MoveTo(cycle.Means[group], x)
+			}
+		}
+		means = append(means, Mean{Number: x})
+	}
+	return means
+}
+
 // ColumnsOf returns the columns that s.Means refers to. card describes the model fitted on the rows.
 func (s *Set) ColumnsOf(card ml.Card) []ml.Column {
 	if s.Columns != nil {
