@@ -1,9 +1,7 @@
 package ml
 
 import (
-	"math"
 	"slices"
-	"strings"
 
 	"caucus/ml/table"
 )
@@ -91,24 +89,6 @@ var serverKinds = []string{"server", "flask", "gradio", "mlflow", "open-inferenc
 // percentages from a spreadsheet, or a notation such as 2h 50m.
 func (c Card) NeedsFormat3() bool {
 	return slices.ContainsFunc(c.Columns, func(c Column) bool { return len(c.Cycles) > 0 || c.Form.Fractions || c.Form.Notation != "" })
-}
-
-// Alternatives returns a few common values of the column that differ from v, for testing how v affects a prediction. It returns
-// nil for free text.
-func (c Column) Alternatives(v Value) (others []Value) {
-	for _, word := range c.Values[:min(4, len(c.Values))] {
-		if !strings.EqualFold(word, v.String()) {
-			others = append(others, Text(word))
-		}
-	}
-	now, _ := c.Read(v)
-	half := min(c.Typical-c.Min, c.Max-c.Typical) / 2 // measured to the nearer of Min and Max: the other may be an outlier
-	for _, x := range []float64{c.Typical - half, c.Typical, c.Typical + half} {
-		if other := (Column{Date: c.Date, Form: c.Form, Typical: x}); !c.Text && math.Abs(x-now) > (c.Max-c.Min)/100 {
-			others = append(others, Parse(other.Example()))
-		}
-	}
-	return others
 }
 
 // Example returns a typical value, as people type it.

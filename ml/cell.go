@@ -61,8 +61,8 @@ func (c *Column) readText(s string) (float64, bool) {
 		}
 		return x, true
 	case ok:
-		if form.Comma = false; c.isOutOfBounds(x) { // with a decimal comma, 1.003 is 1003; if that is out of bounds, try 1.003
-			if other, _ := form.Number(s); !c.isOutOfBounds(other) {
+		if form.Comma = false; c.IsOutOfBounds(x) { // with a decimal comma, 1.003 is 1003; if that is out of bounds, try 1.003
+			if other, _ := form.Number(s); !c.IsOutOfBounds(other) {
 				x = other
 			}
 		}
@@ -184,11 +184,14 @@ func (c *Column) day(x float64) float64 {
 // outside is probably a mistake, such as a wrong unit. Dates are unbounded. On six real tables this rejects at most 0.5 %
 // of new rows, even for a model fitted on 30 rows.
 func (c *Column) Bounds() Span {
-	if c.Text || c.Date != "" || c.Max <= c.Min {
+	if !c.IsBounded() {
 		return Span{math.Inf(-1), math.Inf(1)}
 	}
 	return Span{c.Min - 5*(c.Max-c.Min), c.Max + 5*(c.Max-c.Min)}
 }
+
+// IsBounded reports whether Bounds is finite.
+func (c *Column) IsBounded() bool { return !c.Text && c.Date == "" && c.Max > c.Min }
 
 // A Span is the closed interval from Low to High.
 type Span struct{ Low, High float64 }
@@ -202,7 +205,8 @@ func (c *Column) Plain() Span {
 	return c.Bounds()
 }
 
-func (c *Column) isOutOfBounds(x float64) bool {
+// IsOutOfBounds reports whether x lies outside of Bounds.
+func (c *Column) IsOutOfBounds(x float64) bool {
 	bounds := c.Bounds()
 	return x < bounds.Low || x > bounds.High
 }

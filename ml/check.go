@@ -116,7 +116,7 @@ func (c *Column) Check(v Value) string {
 		return fmt.Sprintf("%s: %v was read as %s. ISO dates such as 2006-12-31 are unambiguous", c.Name, v, table.Date(x).Format("2 January 2006"))
 	case !ok:
 		return fmt.Sprintf("%s must be a number, not %.100q", c.Name, v)
-	case c.isOutOfBounds(x):
+	case c.IsOutOfBounds(x):
 		return fmt.Sprintf("%s %v is far outside the training range (%v to %v)", c.Name, v, Number(c.Min), Number(c.Max))
 	}
 	return ""

@@ -133,8 +133,8 @@ func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 		return math.NaN(), fmt.Sprintf("%s is not a %s such as %s", c.Name, table.DateWord(c.Date), c.rounded().Example())
 	case !ok:
 		return math.NaN(), c.Name + " is text, but this model expects a number"
-	case c.isOutOfBounds(x):
-		if redacted := c.rounded(); redacted.isOutOfBounds(x) {
+	case c.IsOutOfBounds(x):
+		if redacted := c.rounded(); redacted.IsOutOfBounds(x) {
 			const far = "%s %v is far outside the training data (%v to %v)"
 			return x, fmt.Sprintf(far, c.Name, v, Number(redacted.Min), Number(redacted.Max))
 		}

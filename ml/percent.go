@@ -29,7 +29,7 @@ func (c *Column) hasFractionOf(x float64) bool {
 	if c.Form.Percent || c.Max <= c.Min {
 		return false
 	}
-	return c.storesFractions || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.isOutOfBounds(x)
+	return c.storesFractions || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.IsOutOfBounds(x)
 }
 
 // forPercentages returns a copy of c that reads every percentage on the same scale: "12%" is always 12, or always 0.12. It
@@ -100,8 +100,8 @@ func (card *NumberCard) answer(text string) string {
 		return text
 	}
 	// The comma in 1,752 has two readings. A handed-out table has decimal points, even if its owner's file has commas.
-	if c.Form.Comma = true; c.isOutOfBounds(x) {
-		if other, ok := c.Read(Parse(text)); ok && !c.isOutOfBounds(other) {
+	if c.Form.Comma = true; c.IsOutOfBounds(x) {
+		if other, ok := c.Read(Parse(text)); ok && !c.IsOutOfBounds(other) {
 			x = other
 		}
 	}

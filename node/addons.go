@@ -37,6 +37,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.finder.IsForeign))
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent, RowIDs: c.RowIDs})
+	s.IsOverlap = heldOut.IsOverlap
 	if err := lend.Start(s, c.lendConfig(heldOut)); err != nil {
 		return err
 	}

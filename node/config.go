@@ -118,3 +118,18 @@ func (c Config) OpenFolder() (*state.Folder, error) {
 	}
 	return m.Disk.OpenFolder(c.StateRoot, cmp.Or(c.Name, "node"))
 }
+
+// classShares returns each class's share of the training table, or nil.
+func (c Config) classShares() map[string]float64 {
+	if c.Table == nil || len(c.Table.Labels) == 0 {
+		return nil
+	}
+	shares := map[string]float64{}
+	for _, y := range c.Table.Y {
+		shares[c.Table.Labels[y]]++
+	}
+	for class := range shares {
+		shares[class] /= float64(len(c.Table.Y))
+	}
+	return shares
+}

@@ -172,26 +172,33 @@ type unmeasured struct{ ml.Model }
 func (m unmeasured) Card() ml.Card {
 	card := m.Model.Card()
 	card.Kind = "flask"
+	card.Tested = 0
 	card.Number = &ml.NumberCard{Min: card.Number.Min, Max: card.Number.Max}
 	return card
 }
 
-func TestABorrowedIntervalHasANoteUntilRowsAreLabelled(t *testing.T) {
+func TestAnAppHasNoIntervalUntilRowsAreLabelled(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := town(t, "ana", 1)
 		ana.Model = unmeasured{town(t, "ana", 2).Model}
-		n, builtIn := run(t, t.TempDir(), ana), run(t, t.TempDir(), town(t, "bo", 1))
-		hasNote := func(n *running) string {
-			return fmt.Sprint(strings.Contains(fmt.Sprint(reply(t, n, "area=80").Notes), "may be too narrow"))
+		n := run(t, t.TempDir(), ana)
+		settledWeights(t, n)
+		confidence := func(query string) string {
+			c := reply(t, n, query)
+			return fmt.Sprint(len(c.Interval), c.Clear, strings.Contains(fmt.Sprint(c.Notes), "caucus label"))
 		}
-		eventually(t, "true", func() string { return hasNote(n) })
-		borrowed := reply(t, n, "area=80").Interval
+		const house = "area=80&year=1970"
+		if got := confidence(house); got != "0 false true" {
+			t.Errorf("ends of the interval, clear, and advice: %s", got)
+		}
 		if _, err := clientOf(n).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "false false", func() string { return hasNote(n) + " " + hasNote(builtIn) })
-		if own := reply(t, n, "area=80").Interval; own[1]-own[0] < 2*(borrowed[1]-borrowed[0]) {
-			t.Errorf("the model doubles every price, but its interval went only from %v to %v", borrowed, own)
+		for _, query := range []string{house, house + "&for=anyone"} {
+			eventually(t, "2 true false", func() string { return confidence(query) })
+		}
+		if c := reply(t, n, house); c.Interval[0] > 0.55**c.Prediction {
+			t.Errorf("the model doubles every price, but the interval for %v is %v", *c.Prediction, c.Interval)
 		}
 	})
 }

@@ -123,6 +123,8 @@ func countingFlags(cmd *cobra.Command, o *api.Options) {
 		}
 		return nil
 	})
+	const help = "`CLASS=P`: predict that class from this probability on. Or balanced: divide each probability by the class's share of your table"
+	cmd.Flags().Func("threshold", help, o.Threshold.Add)
 }
 
 // overrulingFlags declares the flags with which one request overrules the node's choice of weights and models.
@@ -145,7 +147,7 @@ func overrulingFlags(cmd *cobra.Command, o *api.Options) {
 // checkOptions rejects options that an older node would silently ignore. It fetches only the node's card, and sends no row.
 func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
 	overrules := len(o.Weights) > 0 || o.Live
-	if !o.Here && o.For != api.ForMe && !overrules {
+	if !o.Here && o.For != api.ForMe && !overrules && o.Threshold.IsZero() {
 		return nil
 	}
 	card, err := c.Card(ctx)
@@ -160,6 +162,11 @@ func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
 		return fmt.Errorf("the node %s is too old for --for me: it always predicts as with --for anyone. %s", card.Name, advice)
 	case overrules && caucus.CompareVersions(card.Version, "0.9.0") < 0:
 		return fmt.Errorf("the node %s is too old for --weights and --live: it would ignore them. %s", card.Name, advice)
+	case !o.Threshold.IsZero() && caucus.CompareVersions(card.Version, "0.10.0") < 0:
+		return fmt.Errorf("the node %s is too old for --threshold: it would ignore it. %s", card.Name, advice)
+	}
+	if _, err := o.Threshold.For(card.Classes); err != nil {
+		return usageError("--threshold: %v", err)
 	}
 	return nil
 }

@@ -8,13 +8,11 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"caucus/internal/terminal"
-	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
@@ -89,7 +87,7 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 	countingFlags(cmd, &o)
 	overrulingFlags(cmd, &o)
 	cmd.Flags().BoolVar(&o.Here, "here", false, "Predict locally, with your model and lent models; never send the input to peers")
-	cmd.Flags().BoolVar(&o.Why, "why", false, "Also show which features drive the prediction")
+	cmd.Flags().BoolVar(&o.Why, "why", false, "Also explain the prediction with Shapley values")
 	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "Fail if fewer than `N` members vote")
 	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "How long to wait for votes, such as `2s` (default for a file: until all members have voted)")
 	return cmd
@@ -151,30 +149,6 @@ func showConsensus(c api.Consensus) {
 	showWhy(c)
 	showNotes(c.Notes)
 }
-
-// showWhy prints the result of --why: how the prediction would change if each feature had a different value.
-func showWhy(c api.Consensus) {
-	if c.Because == "" {
-		return
-	}
-	say("\n%s", c.Because)
-	rows := [][]string{{"FEATURE", "EFFECT", "WITH OTHER VALUES"}}
-	for _, r := range c.Why[:min(len(c.Why), 10)] {
-		effect, then := bar(c.Shares[c.Label]-r.Share), r.Label
-		if isNumber(c) {
-			effect, then = "", "about "+ml.Thousands(r.Label)
-		} else if r.Label == c.Label {
-			then = fmt.Sprintf("still %s (p=%.2f)", r.Label, r.Share)
-		}
-		rows = append(rows, []string{r.Column + "=" + r.Value.String(), effect, then})
-	}
-	if len(c.Why) > 0 {
-		printTable(os.Stderr, withoutEmptyColumns(rows))
-	}
-}
-
-// bar draws a share between 0 and 1 as up to ten blocks.
-func bar(share float64) string { return strings.Repeat("█", int(10*max(share, 0)+0.5)) }
 
 // showAnswer prints the label. It adds the target's name on a terminal, but not for scripts.
 func showAnswer(target, label string) {

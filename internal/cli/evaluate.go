@@ -84,6 +84,7 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 	defer slow.Stop()
 	if e.data.file != "" {
 		table.Method, table.For = e.options.Method, e.options.For
+		table.Threshold = e.options.Threshold
 		reply, err = c.Evaluate(ctx, table)
 	} else {
 		reply, err = c.Scoreboard(ctx, e.options)
@@ -105,7 +106,7 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 // That is so if the leaderboard is the main result (see api.Board.IsMain), or if there are no such scores. But a flag that
 // concerns those scores, such as --auc, always shows both.
 func (e *evaluateOptions) showsOnlyBoard(reply api.Evaluation) bool {
-	hasFlag := e.columns != (report.Columns{}) || e.options.Method+e.options.For != ""
+	hasFlag := e.columns != (report.Columns{}) || e.options.Method+e.options.For != "" || !e.options.Threshold.IsZero()
 	return reply.Board != nil && !hasFlag && (reply.Board.IsMain || reply.Joint.Counted == 0)
 }
 

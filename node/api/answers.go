@@ -67,7 +67,7 @@ type Options struct {
 	Timeout string `json:"timeout,omitempty" query:"timeout" description:"how long to wait for votes, such as 2s; at most 1m, or 1h with the password"`
 	Wait    string `json:"wait,omitempty" query:"wait" enum:"all" description:"all: wait for every vote, even if the class is already decided or a member is slow"`
 	For     string `json:"for,omitempty" query:"for" enum:"me,anyone" description:"me: the row is like this node's data, so its vote gets the full self weight; anyone: no self weight"`
-	Why     bool   `json:"why,omitempty" description:"explain the prediction for one row: vary each feature, and report the effect"`
+	Why     bool   `json:"why,omitempty" description:"explain the prediction for one row with Shapley values"`
 	Here    bool   `json:"here,omitempty" query:"here" description:"predict locally and never send the input to peers; only models on the node's machine vote"`
 	Show    bool   `json:"show,omitempty" description:"for display: wait briefly for late votes, and add each row's vote weights to a batch"`
 
@@ -78,6 +78,8 @@ type Options struct {
 
 	Weights FixedWeights `json:"weights,omitempty" description:"fixed vote weights by member name, as in scikit-learn's VotingClassifier; unnamed members get 1, and 0 excludes one (since 0.9.0)"`
 	Live    bool         `json:"live,omitempty" description:"query the models of online members instead of matching their lent predictions by id (since 0.9.0)"`
+
+	Threshold Threshold `json:"threshold,omitzero" description:"an object with the probability from which a class is predicted, or balanced, which needs the password; any other value is ignored (since 0.10.0)"`
 }
 
 // MaxWait is the longest time that a request waits for votes.
@@ -116,7 +118,7 @@ type Predictions struct {
 type Consensus struct {
 	Prediction *float64           `json:"prediction" description:"index into the classes of GET /card, or the predicted value; null if nobody voted"`
 	Label      string             `json:"label,omitempty" description:"the predicted class, or the rounded value as text"`
-	Interval   []float64          `json:"interval,omitempty" description:"regression: lower and upper end of the 90% prediction interval"`
+	Interval   []float64          `json:"interval,omitempty" description:"regression: lower and upper end of the 90% prediction interval; absent if no errors were measured"`
 	Target     string             `json:"target,omitempty" description:"name of the target column"`
 	Close      bool               `json:"close,omitempty" description:"regression: no two votes differ by more than the typical prediction error"`
 	SelfWeight float64            `json:"own_part,omitempty" description:"self weight: the share reserved for this node's vote, from 0 to 1; included in the votes' weights"`
@@ -136,23 +138,16 @@ type Consensus struct {
 	Missing    []string           `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
 	Expert     string             `json:"expert,omitempty" description:"name of an offline member that has most of the training rows similar to this one"`
 	Because    string             `json:"because,omitempty" description:"with the option why: the explanation as a sentence"`
-	Why        []Reason           `json:"why,omitempty" description:"with the option why: each feature's effect, the largest first"`
+	Why        []Reason           `json:"why,omitempty" description:"with the option why: the prediction if only one feature had another value, the largest change first"`
 	Notes      []string           `json:"notes,omitempty" description:"warnings about the input or the team"`
 	Round      string             `json:"round" description:"id of this request, as in GET /rounds and POST /labels"`
 	ElapsedMS  float64            `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
 	Uncalibrated float64 `json:"uncalibrated,omitempty" description:"the votes' weighted mean probability of the predicted class, if calibration changes its whole percentage (since 0.9.0)"`
 
-	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves (since 0.10.0)"`
-}
+	Explanation *Explanation `json:"explanation,omitempty" description:"with the option why: Shapley values (since 0.10.0)"`
 
-// Reason shows one feature's influence: what the ensemble would predict if its value were replaced by other common values.
-type Reason struct {
-	Column     string   `json:"column" description:"name of the feature"`
-	Value      ml.Value `json:"value" description:"its value in the input row"`
-	Label      string   `json:"label" description:"the ensemble prediction when common values replace it"`
-	Share      float64  `json:"share" description:"probability of the originally predicted class when they do; 0 in regression"`
-	Prediction *float64 `json:"prediction,omitempty" description:"regression: the predicted value when they do"`
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves (since 0.10.0)"`
 }
 
 // Vote is one member's prediction for one row, or the reason why it gave none.
@@ -194,6 +189,8 @@ type Batch struct {
 	ElapsedMS float64     `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
 	WeightsPending bool `json:"weights_pending,omitempty" description:"the learned weights were not ready, so the same request may give other predictions later; a note says so (since 0.8.0)"`
+
+	Overlap int `json:"overlap,omitempty" description:"like trained, but only if duplicates by chance cannot explain so many (since 0.10.0)"`
 }
 
 // Result is the ensemble prediction for one row of a batch.

@@ -221,6 +221,13 @@ func (c *Client) Privacy(ctx context.Context) (Sheet, error) {
 // Scoreboard returns the leaderboard: it scores the team on the node's table and labelled rows. Only o.Method and o.For are used.
 func (c *Client) Scoreboard(ctx context.Context, o Options) (Evaluation, error) {
 	query := url.Values{"method": {o.Method}, "for": {o.For}}
+	if !o.Threshold.IsZero() {
+		text, err := json.Marshal(o.Threshold)
+		if err != nil {
+			return Evaluation{}, err
+		}
+		query.Set("threshold", string(text))
+	}
 	return call[Evaluation](ctx, c, http.MethodGet, "/evaluate?"+query.Encode(), nil)
 }
 

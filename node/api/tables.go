@@ -60,5 +60,7 @@ type TestTable struct {
 	For    string `json:"for,omitempty" enum:"me,anyone" description:"me: the rows are like this node's data, so its vote gets the full self weight; anyone: no self weight"`
 	Here   bool   `json:"here,omitempty" description:"never send the rows to peers"`
 
+	Threshold Threshold `json:"threshold,omitzero" description:"as for /consensus; it also applies to each member's probabilities (since 0.10.0)"`
+
 	Pictures []string `json:"pictures,omitempty" description:"each row's image, in base64"`
 }

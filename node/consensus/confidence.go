@@ -11,6 +11,7 @@ import (
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
+	"caucus/node/vote/weight"
 )
 
 // doubt returns why the prediction for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
@@ -30,6 +31,8 @@ func (r *Round) doubtAboutVotes(row int, t tally) string {
 		return "too few members voted"
 	case r.skippedDoubt(row) != "":
 		return r.skippedDoubt(row)
+	case r.rangeDoubt(row) != "":
+		return r.rangeDoubt(row)
 	case loss != "":
 		return loss
 	case r.expert != "":
@@ -71,8 +74,26 @@ func (r *Round) doubtAboutNumber(row int, t tally) string {
 		return "for anyone's rows, the ensemble predicts " + ml.Thousands(r.anyone(t).Label)
 	case t.Agreement < api.MinClearAgreement:
 		return "the members' predictions are far apart"
+	case r.hasUnknownError(row, t):
+		return "no voter's error has been measured"
 	}
 	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Margin > 0 && math.Abs(b.Number-t.Number) > t.Margin })
+}
+
+// hasUnknownError reports whether a predicted number has no interval, and not because its models are exact.
+func (r *Round) hasUnknownError(row int, t tally) bool {
+	isMeasured := func(v voter) bool { return v.voted(row) && (v.Number.Error > 0 || v.Tested > 0) }
+	return len(r.Labels) == 0 && t.counted > 0 && t.Margin == 0 && !slices.ContainsFunc(r.voters, isMeasured)
+}
+
+// intervalNote says how to get a prediction interval, if the first row has none.
+func (r *Round) intervalNote() []string {
+	if len(r.Labels) > 0 || !r.hasUnknownError(0, r.count(0)) {
+		return nil
+	}
+	const text = "there is no prediction interval, since no voter's error has been measured. " +
+		"To measure it, give a node at least %d labelled rows that no model was trained on: caucus label FILE.csv"
+	return []string{fmt.Sprintf(text, weight.MinRows)}
 }
 
 // dissenters names the members that disagree with the prediction and have at least half of the average weight.

@@ -3,6 +3,7 @@
 //	consensus.go, tally.go  ask all members, and pass their votes to package weight
 //	slow.go                 when a round stops waiting
 //	reply.go, summary.go    the answer as JSON, and in words
+//	explain.go              Shapley values for one row
 //	table.go                the answers for a CSV file
 //	recent.go, gossip.go    the latest rounds of the whole team, and how they spread
 //	events.go               votes and gossiped rounds as events
@@ -47,14 +48,18 @@ type Options struct {
 	Unlisted   bool          // don't list the round among the recent ones, and don't announce it
 	Batch      bool          // the rows were sent as a file or a list, so the result is not gossiped even if there is only one
 	MatchIDs   bool          // look lent predictions up by id, too; only for clients with the password, as ids are easy to guess
-	Advise     bool          // notes may repeat the node's settings; only for clients with the password
+	IsOwner    bool          // the client has the password, so notes may repeat settings, and explanations may use centroids
 	OnVote     func(api.Vote)
 
 	Weights api.FixedWeights // replaces the view's weights; see View.WithWeights
 	Live    bool             // match no lent prediction by id if its lender can be asked
 
+	Threshold api.Threshold // for "balanced", its Classes must hold this node's class shares
+
 	NotJoined      bool // the node has failed to join its team; the reply's first note then warns of that
 	WeightsPending bool // the wait for the learned weights has timed out; a note then warns of that
+
+	leftOut []string // names of members not to ask
 }
 
 // A Round is one request to all members, and what they answered.
@@ -66,16 +71,18 @@ type Round struct {
 
 	Consensus *api.Consensus // the ensemble prediction for a single row; see Batch for many rows
 
-	options   Options
-	isGuest   bool            // the client has no password
-	voters    []voter         // one entry for each of View.Voters, in that order
-	notes     []string        // warnings for the reply
-	advice    []advice.Advice // the advice in notes
-	combiner  weight.Combiner
-	locations []weight.Location // each row's similarity to the voters' data; nil unless the method is auto
-	ids       func() []string   // the result of View.IDsOf
-	expert    string            // name of an offline member that owns most of the training rows similar to the asked row
-	justGone  int               // number of offline teammates, not among voters, that were online today or yesterday
+	options    Options
+	isGuest    bool            // the client has no password
+	voters     []voter         // one entry for each of View.Voters, in that order
+	notes      []string        // warnings for the reply
+	advice     []advice.Advice // the advice in notes
+	combiner   weight.Combiner
+	thresholds vote.Thresholds // nil unless the request has some
+	unchecked  []uncheckedRange
+	locations  []weight.Location // each row's similarity to the voters' data; nil unless the method is auto
+	ids        func() []string   // the result of View.IDsOf
+	expert     string            // name of an offline member that owns most of the training rows similar to the asked row
+	justGone   int               // number of offline teammates, not among voters, that were online today or yesterday
 }
 
 // A voter is a member in a round, and what it answered.
@@ -109,6 +116,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	view = view.WithWeights(o.Weights)
 	o.Method = MethodOf(view, o)
+	o.WaitAll = o.WaitAll || o.Explain // the contributions sum to the prediction of all votes
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
 	r.isGuest = queue.IsGuest(ctx)
 	r.ids = func() []string { return nil }
@@ -136,7 +144,9 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	}
 	if !usual { // check the input while the voters are predicting
 		r.notes = inputWarnings(view, asked)
+		r.unchecked = uncheckedRanges(view, asked)
 	}
+	r.setThresholds()
 	if r.notes = append(r.notes, view.Notes...); o.Method == api.Auto {
 		if r.locations = view.Similarity().Locate(asked, nil); len(asked.Values) == 1 {
 			r.expert = view.OfflineExpert(asked)
@@ -203,6 +213,9 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
 	if r.excludes(m) {
 		return m, "its weight is 0"
+	}
+	if slices.Contains(o.leftOut, m.Name) {
+		return m, "it did not respond before"
 	}
 	if o.Here {
 		m, whyNot = r.LocalVoter(m)

@@ -6,136 +6,210 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"caucus/ml"
+	"caucus/ml/shapley"
 	"caucus/node/api"
 	"caucus/node/question"
-	"caucus/node/vote"
 )
 
-// maxExplainedValues limits how many values explain varies, since each costs every member several predictions.
-const maxExplainedValues = 100
+// What one explanation may cost each member.
+const (
+	maxExplainedFeatures   = 100
+	explanationRows        = 1000
+	explanationRowsWithApp = 200 // an app may need one request for each
+	explanationBytes       = 16 << 20
+	explanationTimeout     = 30 * time.Second
+)
 
-// explain finds the values that decide a prediction: it replaces one value at a time, and asks all members again. That works
-// for every kind of model.
+// explain adds the Shapley values of the ensemble to the reply for a single row. The members predict one batch of made-up
+// rows, which works for every kind of model.
 func (r *Round) explain(ctx context.Context) {
-	c, asked, o := r.Consensus, r.Rows.Values[0], r.options
+	c, row := r.Consensus, r.Rows.Values[0]
 	if r.Rows.ArePictures() {
 		c.Because = "Explanations need tabular data: an image has no features to vary one at a time."
 		return
 	}
-	// Row 0 is the unchanged row, as a baseline. The first prediction cannot serve as one: members with a row limit (MaxRows)
-	// voted on it, but are not asked about the changed rows.
-	questions, changed := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column changed in each row
-	tried := 0
-	for j, v := range asked {
-		if v.IsUnknown() || tried == maxExplainedValues || ml.ColumnKey(r.Rows.List[j]) == ml.ColumnKey(r.Self.Target) {
-			continue
-		}
-		tried++
-		for _, other := range r.alternatives(r.Rows.List[j], v) {
-			row := slices.Clone(asked)
-			row[j] = other
-			questions.Values, changed = append(questions.Values, row), append(changed, j)
-		}
-	}
-	if c.Prediction == nil || tried == 0 {
+	features := r.explainedFeatures()
+	if c.Prediction == nil || features == nil {
 		return
 	}
-	o.Explain, o.OnVote, o.WaitAll, o.Internal = false, nil, true, true
-	varied := Ask(ctx, r.View, questions, o)
-	if names := varied.namesOf(func(v *voter) bool { return v.outcome == api.Busy }); names != nil {
-		c.Notes = append(c.Notes, "too busy to take part in the explanation: "+withAnd(names))
+	source := r.backgroundSource()
+	rowsPerFeature := max(3, r.explanationBudget()/len(features))
+	alternatives := min(max(rowsPerFeature/5, 1), 10)
+	plan := shapley.NewPlan(row, source.Background(row, features, rowsPerFeature-alternatives))
+	varied := r.askVariants(ctx, slices.Concat(plan.Rows, withAlternatives(row, source, features, alternatives)))
+	tallies := varied.countAll()
+	without := r.noteUnexplained(varied)
+	if tallies[0].counted > 0 {
+		c.Why = r.reasons(features, tallies[0], tallies[len(plan.Rows):])
 	}
-	baseline := varied.count(0)
-	if baseline.counted == 0 {
+	values, ok := plan.Values(outputsOf(tallies))
+	if !ok {
+		c.Because = "There is no explanation: too few variations of this row got a vote."
 		return
 	}
-	label := slices.Index(varied.Labels, c.Label)
-	for i := 1; i < len(changed); {
-		j := changed[i]
-		var answers []vote.Result
-		for ; i < len(changed) && changed[i] == j; i++ {
-			if result := varied.count(i); result.counted > 0 { // all voters may abstain on a changed row
-				answers = append(answers, result.Result)
-			}
+	c.Explanation = r.explanation(features, values)
+	c.Explanation.Without = without
+	if source.Centroids == nil {
+		c.Explanation.Background = api.FromCard
+		c.Notes = append(c.Notes, r.roughExplanationNote())
+	}
+	c.Because = because(c.Explanation)
+}
+
+// explainedFeatures returns the values that some model reads. A missing value stays missing: filling it in would change the
+// weights of the members that need it, and so the prediction to explain.
+func (r *Round) explainedFeatures() (features []shapley.Feature) {
+	for j, name := range r.Rows.List {
+		isTarget := ml.ColumnKey(name) == ml.ColumnKey(r.Self.Target)
+		if r.HasColumn(name) && !isTarget && r.Rows.HasValue(j) {
+			features = append(features, shapley.Feature{Index: j, Column: r.describeColumn(name)})
 		}
-		if len(answers) == 0 {
+	}
+	if len(features) > maxExplainedFeatures {
+		const text = "the explanation varies only %d of the %d features"
+		r.Consensus.Notes = append(r.Consensus.Notes, fmt.Sprintf(text, maxExplainedFeatures, len(features)))
+		slices.SortStableFunc(features, func(a, b shapley.Feature) int { return b.Column.Tells - a.Column.Tells })
+		features = features[:maxExplainedFeatures]
+	}
+	return features
+}
+
+// describeColumn returns a column from the first card that has its range or categories, beginning with this node's.
+func (r *Round) describeColumn(name string) ml.Column {
+	for _, m := range r.Voters {
+		if c := columnOf(m, name); c != nil && (c.HasRange() || len(c.Values) > 0) {
+			return *c
+		}
+	}
+	return ml.Column{Name: name, Text: true}
+}
+
+// backgroundSource uses the centroids only for the owner. They are published to members, and not to strangers.
+func (r *Round) backgroundSource() shapley.Source {
+	if !r.options.IsOwner {
+		return shapley.Source{}
+	}
+	return shapley.Source{Centroids: r.Self.Groups, Card: r.Self.Card.Card}
+}
+
+func (r *Round) roughExplanationNote() string {
+	const text = "the explanation is rough: its background is guessed from the model card, since "
+	if !r.options.IsOwner {
+		return text + "centroids need the password"
+	}
+	return text + "this node has no centroids"
+}
+
+// explanationBudget returns about how many rows the members are asked to predict.
+func (r *Round) explanationBudget() int {
+	rows := explanationRows
+	if slices.ContainsFunc(r.voters, func(v voter) bool { return v.outcome == api.OK && v.IsExternal() && v.MaxRows == 0 }) {
+		rows = explanationRowsWithApp
+	}
+	return min(rows, explanationBytes/r.Rows.Size(0))
+}
+
+// askVariants sends rows to the members that have responded in this round. A member that can predict only some of them, for
+// a reason other than their values, loses all its votes: its coming and going would be credited to the features.
+func (r *Round) askVariants(ctx context.Context, rows []ml.Row) *Round {
+	o := r.options
+	o.Explain = false
+	o.OnVote = nil
+	o.Internal = true
+	o.MinTimeout = max(o.MinTimeout, explanationTimeout)
+	o.leftOut = r.namesOf(func(v *voter) bool { return !api.Responded(v.outcome, v.down) })
+	varied := Ask(ctx, r.View, question.Rows{Names: r.Rows.Names, Values: rows}, o)
+	for i := range varied.voters {
+		if v := &varied.voters[i]; v.wasBusyForSome() {
+			v.outcome = api.Busy
+		} else if v.notLent > 0 {
+			*v = r.withoutAnswers(v.Member, v.lookup)
+		}
+	}
+	return varied
+}
+
+// noteUnexplained returns the members whose votes are in the prediction, but not in its explanation, and says why in notes.
+func (r *Round) noteUnexplained(varied *Round) (names []string) {
+	for i, v := range varied.voters {
+		if !r.voters[i].voted(0) || v.voted(0) {
 			continue
 		}
-		result := mean(answers)
-		reason := api.Reason{Column: r.Rows.List[j], Value: asked[j], Label: c.Label}
+		note := fmt.Sprintf("the explanation leaves out the vote of %s (%s)", v.Name, cmp.Or(v.reason, api.Abstain))
+		if v.outcome == api.Busy {
+			note = "too busy to take part in the explanation: " + v.Name
+		}
+		names = append(names, v.Name)
+		r.Consensus.Notes = append(r.Consensus.Notes, note)
+	}
+	return names
+}
+
+// outputsOf returns each row's probabilities or predicted number, and nil if nobody voted.
+func outputsOf(tallies []tally) [][]float64 {
+	outputs := make([][]float64, len(tallies))
+	for i, t := range tallies {
 		switch {
-		case len(varied.Labels) == 0:
-			reason.Prediction, reason.Label = formatAnswer(nil, 0, *c.Prediction+result.Number-baseline.Number, result.Margin)
-		case label >= 0:
-			share := c.Shares[c.Label] + result.Shares[label] - baseline.Shares[label]
-			reason.Share = math.Round(min(max(share, 0), 1)*1e6) / 1e6
-			fallthrough
+		case t.counted == 0:
+		case len(t.Shares) == 0:
+			outputs[i] = []float64{t.Number}
 		default:
-			if result.Label != baseline.Label {
-				reason.Label = varied.Labels[result.Label]
-			}
-		}
-		c.Why = append(c.Why, reason)
-	}
-	slices.SortStableFunc(c.Why, func(a, b api.Reason) int { return cmp.Compare(effect(c, b), effect(c, a)) })
-	c.Because = because(c)
-}
-
-// alternatives returns common values of a column to try instead of v, from the voters' model cards, or else one missing
-// value.
-func (r *Round) alternatives(column string, v ml.Value) []ml.Value {
-	for _, m := range r.voters {
-		if c := columnOf(m.Member, column); c != nil {
-			if others := c.Alternatives(v); others != nil {
-				return others
-			}
+			outputs[i] = t.Shares
 		}
 	}
-	return []ml.Value{{}}
+	return outputs
 }
 
-// mean averages several predictions. It picks the label by soft voting among them, so decision thresholds count.
-func mean(answers []vote.Result) (all vote.Result) {
-	var ballots []vote.Ballot
-	for _, a := range answers {
-		all.Number += a.Number / float64(len(answers))
-		all.Margin += a.Margin / float64(len(answers))
-		ballots = append(ballots, vote.Ballot{Label: a.Label, Probabilities: a.Shares, ByThreshold: a.ByThreshold})
+// explanation names the Shapley values, and sorts them by their size for the predicted class.
+func (r *Round) explanation(features []shapley.Feature, values shapley.Values) *api.Explanation {
+	e := &api.Explanation{Background: api.FromCentroids}
+	byClass := func([]float64) map[string]float64 { return nil }
+	output := 0
+	if len(r.Labels) > 0 {
+		e.Class = r.Consensus.Label
+		output = slices.Index(r.Labels, e.Class)
+		byClass = func(x []float64) map[string]float64 { return sharesByLabel(r.Labels, x, true) }
 	}
-	if labels := len(answers[0].Shares); labels > 0 {
-		return vote.Soft(ballots, labels)
+	e.Base = values.Base[output]
+	e.BaseByClass = byClass(values.Base)
+	e.Output = e.Base
+	for _, f := range features {
+		effects := values.Contributions[f.Index]
+		e.Output += effects[output]
+		e.Contributions = append(e.Contributions, api.Contribution{
+			Column: r.Rows.List[f.Index], Value: r.Rows.Values[0][f.Index], Effect: effects[output], ByClass: byClass(effects),
+		})
 	}
-	return all
+	slices.SortStableFunc(e.Contributions, func(a, b api.Contribution) int {
+		return cmp.Compare(math.Abs(b.Effect), math.Abs(a.Effect))
+	})
+	return e
 }
 
-// because says in one sentence which value matters most, or which two.
-func because(c *api.Consensus) string {
-	if len(c.Why) == 0 {
-		return ""
+// because names the one or two values that give over half of the support for the prediction. In regression, support is
+// what moves the base value towards the prediction.
+func because(e *api.Explanation) string {
+	const minSupport = 0.05 // of a probability
+	direction := 1.0
+	if e.Class == "" && e.Output < e.Base {
+		direction = -1
 	}
-	first := c.Why[0]
-	changesClass := func(r api.Reason) bool { return r.Prediction == nil && r.Label != c.Label }
-	if effect(c, first) < 0.05 && !slices.ContainsFunc(c.Why, changesClass) {
-		return "No single feature decides: if any one of them changes, the prediction stays " + c.Label + "."
+	supporting := slices.DeleteFunc(slices.Clone(e.Contributions), func(c api.Contribution) bool { return direction*c.Effect <= 0 })
+	total := 0.0
+	for _, c := range supporting {
+		total += c.Effect
 	}
-	text := fmt.Sprintf("Mostly because %s is %s", first.Column, first.Value)
-	if len(c.Why) > 1 && effect(c, c.Why[1]) > effect(c, first)/2 {
-		text += fmt.Sprintf(" and %s is %s", c.Why[1].Column, c.Why[1].Value)
+	is := func(i int) string { return fmt.Sprintf("%s is %s", supporting[i].Column, supporting[i].Value) }
+	switch {
+	case total == 0 || e.Class != "" && total < minSupport:
+		return "No single feature decides: the prediction comes from the base value."
+	case supporting[0].Effect/total > 2.0/3:
+		return "Mostly because " + is(0) + "."
+	case (supporting[0].Effect+supporting[1].Effect)/total > 0.5:
+		return "Mostly because " + is(0) + " and " + is(1) + "."
 	}
-	return text + "."
-}
-
-// effect returns how much the prediction changes when a value is replaced: the drop in the label's share or, in regression, the
-// shift relative to the width of the prediction interval.
-func effect(c *api.Consensus, without api.Reason) float64 {
-	if without.Prediction == nil {
-		return c.Shares[c.Label] - without.Share
-	}
-	width := math.Abs(*c.Prediction)
-	if c.Interval != nil {
-		width = c.Interval[1] - c.Interval[0]
-	}
-	return math.Abs(*without.Prediction-*c.Prediction) / max(width, math.SmallestNonzeroFloat64)
+	return "No single feature decides: several contribute."
 }

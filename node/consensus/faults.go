@@ -28,7 +28,7 @@ func (r *Round) auditNotes() (notes []string) {
 	for _, w := range append([]team.Warning{r.DisputeWarning(), r.MutedWarning(muted...)}, r.TrustWarnings...) {
 		switch {
 		case w.Text == "":
-		case r.options.Advise && w.Advice.Text != "":
+		case r.options.IsOwner && w.Advice.Text != "":
 			notes = append(notes, w.ForOwner())
 			r.advice = append(r.advice, w.Advice)
 		default:

@@ -166,6 +166,9 @@ func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note 
 	}
 	for _, row := range asked.Values {
 		for _, c := range known {
+			if _, isNumber := row[column].Number(); isNumber && c.IsUntyped() {
+				continue // an unknown range vouches for no value
+			}
 			own := c.check(row[column])
 			if own == "" {
 				note = ""

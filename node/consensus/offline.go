@@ -73,13 +73,20 @@ func (r *Round) awayNote() []string {
 
 // rareNote warns if members that voted in this round often miss a rare label.
 func (r *Round) rareNote(answer string) []string {
+	if r.thresholds != nil { // the cards have the recall without them
+		return nil
+	}
 	var members []*team.Member
 	for _, v := range r.voters {
 		if v.outcome == api.OK {
 			members = append(members, v.Member)
 		}
 	}
-	return missedRareCases(members, answer)
+	notes := missedRareCases(members, answer)
+	if notes != nil && r.options.IsOwner {
+		notes[0] += ". To find more of it, use --threshold balanced"
+	}
+	return notes
 }
 
 // missedRareCases returns a warning that names up to three models whose held-out recall for a rare label is below 50%. It

@@ -245,16 +245,6 @@ func (r *Round) Batch() api.Batch {
 	return b
 }
 
-// Trained counts the asked rows that are, or may be, in some voter's training data.
-func (r *Round) Trained() (rows int) {
-	for row := range r.Rows.Len() {
-		if slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].Origin.IsLearnt() }) {
-			rows++
-		}
-	}
-	return rows
-}
-
 func (r *Round) countAll() []tally {
 	tallies := make([]tally, r.Rows.Len())
 	for row := range tallies {

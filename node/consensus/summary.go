@@ -13,7 +13,6 @@ import (
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
-	"caucus/node/vote/weight"
 )
 
 // summary says in one sentence who voted for what, why the label won, and who is missing.
@@ -141,7 +140,8 @@ func (r *Round) labelsInWords(c *api.Consensus, t tally, names map[string][]stri
 		}
 	}
 	isOneVoteEach := c.Method == api.Majority && !r.IsFixed()
-	if isPlainWin || others == "" || isOneVoteEach || t.Tie {
+	isOverruled := t.ByThreshold && r.thresholds != nil // the summary says so
+	if isPlainWin || others == "" || isOneVoteEach || t.Tie || isOverruled {
 		return text + others
 	}
 	return text + r.whyItWins(c, t, others)
@@ -236,16 +236,6 @@ func (r *Round) selfWeightNotes() []string {
 		return []string{"this prediction has no self weight: the ensemble has not been evaluated on your rows yet"}
 	}
 	return nil
-}
-
-// intervalNote warns if the prediction intervals were not measured with this node's model.
-func (r *Round) intervalNote() []string {
-	if !r.OwnValidation.IsSpreadBorrowed || r.options.For == api.ForAnyone {
-		return nil
-	}
-	const text = "the prediction interval is that of a built-in model, and may be too narrow: " +
-		"label at least %d new rows to measure %s's own error"
-	return []string{fmt.Sprintf(text, weight.MinRows, r.Self.Name)}
 }
 
 // assumedProbabilityNote warns if no vote rests on a probability or a known accuracy: see vote.FromLabel.

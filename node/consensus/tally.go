@@ -28,6 +28,14 @@ func MethodOf(v *team.View, o Options) string {
 	return o.Method
 }
 
+// setThresholds applies the request's threshold to this round, or says in a note why not.
+func (r *Round) setThresholds() {
+	var err error
+	if r.thresholds, err = r.options.Threshold.For(r.Labels); err != nil {
+		r.notes = append(r.notes, "threshold is ignored: "+err.Error())
+	}
+}
+
 // excludes reports whether m is left out of the round, since its weight is 0. An evaluation still scores such a member.
 func (r *Round) excludes(m *team.Member) bool { return m.IsExcluded() && !r.options.OutOfFold }
 
@@ -50,6 +58,8 @@ func (r *Round) count(row int) tally {
 	if t.exact {
 		copy(t.Shares, ballots[0].Probabilities) // normalising has changed the last digits
 	}
+	t.Result = r.thresholds.Apply(ballots, t.Result)
+	t.anyone = r.thresholds.Apply(ballots, t.anyone)
 	next := 0
 	for i := range r.voters {
 		if r.voters[i].voted(row) {
@@ -116,7 +126,7 @@ func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
 
 // decided reports whether the votes that are pending, or were skipped, cannot change the winning label of a row.
 func (r *Round) decided(row int) bool {
-	if len(r.Labels) == 0 {
+	if len(r.Labels) == 0 || r.thresholds != nil {
 		return false
 	}
 	pending, mayHaveThreshold := 0.0, false

@@ -84,18 +84,20 @@ var rules = map[string]map[string]rule{
 	"labels.Row":    {"Features": given, "Label": given},
 	"cluster.News":  {"Labels": given, "Version": digest, "Turn": given},
 
-	"api.Prediction":  ofReply("Prediction Label Interval Probabilities"),
-	"api.Predictions": ofReply("Predictions Labels Classes Probabilities"),
-	"api.Consensus":   ofReply("Prediction Label Interval SelfWeight Counted Shares Uncalibrated Agreement Expert Because"),
-	"api.Batch":       ofReply("Classes Trained"),
-	"api.ScoredTable": ofReply("Header Rows Labels Sure Differ"),
-	"api.Result":      ofReply("Prediction Label Interval Shares Counted Agreement"),
-	"api.Vote":        ofReply("Prediction Label Probabilities Weight Knows Read"),
-	"api.BatchVote":   ofReply("Predictions Labels Weight Weights"),
-	"api.Anyone":      ofReply("Prediction Label"),
-	"api.Reason":      ofReply("Value Label Share Prediction"),
-	"api.Doubt":       ofReply("Row Sure"),
-	"advice.Advice":   {"Code": never, "Values": never, "Text": never}, // only the owner gets it
+	"api.Prediction":   ofReply("Prediction Label Interval Probabilities"),
+	"api.Predictions":  ofReply("Predictions Labels Classes Probabilities"),
+	"api.Consensus":    ofReply("Prediction Label Interval SelfWeight Counted Shares Uncalibrated Agreement Expert Because"),
+	"api.Batch":        ofReply("Classes Trained Overlap"),
+	"api.ScoredTable":  ofReply("Header Rows Labels Sure Differ"),
+	"api.Result":       ofReply("Prediction Label Interval Shares Counted Agreement"),
+	"api.Vote":         ofReply("Prediction Label Probabilities Weight Knows Read"),
+	"api.BatchVote":    ofReply("Predictions Labels Weight Weights"),
+	"api.Anyone":       ofReply("Prediction Label"),
+	"api.Reason":       ofReply("Value Label Share Prediction"),
+	"api.Explanation":  ofReply("Class Base Output BaseByClass"),
+	"api.Contribution": ofReply("Value Effect ByClass"),
+	"api.Doubt":        ofReply("Row Sure"),
+	"advice.Advice":    {"Code": never, "Values": never, "Text": never}, // only the owner gets it
 
 	// The type of this message is not exported, so these are the names in its JSON.
 	"round": {"id": setting, "asked": name, "label": given, "status": given, "text": given, "votes": given, "time": setting},
@@ -109,8 +111,8 @@ func ofReply(answers string) map[string]rule {
 		rule  rule
 	}{
 		{answers, answer},
-		{"Node Name Model Members Missing Target Column Lacks", name},
-		{"Round Method Status Outcome Invited MS ElapsedMS", setting},
+		{"Node Name Model Members Missing Target Column Lacks Without", name},
+		{"Round Method Status Outcome Invited MS ElapsedMS Background", setting},
 		{"Notes Summary Reason Doubt Why Abstain Text", common}, // sentences
 	} {
 		for _, field := range strings.Fields(kind.names) {

@@ -263,8 +263,16 @@ func (e *Evaluator) IsReady(v *team.View) bool {
 
 // Scoreboard returns the members' scores in the last validation, on this node's table and labelled rows.
 func (e *Evaluator) Scoreboard(o consensus.Options) *api.Evaluation {
-	r := e.last.Load()
+	r := *e.last.Load()
 	var notes []api.EvaluationFinding
+	switch thresholds, err := o.Threshold.For(r.View.Labels); {
+	case err != nil:
+		notes = append(notes, finding.NoThreshold.With("reason", err.Error()))
+	case thresholds != nil && r.Test != nil:
+		notes = append(notes, finding.NoThreshold.With("reason", "it does not apply to a hidden test"))
+	default:
+		r.Thresholds = thresholds
+	}
 	if e.Table != nil && e.Table.Units != nil && r.View.Self.HasFolds() {
 		notes = append(notes, finding.HeldTogether.With())
 	}

@@ -30,7 +30,9 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		return nil, err
 	}
 	o.WaitAll, o.OutOfFold = true, true
-	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
+	result := e.resultFor(v)
+	result.Thresholds, _ = o.Threshold.For(v.Labels) // a round has the error as a note
+	board, finder, isOwn := result.NewBoard(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.HeldOut.NewFinder()
 	}

@@ -48,6 +48,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		batch := r.Batch()
 		if s.HasPassword(c.Request) { // owner only: knowing which rows a model was trained on reveals who is in its data
 			batch.Trained = r.Trained()
+			batch.Overlap = r.Overlap(s.IsOverlap)
 		}
 		if isColumnar(c) {
 			return nil, sendColumnar(c, batch)

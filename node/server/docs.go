@@ -58,6 +58,7 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 	r.Spec.SetHTTPBearerTokenSecurity("password", "", "The node's password. To print it: caucus invite --password")
 	r.AddTypeMapping(ml.Value{}, cell{})
 	r.AddTypeMapping(api.Features{}, row{})
+	r.AddTypeMapping(api.Threshold{}, threshold{})
 	for _, route := range s.routes {
 		if route.summary == "" {
 			continue
@@ -116,11 +117,12 @@ type anyOf []any
 // streamOf stands for a reply of server-sent events, each with JSON of one type as its data.
 type streamOf struct{ data any }
 
-// These types have the schemas that reflection cannot derive: those of null, ml.Value and api.Features.
+// These types have the schemas that reflection cannot derive: those of null, ml.Value, api.Features and api.Threshold.
 type (
-	null struct{}
-	cell struct{}
-	row  struct{}
+	null      struct{}
+	cell      struct{}
+	row       struct{}
+	threshold struct{}
 )
 
 const cellSchema = `{"type": ["number", "string", "boolean", "null"]}`
@@ -133,6 +135,10 @@ func (cell) JSONSchemaBytes() ([]byte, error) { return []byte(cellSchema), nil }
 
 func (row) JSONSchemaBytes() ([]byte, error) {
 	return []byte(`{"type": ["array", "object"], "items": ` + cellSchema + `, "additionalProperties": ` + cellSchema + `}`), nil
+}
+
+func (threshold) JSONSchemaBytes() ([]byte, error) {
+	return []byte(`{"type": ["string", "object"], "pattern": "^balanced$", "additionalProperties": {"type": "number"}}`), nil
 }
 
 func describeRequest(o openapi.OperationContext, in any) {

@@ -2,7 +2,9 @@ package server
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -33,7 +35,7 @@ func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Valu
 	}
 	o := consensus.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Explain: given.Why, Here: given.Here, Unlisted: given.Unlisted}
 	o.MatchIDs = s.HasPassword(c.Request)
-	o.Advise = o.MatchIDs
+	o.IsOwner = o.MatchIDs
 	o.NotJoined = s.NotJoined != nil && s.NotJoined()
 	switch given.Method {
 	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
@@ -53,8 +55,30 @@ func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Valu
 	o.Weights = given.Weights
 	o.Live = given.Live
 	o.Method = consensus.MethodOf(v, o)
-	err := s.setTimeouts(c, given, &o)
+	o.Threshold = given.Threshold
+	err := cmp.Or(s.setClassShares(v, &o), s.setTimeouts(c, given, &o))
 	return o, err
+}
+
+// setClassShares completes the threshold "balanced". Its predictions would reveal the shares, which no card has.
+func (s *Server) setClassShares(v *team.View, o *consensus.Options) error {
+	if !o.Threshold.IsBalanced || len(v.Labels) == 0 {
+		return nil
+	}
+	const instead = "Give the rare class a threshold of its own instead, such as its share of the rows"
+	if !o.IsOwner {
+		return problem(http.StatusUnauthorized, "the threshold balanced needs the password. "+instead)
+	}
+	o.Threshold.Classes = map[string]float64{}
+	for class, share := range s.ClassShares {
+		if l := v.LabelOf(class); l >= 0 {
+			o.Threshold.Classes[v.Labels[l]] += share
+		}
+	}
+	if len(o.Threshold.Classes) == 0 {
+		return errors.New("the threshold balanced needs the class shares of a training table, and this model has none here. " + instead)
+	}
+	return nil
 }
 
 // setTimeouts sets how long a round waits. Clients without the password get less, since they share a few request slots.

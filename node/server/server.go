@@ -35,7 +35,8 @@ type Server struct {
 	Events       *event.Stream
 	Sent         *privacy.Counter
 	Setup        Setup
-	MetricsToken string // replaces the token that is derived from the password
+	MetricsToken string             // replaces the token that is derived from the password
+	ClassShares  map[string]float64 // each class's share of the training table; nil without one
 	privacy.Switches
 	Hooks
 
@@ -66,6 +67,9 @@ type Hooks struct {
 	OnRemove     []func(nameOrID string) (found bool)  // called to forget a removed member
 	OnLeave      []func(context.Context) (note string) // called before this node leaves its team, while the members can still be reached
 	WeightsReady []func(*team.View) bool               // GET /weights waits a moment for all of these to return true
+
+	// IsOverlap reports whether more of some rows are in a member's training data than chance explains. It may be nil.
+	IsOverlap func(m *team.Member, trained, rows int) bool
 }
 
 // Handler returns the handler for all of the node's routes and its web UI. Call it once, after the add-ons have started.

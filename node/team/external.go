@@ -15,16 +15,18 @@ func (m *Member) IsDown() bool {
 }
 
 // HasExternalVoter reports whether some votes come from a model server or a language model.
-func (v *View) HasExternalVoter() bool { return slices.ContainsFunc(v.Voters, (*Member).isExternal) }
+func (v *View) HasExternalVoter() bool { return slices.ContainsFunc(v.Voters, (*Member).IsExternal) }
 
 // MayBeBusy reports whether some member's model is not built in, and so may shed guests.
 func (v *View) MayBeBusy() bool {
 	return slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Profile != nil && !m.builtIn })
 }
 
-// isExternal works with the cards of all releases: built-in models and notebooks state their number of training rows, and
+// IsExternal reports whether a model server or language model votes for m.
+//
+// It works with the cards of all releases: built-in models and notebooks state their number of training rows, and
 // model files have known kinds.
-func (m *Member) isExternal() bool {
+func (m *Member) IsExternal() bool {
 	if !m.CanVote() || m.Copy != nil && !m.Copy.IsAnswers() {
 		return false
 	}

@@ -73,14 +73,13 @@ func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 // OwnValidation is the result of testing the team on this node's rows.
 type OwnValidation struct {
 	api.Worth
-	Spread           ml.Spread                     `json:"spread,omitzero"`
-	IsSpreadBorrowed bool                          `json:"spread_borrowed,omitempty"` // Spread is a stand-in's, and this node's model has no known error
-	FromGroupMeans   bool                          `json:"blurred,omitempty"`         // the test used cluster means, to keep the real rows private
-	Doubts           map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
-	Fading           weight.Fading                 `json:"fading,omitzero"`
-	TableDoubt       TableDoubt                    `json:"table_doubt,omitempty"`
-	NoTeamVotes      bool                          `json:"-"` // no teammate has answered yet
-	Fingerprint      uint64                        `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
+	Spread         ml.Spread                     `json:"spread,omitzero"`
+	FromGroupMeans bool                          `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
+	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
+	Fading         weight.Fading                 `json:"fading,omitzero"`
+	TableDoubt     TableDoubt                    `json:"table_doubt,omitempty"`
+	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet
+	Fingerprint    uint64                        `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
 }
 
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.

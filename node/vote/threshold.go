@@ -30,3 +30,40 @@ func TieBreaker(ballots []Ballot) int {
 	}
 	return ballots[0].Label
 }
+
+// Thresholds has, for each class, the probability from which the user wants it predicted, or 0.
+type Thresholds []float64
+
+// Choose returns the class whose probability is the highest multiple of its threshold. If no class reaches its threshold,
+// the most probable class without one wins, if there is any.
+func (t Thresholds) Choose(probabilities []float64) int {
+	named, other := -1, -1
+	ratio := func(l int) float64 { return probabilities[l] / t[l] }
+	for l, p := range probabilities {
+		if t[l] == 0 {
+			if other < 0 || p > probabilities[other]+Epsilon {
+				other = l
+			}
+		} else if named < 0 || ratio(l) > ratio(named)+Epsilon {
+			named = l
+		}
+	}
+	isReached := named >= 0 && ratio(named) >= 1-Epsilon
+	if isReached || other < 0 {
+		return named
+	}
+	return other
+}
+
+// Apply returns the result of counting the ballots with the class that t chooses. Shares and weights do not change. A nil t
+// changes nothing.
+func (t Thresholds) Apply(ballots []Ballot, r Result) Result {
+	if t == nil || r.Label < 0 {
+		return r
+	}
+	r.Label = t.Choose(r.Shares)
+	r.ByThreshold = r.Shares[r.Label] < slices.Max(r.Shares)-Epsilon
+	r.Tie = false
+	r.setAgreement(ballots)
+	return r
+}

@@ -143,18 +143,26 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 			next = max(next, score)
 		}
 	}
-	r := Result{Label: best, Shares: scores, Lead: max(0, scores[best]-next), Unanimous: true, Weights: weights}
+	r := Result{Label: best, Shares: scores, Lead: max(0, scores[best]-next), Weights: weights}
 	r.Tie = r.Lead <= Epsilon
-	for i, b := range ballots {
-		if b.Label == best {
-			r.Agreement += weights[i]
-		}
-		r.Unanimous = r.Unanimous && b.Label == best
-	}
+	r.setAgreement(ballots)
 	for l := range scores {
 		scores[l] /= total
 	}
 	return r
+}
+
+// setAgreement measures how far the ballots agree with r.Label.
+func (r *Result) setAgreement(ballots []Ballot) {
+	r.Agreement = 0
+	r.Unanimous = true
+	for i, b := range ballots {
+		if b.Label == r.Label {
+			r.Agreement += r.Weights[i]
+		} else {
+			r.Unanimous = false
+		}
+	}
 }
 
 // Decided reports whether the label is final, however the missing members vote. pending is their number for Majority, and

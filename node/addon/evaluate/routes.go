@@ -49,7 +49,7 @@ type routes struct {
 func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, uploads TestReader) {
 	s := routes{srv, evaluator, board, uploads}
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
-		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
+		"Scores of each member and of the ensemble, on this node's table and labelled rows. Query parameter: threshold, as JSON.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
 		"Scores on a labelled CSV file. Its features are sent to the members.")
 	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).Doc(server.AnyFile, api.Evaluation{},
@@ -64,7 +64,11 @@ func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, 
 func (s routes) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
 
 func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
-	o, err := s.ParseOptions(c, &api.Options{}, c.Request.URL.Query())
+	var given api.Options
+	if text := c.Query("threshold"); text != "" { // this route has no features that could have the name
+		_ = given.Threshold.UnmarshalJSON([]byte(text)) // cannot fail
+	}
+	o, err := s.ParseOptions(c, &given, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +126,8 @@ func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 }
 
 func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluation, error) {
-	o, err := s.ParseOptions(c, &api.Options{Method: table.Method, For: table.For, Here: table.Here, Patient: true}, c.Request.URL.Query())
+	given := api.Options{Method: table.Method, For: table.For, Here: table.Here, Threshold: table.Threshold, Patient: true}
+	o, err := s.ParseOptions(c, &given, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}

@@ -38,6 +38,9 @@ var (
 
 // Notes that qualify the table of the members' scores as a whole.
 var (
+	Threshold   = Kind{"threshold", "the threshold applies to every model with probabilities. The ensemble's balanced accuracy is {{percent .balanced}}"}
+	NoThreshold = Kind{"threshold_ignored", "threshold is ignored: {{.reason}}"}
+
 	RareLabel = Kind{"rare_label", `{{.label}} is rare: {{with .without}}without {{.}}, {{end}}the ensemble recalled {{few .found .least}} of its {{.rows}} rows, with ` +
 		`{{few .false_alarms .least}} false positive{{if or (ne .false_alarms 1) (gt .least 1)}}s{{end}}` +
 		`{{if .anyone}}. Without self weight, it recalled {{few .found_anyone .least}} (false positives: {{few .false_alarms_anyone .least}}){{end}}` +

@@ -68,6 +68,8 @@ type Votes struct {
 
 	modelColumns []string // the names of the table's columns that the model has, too
 
+	duplicates sync.Map // the results of countDuplicates
+
 	refitting sync.Mutex
 	refitted  map[string]*byRow // out-of-fold predictions recomputed without some columns, keyed by those columns; see votesFor
 

@@ -11,6 +11,9 @@ import (
 	"caucus/node/team"
 )
 
+// unseenTwins is how many more duplicate rows to assume than were seen, since a small table may have none by luck.
+const unseenTwins = 4
+
 // unmarkChance clears all Trained flags if so few asked rows equal a training row that it may be coincidence. It returns
 // how many flags remain. The parameter chance is the probability that a new row equals a training row.
 //
@@ -34,10 +37,14 @@ func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 // lookUpInFile returns the team.LookUp for a model loaded without its training table. It only clears Trained flags that may
 // be coincidence: the more duplicates the training rows had, the likelier a new row is to equal one.
 func lookUpInFile(m ml.BuiltIn) team.LookUp {
+	chance := chanceInFile(m)
+	return func(_ identity.ID, _ []ml.Row, predictions []ml.Prediction) { unmarkChance(predictions, chance) }
+}
+
+// chanceInFile returns roughly the share of a model's training rows that have a duplicate (a Good-Turing estimate).
+func chanceInFile(m ml.BuiltIn) float64 {
 	distinct := float64(m.DistinctRows()) / float64(max(1, m.Card().Rows))
-	return func(_ identity.ID, _ []ml.Row, predictions []ml.Prediction) {
-		unmarkChance(predictions, max(0, 1-distinct*distinct)) // roughly the share of rows that have a duplicate (Good-Turing estimate)
-	}
+	return max(0, 1-distinct*distinct)
 }
 
 // lookUp implements team.LookUp, and keeps an evaluation fair: an asked row that is exactly one of this node's training rows
@@ -61,7 +68,6 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 		}
 	}
 	rest := len(asked) - unmarkChance(predictions, x.Chance())
-	const unseenTwins = 4 // assume a few more duplicate rows than were seen, since a small table may have none by luck
 	knowsPart := len(similar) >= max(self.Least, rest/50) && rowmatch.IsBeyondChance(len(similar), rest, c.Chance+unseenTwins/float64(h.Table.Len()))
 	sent := 0
 	for k, p := range predictions {

@@ -27,6 +27,8 @@ type Ensembles struct{ Joint, Anyone, Personal CombineFunc }
 
 // A Board accumulates scores row by row.
 type Board struct {
+	Thresholds vote.Thresholds // if set, they choose the class wherever there are probabilities
+
 	classes   []string // empty for regression
 	ensembles Ensembles
 
@@ -102,7 +104,7 @@ func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 	for j, v := range votes {
 		if v.Abstain == "" {
 			m := b.members[j]
-			m.add(actual, v.Label, v.Predicted(), probabilities(v))
+			m.add(actual, b.choose(v.Label, probabilities(v)), v.Predicted(), probabilities(v))
 			voters = append(voters, m)
 		}
 	}
@@ -118,6 +120,14 @@ func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 		}
 	}
 	b.nobody += indicator(actual.label >= 0 && !slices.ContainsFunc(voters, func(m *scorer) bool { return m.last == 0 }))
+}
+
+// choose returns the class to score.
+func (b *Board) choose(label int, probabilities []float64) int {
+	if b.Thresholds == nil || probabilities == nil || label < 0 {
+		return label
+	}
+	return b.Thresholds.Choose(probabilities)
 }
 
 func probabilities(v vote.Ballot) []float64 {
@@ -140,15 +150,16 @@ func (b *Board) read(answer string) (_ truth, known bool) {
 
 // addEnsembles scores each ensemble's prediction for one row.
 func (b *Board) addEnsembles(actual truth, votes []vote.Ballot) {
-	add := func(p *scorer, r vote.Result) { p.add(actual, r.Label, r.Number, r.Shares) }
+	add := func(p *scorer, r vote.Result) { p.add(actual, b.choose(r.Label, r.Shares), r.Number, r.Shares) }
 	joint := b.ensembles.Joint(votes)
+	joint.Label = b.choose(joint.Label, joint.Shares)
 	add(b.joint, joint)
 	add(b.mean, plainMean(votes, len(b.classes)))
 	if b.ensembles.Anyone != nil {
 		anyone := b.ensembles.Anyone(votes)
 		add(b.anyone, anyone)
 		if actual.label >= 0 && actual.label < len(b.classes) {
-			b.forAnyone[actual.label][anyone.Label]++
+			b.forAnyone[actual.label][b.choose(anyone.Label, anyone.Shares)]++
 		}
 		add(b.personal, b.ensembles.Personal(votes))
 		b.anyone.compareLast(b.joint)
@@ -177,7 +188,7 @@ func (b *Board) addWithout(actual truth, votes []vote.Ballot, voters int) {
 		case voters > 1:
 			votes[j].Abstain = "it is left out"
 			others := b.ensembles.Joint(votes)
-			votes[j], loss = own, actual.loss(others.Label, others.Number)
+			votes[j], loss = own, actual.loss(b.choose(others.Label, others.Shares), others.Number)
 		case actual.label < 0:
 			continue
 		default:

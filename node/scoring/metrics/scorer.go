@@ -3,6 +3,8 @@ package metrics
 import (
 	"math"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -142,4 +144,19 @@ func (p *scorer) designEffect() float64 {
 	}
 	betweenCases := (c.squares - 2*mean*c.products + mean*mean*c.rowSquares) * c.cases / (c.cases - 1)
 	return max(1, betweenCases/betweenRows)
+}
+
+// BalancedAccuracy returns the mean recall of the classes that have rows in a confusion matrix.
+func BalancedAccuracy(confusion [][]int) float64 {
+	var recalls []float64
+	for class, counts := range confusion {
+		rows := 0
+		for _, n := range counts {
+			rows += n
+		}
+		if rows > 0 {
+			recalls = append(recalls, float64(counts[class])/float64(rows))
+		}
+	}
+	return floats.Sum(recalls) / float64(max(1, len(recalls)))
 }

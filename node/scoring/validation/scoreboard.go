@@ -44,6 +44,7 @@ func (r *Result) NewBoard(method, audience string) *Board {
 		names, b.origins = append(names, m.Name), append(b.origins, map[vote.Origin]int{})
 	}
 	b.sums, b.twins, b.shares = metrics.New(names, r.View.Labels, ensembles), make([]int, len(names)), make([]float64, len(names))
+	b.sums.Thresholds = r.Thresholds
 	b.anyone = make([]float64, len(names))
 	b.bounds = make([]*api.UpperBound, len(names))
 	return b
@@ -158,6 +159,9 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
 	notes = slices.Concat(metrics.Rare(e, 0), notes)
+	if b.Thresholds != nil && e.Joint.Counted > 0 {
+		notes = append(notes, finding.Threshold.With("balanced", metrics.BalancedAccuracy(e.Confusion)))
+	}
 	if onTable {
 		notes = append(notes, b.tableNotes(e.Members)...)
 	}

@@ -72,8 +72,7 @@ func (r *Result) measure() team.OwnValidation {
 	case r.Problem != nil:
 		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
 	case r.Table == nil: // this evaluation collected no votes on the training table
-		last := v.OwnValidation
-		return r.keepLastResult(team.OwnValidation{Spread: last.Spread, IsSpreadBorrowed: last.IsSpreadBorrowed})
+		return r.keepLastResult(team.OwnValidation{Spread: v.OwnValidation.Spread})
 	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
@@ -179,10 +178,8 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	if !otherTable {
 		own.Choice = ""
 	}
-	if v.Self.Number != nil && len(set) >= weight.MinRows && !r.standInFlatters(set) {
-		own.Spread = spread(set, personal)
-		hasTrainingRows := len(figures) > len(labelled)
-		own.IsSpreadBorrowed = v.HasStandIn() && v.Self.Number.Most == 0 && hasTrainingRows
+	if v.Self.Number != nil {
+		own.Spread = r.measureSpread(set, personal)
 	}
 	return own
 }
@@ -246,16 +243,29 @@ func (r *Result) doubtAbout(voter int, set weight.ValidationSet, scored []Row) c
 	return doubt
 }
 
-// standInFlatters reports whether the stand-in for this node's regression model has smaller errors than that model has
-// even on its own table. Its prediction intervals would then be too narrow.
-func (r *Result) standInFlatters(set weight.ValidationSet) bool {
-	var errors []float64
-	for _, row := range set {
-		if b := row.Votes[0]; b.Origin == vote.StandIn {
-			errors = append(errors, math.Abs(b.Number-row.GroupMeanShift-row.Number))
+// measureSpread returns the error bound of the predictions for this node's rows, or the zero value if it is unknown.
+//
+// A stand-in's errors say nothing about this node's model, so they never create or narrow an interval. They may widen that
+// of a model file, whose card has its errors on what may be its training rows.
+func (r *Result) measureSpread(set weight.ValidationSet, answers []vote.Result) ml.Spread {
+	var measured weight.ValidationSet
+	var measuredAnswers []vote.Result
+	for k, row := range set {
+		if row.Votes[0].Origin != vote.StandIn {
+			measured = append(measured, row)
+			measuredAnswers = append(measuredAnswers, answers[k])
 		}
 	}
-	return errors != nil && ml.ErrorBound(errors) < r.View.Self.Number.Most
+	if len(measured) >= weight.MinRows {
+		return spread(measured, measuredAnswers)
+	}
+	onCard := r.View.Self.Number.Most
+	if onCard == 0 || len(set) < weight.MinRows {
+		return ml.Spread{}
+	}
+	widened := spread(set, answers)
+	widened.Least = max(widened.Least, onCard)
+	return widened
 }
 
 // spread estimates prediction intervals from the errors of the predictions. If the team predicted a cluster mean instead of the

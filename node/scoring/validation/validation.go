@@ -85,6 +85,8 @@ func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Lo
 
 // A Result holds what Run learns from Evidence: how much each member's vote should count, including this node's own.
 type Result struct {
+	Thresholds vote.Thresholds // set only in a copy, for the leaderboard of one request
+
 	Evidence
 	Trust   team.Trust
 	Own     team.OwnValidation

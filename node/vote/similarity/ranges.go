@@ -22,6 +22,9 @@ func (k *Index) RowsFor(member int, asked question.Rows) []ml.Row {
 				continue
 			}
 			reachesValue := func(c *ml.Column) bool {
+				if !c.IsBounded() { // an unknown range vouches for no value
+					return false
+				}
 				return x > own.High && x <= c.Bounds().High || x < own.Low && x >= c.Bounds().Low
 			}
 			if !slices.ContainsFunc(k.byKey[p.Names.Key(p.Columns[j].Name)], reachesValue) {

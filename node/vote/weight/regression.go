@@ -75,6 +75,9 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowS
 	if off := f.Spread.At(r.Number); off > 0 && ownRowScore > 0 {
 		r.Margin = ownRowScore*off + (1-ownRowScore)*cmp.Or(r.Margin, off)
 	}
+	if r.Margin == 0 && f.SelfWeight == 0 && !f.IsFixed { // Spread was measured with these very weights
+		r.Margin = f.Spread.At(r.Number)
+	}
 	f.setAgreement(&r, ballots, weights)
 	if r.Margin > 0 {
 		r.Margin = widen(r, ballots)

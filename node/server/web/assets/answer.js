@@ -1,7 +1,8 @@
 // The ensemble prediction: each vote as it comes, then the label and how far to trust it.
 import { call, hasPassword, stream } from "./api.js";
 import { picker, truthName } from "./cluster.js";
-import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, share, table, tag, task, warnings, whole } from "./dom.js";
+import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, tag, task, warnings } from "./dom.js";
+import { explanationOf } from "./explanation.js";
 import { columns, question } from "./form.js";
 import { showTeam } from "./header.js";
 import { grouped, isNumber, numberLine } from "./number.js";
@@ -13,14 +14,6 @@ import { silences, voteTable } from "./votes.js";
 /** A region of the map is faint below this part of the votes, by their weight. */
 export const agreed = 0.75;
 
-/** lost is how much less share the answer has without one of the values, or by which part of its interval a number moves. */
-function lost({ label, shares, prediction, interval }, reason) {
-  if (reason.prediction === undefined) return Math.max(0, shares[label] - reason.share);
-  const width = interval ? interval[1] - interval[0] : Math.abs(prediction) || 1;
-  return Math.min(1, Math.abs(reason.prediction - prediction) / width);
-}
-
-const shownReasons = 10;
 const shownValues = 4; // of the question; a saved picture has more
 const mostValues = 30;
 const shownShares = 3;
@@ -140,7 +133,7 @@ function judge(answer) {
   if (isNumber(answer) && answer.anyone && !clear) return [["warn", "Low confidence:", `${doubt}.`], ...all];
   if (!clear) return [...all, ["warn", "Low confidence:", `${doubt}.`]];
   if (status === "single") return all;
-  return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "Confident prediction.", close ? "The votes are close together." : ""]];
+  return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", close ? "The models agree." : "Confident prediction.", ""]];
 }
 
 /** explain says which values decide, as soon as "Why this prediction?" is open. */
@@ -152,18 +145,11 @@ function explain(answer, body) {
     if (!answer.label || !byId("why").open || byId("reasons").textContent) return;
     fill("reasons", el("p", { class: "muted" }, "Predicting\u2026"));
     try {
-      const { because, why = [] } = answer.why ? answer : await call("/consensus", asSent({ ...body, why: true }));
-      if (mine === last) fill("reasons", el("p", null, because ?? "With other values, no member votes."), reasonTable(answer, why));
+      const reply = answer.because ? answer : await call("/consensus", asSent({ ...body, why: true }));
+      if (mine === last) fill("reasons", explanationOf(reply, answer.notes));
     } catch (problem) {
       if (mine === last) fill("reasons", el("p", { class: "bad-text", role: "alert" }, sentence(problem.message)));
     }
   };
   byId("why").ontoggle();
 }
-
-const reasonTable = (answer, why) => why.length > 0 && table("Why this prediction", ["Feature", "If it were different", "Importance"],
-  why.slice(0, shownReasons).map((reason) => [
-    [whole(`${reason.column} `), el("small", { class: "muted" }, String(reason.value))],
-    reason.prediction === undefined ? tag(reason.label) : grouped(reason.label),
-    share(lost(answer, reason), colour(answer.label) || "accent"),
-  ]));

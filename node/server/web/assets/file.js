@@ -41,10 +41,10 @@ async function score(file) {
 }
 
 /** add takes the answers for some rows. They end with the prediction, the agreement, and the votes. */
-function add(result, { header, rows, members, votes, notes, doubts, differ = 0 }) {
+function add(result, { header, rows, members, votes, notes, doubts, number, differ = 0 }) {
   const [, separator] = header.match(/(.)prediction\1agreement/);
   if (!result.members) {
-    Object.assign(result, { members, header: parse(header, separator)[0] });
+    Object.assign(result, { members, number, header: parse(header, separator)[0] });
     result.parts.push(header);
   }
   result.parts.push(new Blob([rows])); // the browser may keep it on the disk
@@ -63,13 +63,22 @@ function add(result, { header, rows, members, votes, notes, doubts, differ = 0 }
   for (const { name, reason } of votes) if (reason) result.reasons[name] = reason;
 }
 
+/**
+ * unflagged describes the rows that need no check. Numbers on which the models agree can still be far off.
+ * @param {{rows: number, toCheck: number, members: string[], number?: boolean}} result
+ */
+function unflagged({ rows, toCheck, members, number }) {
+  if (!number) return `${count(rows - toCheck)} confident, `;
+  return members.length > 1 && toCheck < rows ? `the models agree on ${count(rows - toCheck)}, ` : "";
+}
+
 function show(result, file) {
   const { rows, members, toCheck, differ, doubts, silent, reasons, problem } = result;
   if (!rows) return fill("scored", el("p", { class: "banner bad", role: "alert" }, sentence(problem)));
   fill("scored",
     problem && el("p", { class: "banner bad", role: "alert" }, `It stopped after ${rowCount(rows)}. In the next part: ${problem}`),
     banner(warnings(result.notes)),
-    el("p", { class: "headline", role: "status" }, `${rowCount(rows)}: ${count(rows - toCheck)} confident, ${count(toCheck)} to check`),
+    el("p", { class: "headline", role: "status" }, `${rowCount(rows)}: ${unflagged(result)}${count(toCheck)} to check`),
     bar([[1 - toCheck / rows, "accent"]]),
     differ > 0 && el("p", { class: "banner" }, `These predictions are for rows like your own. For anyone\u2019s, the ensemble predicts something else in ${rowCount(differ)}.`),
     silent.size > 0 && el("p", null, [...silent].map(([member, n]) => `${member} did not vote on ${rowCount(n)}. `),

@@ -12,6 +12,8 @@ const explanations = {
   baseline: "The score of always predicting the most common class, or the median.",
   weight: "A member\u2019s share in the ensemble prediction.",
   calibrated: "Adjusted so that about 80 of 100 predictions with a probability of 80% are correct.",
+  "shapley value": "How much this value moves the prediction away from the base value. It describes the models, and not a cause.",
+  "base value": "The mean prediction for made-up rows that resemble the training data.",
   latency: "How long the member\u2019s last vote took.",
   "target column": "The column that the model learns to predict.",
   "90% prediction interval": "The true value is in this interval for 9 of 10 such rows.",
