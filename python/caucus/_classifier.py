@@ -1,10 +1,12 @@
 """Makes the team one classifier for scikit-learn's tools, without importing them."""
 
+from array import array as typed_array
 from typing import Any
 
 from ._answers import answers_of
+from ._cells import Columns
 from ._labels import values_of
-from ._team import SETTINGS, Team, array, weights_of
+from ._team import SETTINGS, Team, array, matrix, weights_of
 
 
 class Classifier(Team):
@@ -31,6 +33,9 @@ class Classifier(Team):
     live : bool, default=False
         Query the models of online members instead of matching their lent predictions by id.
         Use it for edited rows, as in `permutation_importance`.
+    quorum : int, optional
+        Raise `RuntimeError` if fewer members vote on a batch. A lent model counts as its member's vote.
+        By default a missing vote gives only a warning, which a Spark or Dask driver does not show.
     """
 
     _estimator_type = "classifier"
@@ -57,7 +62,8 @@ class Classifier(Team):
             The classes; None for a row on which all members abstain. If no row of a batch gets a vote,
             it raises `RuntimeError`.
         """
-        return array(self._labels(X))
+        labels = self._labels(X)
+        return array(labels) if labels else self.classes_[:0]
 
     def predict_proba(self, X):
         """Predict the class probabilities of each row.
@@ -72,7 +78,7 @@ class Classifier(Team):
         array of shape (n_samples, n_classes)
             The ensemble's probabilities, in the order of `classes_`.
         """
-        return array(self._probabilities(X))
+        return matrix(self._probabilities(X))
 
     def score(self, X, y, sample_weight=None):
         """Return the ensemble's accuracy.
@@ -110,15 +116,17 @@ class Classifier(Team):
         return labels
 
     def _probabilities(self, X):
-        shares = []
+        """Return a column for each of classes_."""
+        shares = {}
         for node, reply, columns in self._replies(X):
             of = dict(zip(self._values(node, reply["classes"]), columns[1:]))
+            classes = list(self.labels_ or sorted(of))
+            if shares and list(shares) != classes:
+                raise RuntimeError("the team's classes have changed during the prediction: predict again")
             zeros = [0.0] * len(columns[0])
-            for known in zip(*(of.get(value, zeros) for value in self.labels_ or sorted(of))):
-                total = sum(known)
-                is_complete = abs(total - 1) < 1e-6  # else y lacks a class, or an older node has rounded
-                shares.append(list(known) if is_complete or not total else [share / total for share in known])
-        return shares
+            for value, column in zip(classes, _normalized([of.get(value, zeros) for value in classes])):
+                shares.setdefault(value, typed_array("d")).fromlist(list(column))
+        return list(shares.values()) or [[] for _ in self.classes_]
 
     def _values(self, node: Any, classes: list[str]) -> list[Any]:
         """Return the labels of the team as y has them, such as the number 1 for "1"."""
@@ -137,3 +145,11 @@ class Classifier(Team):
         tags = super().__sklearn_tags__()
         tags.estimator_type, tags.classifier_tags = "classifier", ClassifierTags()
         return tags
+
+
+def _normalized(columns: Columns) -> Columns:
+    """Scale the rows that do not sum to 1, because y lacks a class, or an older node has rounded."""
+    totals = [1 if abs(total - 1) < 1e-6 else total or 1 for total in map(sum, zip(*columns))]
+    if set(totals) == {1}:
+        return columns
+    return [[share / total for share, total in zip(column, totals)] for column in columns]

@@ -1,5 +1,6 @@
 """The operations that pandas, polars and pyarrow each spell differently. It imports none of these libraries."""
 
+import re
 import sys
 from collections.abc import Sequence
 from typing import Any
@@ -60,6 +61,17 @@ def numpy_dtype(column: Any) -> Any:
     """Return the type of a pandas column that is a plain NumPy array of numbers or booleans, else None."""
     is_array = library_of(column) == "pandas" and isinstance(column.dtype, sys.modules["numpy"].dtype)
     return column.dtype if is_array and column.dtype.kind in "biuf" else None
+
+
+def is_numeric(column: Any) -> bool:
+    """Return whether NumPy reads a column or array as integers or floats, with NaN for a missing value."""
+    is_array = type(column) is getattr(sys.modules.get("numpy"), "ndarray", None)  # a subclass may have a mask
+    if is_frame(column) or not (is_array or library_of(column)):
+        return False
+    if library_of(column) == "pandas" and numpy_dtype(column) is None:
+        return False
+    dtype = column.type if library_of(column) == "pyarrow" else column.dtype
+    return bool(re.fullmatch(r"u?int(8|16|32|64)|float(32|64)?|double", str(dtype).lower()))
 
 
 def series_like(column: Any, values: Sequence[Any], as_float: bool = False) -> Any:

@@ -1,13 +1,16 @@
 """Sends a table to /consensus in batches: by columns if the node offers that, and else as JSON rows."""
 
+import array
 import math
+import sys
 import warnings
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from ._answers import as_list
 from ._cells import Columns, cells_of, names_of, plain, transpose
-from ._columnar import as_numbers
-from ._frames import is_frame, series_of, to_list
+from ._columnar import MAX_NUMBER, as_numbers
+from ._frames import is_frame, is_numeric, series_of
 from ._ids import ids_in_index
 
 BATCH_ROWS = 1000
@@ -59,7 +62,9 @@ def ask_rows(node: Any, rows: list[Any], options: dict[str, Any]) -> Reply:
 def _columns_of(X: Any) -> list[Sequence[Any]]:
     """Return each column of a table as an array of numbers, or else as a list of plain values."""
     if is_frame(X) and X.shape[1]:
-        return [_plain_column(to_list(series)) for series in series_of(X)]
+        return list(map(_typed_column, series_of(X)))
+    if is_numeric(X) and getattr(X, "ndim", 1) == 2 and X.shape[1]:
+        return list(map(_typed_column, X.T))
     rows = cells_of(X)
     for number, row in enumerate(rows, 1):
         if not row:
@@ -67,6 +72,16 @@ def _columns_of(X: Any) -> list[Sequence[Any]]:
         if len(row) != len(rows[0]):
             raise ValueError(f"row {number} of X has {len(row)} values, but row 1 has {len(rows[0])}")
     return [_plain_column(cells) for cells in zip(*rows)]
+
+
+def _typed_column(column: Any) -> Sequence[Any]:
+    """Convert a column of a data frame or array. Numbers are copied in bulk, without a Python object for each."""
+    numpy = sys.modules.get("numpy")
+    if numpy and is_numeric(column):
+        numbers = numpy.asarray(column).astype(float)
+        if not (abs(numbers) >= MAX_NUMBER).any():
+            return array.array("d", numbers.tobytes())
+    return _plain_column(as_list(column))
 
 
 def _plain_column(cells: Sequence[Any]) -> Sequence[Any]:

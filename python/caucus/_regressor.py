@@ -32,6 +32,9 @@ class Regressor(Team):
     live : bool, default=False
         Query the models of online members instead of matching their lent predictions by id.
         Use it for edited rows, as in `permutation_importance`.
+    quorum : int, optional
+        Raise `RuntimeError` if fewer members vote on a batch. A lent model counts as its member's vote.
+        By default a missing vote gives only a warning, which a Spark or Dask driver does not show.
     """
 
     _estimator_type = "regressor"

@@ -21,7 +21,7 @@ from ._pictures import questions_of
 from ._progress import Progress
 from ._secrets import redact
 
-SETTINGS = ["node", "for_", "here", "timeout", "weights", "live"]
+SETTINGS = ["node", "for_", "here", "timeout", "weights", "live", "quorum"]
 TOO_GOOD = (
     "The members were trained on these rows, and fit does not retrain them, so this score is optimistic. "
     "For out-of-fold scores: !caucus evaluate"
@@ -36,6 +36,7 @@ class Team:
     timeout: float | None = None
     weights: Mapping[str, float] | None = None
     live = False
+    quorum: int | None = None
 
     def __init__(
         self,
@@ -46,10 +47,12 @@ class Team:
         timeout: float | None = None,
         weights: Mapping[str, float] | None = None,
         live: bool = False,
+        quorum: int | None = None,
     ) -> None:
         self.node, self.for_, self.here, self.timeout = node, for_, here, timeout
         self.weights = weights
         self.live = live
+        self.quorum = quorum
 
     def _see(self, X: Any, y: Any) -> list[Any]:
         """Note the columns of X, as scikit-learn's tools expect it of fit, and return the right answers."""
@@ -78,7 +81,13 @@ class Team:
         weights = checked_weights(self.weights)
         if (weights or self.live) and version < (0, 9):
             raise RuntimeError(f"{too_old} weights= and live=: it would ignore them. Update Caucus there")
-        options = {"for": self.for_, "here": bool(self.here), "weights": weights, "live": bool(self.live)}
+        options = {
+            "for": self.for_,
+            "here": bool(self.here),
+            "weights": weights,
+            "live": bool(self.live),
+            "quorum": _checked_quorum(self.quorum),
+        }
         return {name: value for name, value in options.items() if value}
 
     def _wait_options(self) -> dict[str, Any]:
@@ -171,6 +180,14 @@ class Team:
         return state
 
 
+def _checked_quorum(quorum: Any) -> int | None:
+    if quorum is None:
+        return None
+    if isinstance(quorum, bool) or not isinstance(quorum, numbers.Integral) or quorum < 1:
+        raise ValueError(f"quorum is {quorum!r}: pass the number of members that must vote, or None for any number")
+    return int(quorum)
+
+
 def weights_of(sample_weight: Any, predictions: int, targets: int) -> list[float]:
     """Return the weight of each row in a score, after checking that X, y and sample_weight have one length."""
     if predictions != targets:
@@ -187,3 +204,9 @@ def array(values: list[Any]) -> Any:
     """Return an array of numpy, if the notebook has that."""
     numpy = sys.modules.get("numpy")  # nobody without it wants an array
     return numpy.array(values) if numpy else values
+
+
+def matrix(columns: Columns) -> Any:
+    """Return columns as rows, like array. With NumPy, the result keeps its width even if there are no rows."""
+    numpy = sys.modules.get("numpy")
+    return numpy.column_stack(columns) if numpy else list(map(list, zip(*columns)))

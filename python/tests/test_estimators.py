@@ -120,3 +120,27 @@ def test_a_rotated_password_says_what_to_set(share: Any) -> None:
         caucus.Regressor(node).predict([[1]])
     node.password = subprocess.check_output([program(), "invite", "--password"], text=True).strip()
     assert list(caucus.Regressor(node).predict([[1]])) == [1.5]
+
+
+@pytest.mark.parametrize("kind, y", [(caucus.Classifier, CHURN), (caucus.Regressor, PRICE)], ids=["classes", "numbers"])
+def test_a_quorum_turns_a_lost_member_into_an_error(share: Any, kind: Any, y: Any) -> None:
+    model = (LogisticRegression() if y is CHURN else LinearRegression()).fit(X[NUMBERS], y)
+    ana = share(model, X[NUMBERS], y, name="ana")
+    team = clone(kind(ana, quorum=np.int64(2)))
+    with share(model, X[NUMBERS], y, name="bo", join=ana.join_link):
+        assert len(team.predict(NEW[NUMBERS])) == len(NEW)
+    with pytest.raises(RuntimeError, match="only 1 voted, but the quorum is 2"):
+        team.score(NEW[NUMBERS], y[:100])
+    for wrong in 0, 0.5, True, "all":
+        with pytest.raises(ValueError, match="number of members that must vote"):
+            team.set_params(quorum=wrong).predict(NEW)
+
+
+@pytest.mark.parametrize("y", [CHURN, X.city, PRICE], ids=["integers", "strings", "regression"])
+def test_no_rows_give_the_usual_type_and_width(share: Any, y: Any) -> None:
+    kind, model = (caucus.Regressor, LinearRegression()) if y is PRICE else (caucus.Classifier, LogisticRegression())
+    team = kind(share(model.fit(X[NUMBERS], y), X[NUMBERS], y))
+    for predict in team.predict, getattr(team, "predict_proba", team.predict):
+        expected = predict(NEW[NUMBERS])[:0]
+        for empty in NEW[:0], np.empty((0, 2)), []:
+            np.testing.assert_array_equal(predict(empty), expected, strict=True)
