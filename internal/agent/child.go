@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 
 	"caucus/cluster/state"
 	"caucus/internal/agent/resume"
@@ -63,6 +65,8 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 		return terminal.UsageError("a notebook cannot hand out a table. Start a node for that in a terminal: caucus serve FILE --hand-out")
 	}
 	h.isChild = true
+	cleanUp := h.adoptTemporaryHome()
+	defer cleanUp()
 	before, _ := os.ReadDir(given.StateRoot) // the folder does not exist before the first start
 	folder, err := given.OpenFolder()
 	if err != nil {
@@ -82,11 +86,25 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	if n.parent, err = c.Parent.read(stdin); err != nil {
 		return err
 	}
-	ctx = n.parent.follow(ctx, stdin, c.Parent.HeldOut)
+	ctx = n.parent.follow(ctx, stdin, c.Parent.HeldOut, cleanUp)
 	c.Change.Typed = n.parent.arguments(c.Change.Typed)
 	n.parent.person = c.Change.Typed.Person
 	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
 	return n.run(ctx, resume.Decide(folder, last, c.Change))
+}
+
+// temporaryMarker is the file with which caucus.load marks a state directory that it has created for one node.
+const temporaryMarker = "remove-this-folder-at-exit"
+
+// adoptTemporaryHome returns a function that removes the state directory if it has the marker. A parent that is killed
+// cannot do that itself.
+func (h *Host) adoptTemporaryHome() (cleanUp func()) {
+	home := h.Machine.Home
+	if _, err := os.Stat(filepath.Join(home, temporaryMarker)); err != nil {
+		return func() {}
+	}
+	signal.Ignore(syscall.SIGPIPE) // otherwise, writing to a dead parent ends this process at once
+	return func() { os.RemoveAll(home) }
 }
 
 // arguments returns the settings of a call of share: its flags, and what its data imply.

@@ -151,8 +151,8 @@ func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
 }
 
 // follow reads the rest of standard input in the background. The context that it returns ends when that closes, which
-// happens even if the parent is killed.
-func (p *fromParent) follow(ctx context.Context, stdin *bufio.Reader, sendsHeldOut bool) context.Context {
+// happens even if the parent is killed. If the process is still running 3 s later, it calls cleanUp and exits.
+func (p *fromParent) follow(ctx context.Context, stdin *bufio.Reader, sendsHeldOut bool, cleanUp func()) context.Context {
 	readVotes := sync.OnceValue(func() (given heldout.ExternalVotes) {
 		if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &given) != nil {
 			given.Votes = nil
@@ -172,6 +172,7 @@ func (p *fromParent) follow(ctx context.Context, stdin *bufio.Reader, sendsHeldO
 		_, _ = io.Copy(io.Discard, stdin) // treat any error like EOF
 		stop()
 		time.Sleep(3 * time.Second)
+		cleanUp()
 		os.Exit(1) // the graceful shutdown has timed out
 	}()
 	return ctx

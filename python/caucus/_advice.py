@@ -80,4 +80,4 @@ def _level_of_user() -> int:
 
 def forget(url: str) -> None:
     """Let the next node at this URL give its notes again."""
-    told.difference_update([note for note in told if note[0] == url])
+    told.difference_update([note for note in list(told) if note[0] == url])
