@@ -19,6 +19,7 @@ import (
 type serial struct {
 	always
 	isRowWise bool
+	perRow    time.Duration // on top of that
 	calls     atomic.Int64
 }
 
@@ -28,7 +29,7 @@ func (m *serial) Properties() ml.Properties {
 
 func (m *serial) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	m.calls.Add(1)
-	time.Sleep(50 * time.Millisecond)
+	time.Sleep(50*time.Millisecond + time.Duration(len(rows))*m.perRow)
 	return m.always.Predict(ctx, rows)
 }
 
@@ -122,7 +123,7 @@ func TestWideRowsOfGuestsAreMerged(t *testing.T) {
 
 func TestAnExplanationNamesTheMemberThatWasTooBusyForIt(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
-		ana := start(t, t.TempDir(), "ana", &serial{always: passengers(1, "Age")})
+		ana := start(t, t.TempDir(), "ana", &serial{always: passengers(1, "Age"), perRow: 5 * time.Millisecond})
 		start(t, t.TempDir(), "bo", passengers(1, "Age"), ana)
 		replies := crowd(ana, 80, "/consensus?wait=all", `{"features": [30], "why": true}`, "")
 		if countWith(replies, "too busy to take part in the explanation: ana") == 0 {

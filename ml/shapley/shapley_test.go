@@ -3,12 +3,9 @@ package shapley_test
 import (
 	"fmt"
 	"math"
-	"math/bits"
 	"reflect"
 	"slices"
 	"testing"
-
-	"gonum.org/v1/gonum/stat/combin"
 
 	"caucus/ml"
 	"caucus/ml/groups"
@@ -43,35 +40,15 @@ func ExamplePlan() {
 	// Output: [97500] [[30000] [-2500]]
 }
 
-// exact follows the definition, which sums over all coalitions.
-func exact(m model, row ml.Row, background []ml.Row, feature int) (value float64) {
-	worth := func(coalition uint) (mean float64) {
-		for _, mixed := range ml.CloneRows(background) {
-			for j := range row {
-				if coalition>>j&1 == 1 {
-					mixed[j] = row[j]
-				}
-			}
-			mean += m.predict(mixed)[0][0] / float64(len(background))
-		}
-		return mean
-	}
-	for coalition := range uint(1) << len(row) {
-		if with := coalition | 1<<feature; with != coalition {
-			value += (worth(with) - worth(coalition)) / float64(len(row)*combin.Binomial(len(row)-1, bits.OnesCount(coalition)))
-		}
-	}
-	return value
-}
-
 func TestManyWalksGiveTheExactValues(t *testing.T) {
 	m := model(func(x []float64) float64 { return x[0]*x[1]*x[2] + max(x[1], x[3]) - 2*x[3] })
 	row := rowOf(2, 1, -1, 3, 7)
 	background := []ml.Row{rowOf(0, 1, 2, 0, 1), rowOf(1, -1, 0, 2, 2), rowOf(-1, 2, 1, 1, 3)}
 	plan := shapley.NewPlan(row, slices.Repeat(background, 4000))
 	values, _ := plan.Values(m.predict(plan.Rows...))
+	exact := []float64{0.4444, -0.5556, -1.3889, -2.5, 0} // from ExactExplainer of shap 0.51
 	for j, got := range values.Contributions {
-		if want := exact(m, row, background, j); math.Abs(got[0]-want) > 0.05 {
+		if want := exact[j]; math.Abs(got[0]-want) > 0.04 {
 			t.Errorf("feature %d contributes %v, want %v", j, got[0], want)
 		}
 	}

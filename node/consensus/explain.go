@@ -192,7 +192,11 @@ func (r *Round) explanation(features []shapley.Feature, values shapley.Values) *
 // because names the one or two values that give over half of the support for the prediction. In regression, support is
 // what moves the base value towards the prediction.
 func because(e *api.Explanation) string {
-	const minSupport = 0.05 // of a probability
+	const (
+		minSupport = 0.15 // of a probability; with less, sampling noise decides the order
+		ofOne      = 0.67 // these shares exceed a half, since the largest estimates tend to be too large
+		ofTwo      = 0.6
+	)
 	direction := 1.0
 	if e.Class == "" && e.Output < e.Base {
 		direction = -1
@@ -205,10 +209,10 @@ func because(e *api.Explanation) string {
 	is := func(i int) string { return fmt.Sprintf("%s is %s", supporting[i].Column, supporting[i].Value) }
 	switch {
 	case total == 0 || e.Class != "" && total < minSupport:
-		return "No single feature decides: the prediction comes from the base value."
-	case supporting[0].Effect/total > 2.0/3:
+		return "No single feature decides: none adds much to the base value."
+	case supporting[0].Effect/total > ofOne:
 		return "Mostly because " + is(0) + "."
-	case (supporting[0].Effect+supporting[1].Effect)/total > 0.5:
+	case (supporting[0].Effect+supporting[1].Effect)/total > ofTwo:
 		return "Mostly because " + is(0) + " and " + is(1) + "."
 	}
 	return "No single feature decides: several contribute."

@@ -83,8 +83,12 @@ func (r *Round) rareNote(answer string) []string {
 		}
 	}
 	notes := missedRareCases(members, answer)
-	if notes != nil && r.options.IsOwner {
-		notes[0] += ". To find more of it, use --threshold balanced"
+	switch hasTable := r.Self.Digest != "" && !r.Trust.IsPacked; {
+	case notes == nil || !r.options.IsOwner:
+	case hasTable:
+		notes[0] += " (--threshold balanced finds more)"
+	default:
+		notes[0] += " (--threshold, with a low probability for that class, finds more)"
 	}
 	return notes
 }

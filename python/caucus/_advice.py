@@ -12,7 +12,7 @@ from typing import Any
 PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
 PLAIN |= {"--person=": 'person=""', "--live": "live=True", "--weights": "weights="}
-WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust|person"
+WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust|person|threshold"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@,-]*\w))?)(?![\w-])')
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
 SERVE_WITH = re.compile(r'caucus serve YOUR\.csv --with (".*")')
@@ -61,6 +61,13 @@ def warn_about(url: str, reply: dict[str, Any]) -> None:
         if lost or reply.get("missing") or reply.get("weights_pending") or (url, note) not in told:
             told.add((url, note))
             warnings.warn(in_python(note), stacklevel=_level_of_user())
+
+
+def warn_once(url: str, note: str) -> None:
+    """Warn, unless that was done for this node before."""
+    if (url, note) not in told:
+        told.add((url, note))
+        warnings.warn(in_python(note), stacklevel=_level_of_user())
 
 
 def warn_each_time(note: str) -> None:

@@ -1,11 +1,13 @@
 """Makes the team one classifier for scikit-learn's tools, without importing them."""
 
 from array import array as typed_array
+from collections.abc import Mapping
 from typing import Any
 
 from ._answers import answers_of
 from ._cells import Columns
 from ._labels import values_of
+from ._overrule import checked_threshold
 from ._team import SETTINGS, Team, array, matrix, weights_of
 
 
@@ -36,10 +38,30 @@ class Classifier(Team):
     quorum : int, optional
         Raise `RuntimeError` if fewer members vote on a batch. A lent model counts as its member's vote.
         By default a missing vote gives only a warning, which a Spark or Dask driver does not show.
+    threshold : dict or "balanced", optional
+        For rare classes. `{"fraud": 0.2}` predicts that class from a probability of 0.2 on. "balanced" divides each
+        probability by its class's share of the node's training rows. `predict_proba` does not change.
     """
 
     _estimator_type = "classifier"
     labels_ = ()  # those of y, after fit
+    threshold = None
+    _settings = [*SETTINGS, "threshold"]
+
+    def __init__(
+        self,
+        node: Any = None,
+        *,
+        for_: str | None = None,
+        here: bool = False,
+        timeout: float | None = None,
+        weights: Mapping[str, float] | None = None,
+        live: bool = False,
+        quorum: int | None = None,
+        threshold: Mapping[Any, float] | str | None = None,
+    ) -> None:
+        super().__init__(node, for_=for_, here=here, timeout=timeout, weights=weights, live=live, quorum=quorum)
+        self.threshold = self.threshold if threshold is None else threshold  # a subclass may have set its own
 
     def fit(self, X, y):
         """Train nothing, and return self. It only notes how `y` encodes the classes, and predicts in that form."""
@@ -95,7 +117,8 @@ class Classifier(Team):
         float
             The accuracy, from 0 to 1.
         """
-        labels = Classifier(**{name: getattr(self, name) for name in SETTINGS}).fit(X, y)._labels(X)
+        settings = {name: getattr(self, name) for name in SETTINGS}
+        labels = Classifier(**settings, threshold=self._threshold()).fit(X, y)._labels(X)
         truth = answers_of(y)[0]
         weights = weights_of(sample_weight, len(labels), len(truth))
         return sum(weight for a, b, weight in zip(labels, truth, weights) if a == b) / sum(weights)
@@ -107,6 +130,17 @@ class Classifier(Team):
             return array(self.labels_)
         node = self._find()
         return array(sorted(self._values(node, node.ask("/card")["classes"])))
+
+    def _threshold(self) -> Any:
+        """Return the threshold for the node. A subclass from before 0.10.0 may keep a number of its own there."""
+        is_ours = type(self) is Classifier or isinstance(self.threshold, (str, Mapping))
+        return self.threshold if is_ours else None
+
+    def _options(self, card: dict[str, Any]) -> dict[str, Any]:
+        options = super()._options(card)
+        if self._threshold() is not None:
+            options["threshold"] = checked_threshold(self.threshold, card, self._values(self._find(), card["classes"]))
+        return options
 
     def _labels(self, X):
         labels = []

@@ -36,20 +36,39 @@ class InputTable:
             self._names.append(card["id_column"])
             self._columns.append(ids)
 
-    def ask(self, node: Any, options: dict[str, Any]) -> Iterator[Reply]:
-        """Yield the reply for each batch."""
+    def ask(self, node: Any, options: dict[str, Any], with_votes: bool = False) -> Iterator[Reply]:
+        """Yield the reply for each batch. Only one in JSON has the members' votes."""
         values = BATCH_VALUES if node.password else GUEST_BATCH_VALUES
+        if with_votes:
+            values //= 8  # JSON repeats each name
         size = max(1, min(BATCH_ROWS, values // max(1, len(self._columns))))
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
         for start in range(0, self.count, size):
-            batch = [column[start : start + size] for column in self._columns]
-            if self._card.get("columnar"):
+            if self._card.get("columnar") and not with_votes:
+                batch = [column[start : start + size] for column in self._columns]
                 columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
                 yield reply, columns
-                continue
-            rows: list[Any] = [list(map(plain, row)) for row in zip(*batch)]
-            yield ask_rows(node, [dict(zip(self._names, row)) for row in rows] if self._names else rows, options)
+            else:
+                yield ask_rows(node, list(map(self.named, self.rows(start, start + size))), options)
+
+    def rows(self, start: int = 0, stop: int | None = None) -> list[list[Any]]:
+        """Return rows as lists of JSON values."""
+        return [list(map(plain, row)) for row in zip(*(column[start:stop] for column in self._columns))]
+
+    def named(self, row: list[Any]) -> Any:
+        """Return a row as a request has it."""
+        return dict(zip(self._names, row)) if self._names else row
+
+    def feature_names(self) -> list[str]:
+        """Return the name by which the node knows each column."""
+        if self._names:
+            return self._names
+        names = [column["name"] for column in self._card["columns"]]
+        if len(self._columns) > len(names):  # X has all columns of the training file
+            for position in self._card.get("left_out", []):
+                names.insert(position, f"unused column {position}")
+        return names
 
 
 def ask_rows(node: Any, rows: list[Any], options: dict[str, Any]) -> Reply:

@@ -14,6 +14,8 @@ from typing import Any
 from . import _columnar as columnar
 from ._advice import forget, in_python
 from ._copies import save
+from ._labels import values_of
+from ._overrule import checked_threshold
 from ._scoreboard import Scoreboard, question_of
 from ._secrets import Secret, is_pickling_for_worker, look_up, withhold
 from ._settings import keywords_of, request_of
@@ -117,7 +119,7 @@ class Node(contextlib.AbstractContextManager):
         """A list with one dict per member, as in `GET /members`. A notebook shows it as a table."""
         return Members(self.ask("/members")["members"])
 
-    def evaluate(self, X: Any = None, y: Any = None, *, for_: str | None = None) -> Scoreboard:
+    def evaluate(self, X: Any = None, y: Any = None, *, for_: str | None = None, threshold: Any = None) -> Scoreboard:
         """Return the leaderboard: the scores of each member, the ensemble and a baseline.
 
         Parameters
@@ -127,6 +129,8 @@ class Node(contextlib.AbstractContextManager):
             By default the node uses its own training and labelled rows, and sends none of them.
         for_ : {"me", "anyone"}, optional
             How to weight the ensemble, as in `Classifier`.
+        threshold : dict or "balanced", optional
+            As in `Classifier`. It also applies to each member's probabilities, but not to a hidden test.
 
         Returns
         -------
@@ -136,7 +140,12 @@ class Node(contextlib.AbstractContextManager):
             Its `to_frame()` returns a DataFrame.
         """
         question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
-        return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode({"for": for_ or ""}), question))
+        query = {"for": for_ or ""}
+        if threshold is not None:
+            card = self.ask("/card")
+            values = values_of(card["classes"], list(self.labels.values()), self.labels)
+            query["threshold"] = json.dumps(checked_threshold(threshold, card, values))
+        return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode(query), question))
 
     def save(self, file: Any) -> None:
         """Export the lent model or predictions, for teammates to pass to `share` as `with_`.

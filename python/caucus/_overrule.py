@@ -2,6 +2,7 @@
 
 import math
 import numbers
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -34,3 +35,28 @@ def trust_flag(names: Iterable[str] | str | None) -> str | None:
     if not isinstance(names, Iterable):
         raise ValueError(f'trust is {names!r}: pass the names of members, such as ["ana"], or "members" for all')
     return with_flag([str(name) for name in names]) or ""
+
+
+def version_of(card: dict[str, Any]) -> tuple[int, int]:
+    """Return the release of the node with this reply to GET /card."""
+    number = re.match(r"v?(\d+)\.(\d+)", card.get("version", ""))
+    return (int(number[1]), int(number[2])) if number else (0, 1)  # the first release did not know its number
+
+
+def checked_threshold(threshold: Any, card: dict[str, Any], values: list[Any]) -> str | dict[str, float]:
+    """Return a threshold as a request has it. values are the card's classes, as the user writes them."""
+    if version_of(card) < (0, 10):
+        raise RuntimeError(f"the node {card['name']} is too old for threshold=. Update Caucus there")
+    if not values:
+        raise ValueError("the team's task is regression, which has no classes: leave out threshold=")
+    if isinstance(threshold, str) and threshold == "balanced":
+        return threshold
+    if not isinstance(threshold, Mapping):
+        raise ValueError(f'threshold is {threshold!r}: pass "balanced", or a dict such as {{{values[-1]!r}: 0.2}}')
+    classes = {name: name for name in card["classes"]} | dict(zip(values, card["classes"]))
+    for value, probability in threshold.items():
+        if value not in classes:
+            raise ValueError(f"threshold names {value!r}, which is not one of the team's classes: {values!r:.200}")
+        if not isinstance(probability, numbers.Real) or not 0 < float(probability) <= 1:
+            raise ValueError(f"the threshold of {value!r} is {probability!r}: pass a number above 0, and at most 1")
+    return {classes[value]: float(probability) for value, probability in threshold.items()}

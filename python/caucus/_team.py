@@ -3,28 +3,27 @@
 import inspect
 import math
 import numbers
-import re
 import subprocess
 import sys
-import warnings
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ._advice import in_python, warn_about, warn_each_time
+from ._advice import in_python, warn_about, warn_each_time, warn_once
 from ._answers import answers_of, as_list
 from ._cells import Columns, rows_of
 from ._child import program, sentence
+from ._explain import as_shap, explain_rows
 from ._inputs import InputTable, Reply, ask_rows
 from ._node import Node, shared
-from ._overrule import checked_weights
+from ._overrule import checked_weights, version_of
 from ._pictures import questions_of
 from ._progress import Progress
 from ._secrets import redact
 
 SETTINGS = ["node", "for_", "here", "timeout", "weights", "live", "quorum"]
-TOO_GOOD = (
-    "The members were trained on these rows, and fit does not retrain them, so this score is optimistic. "
-    "For out-of-fold scores: !caucus evaluate"
+OVERLAP = (
+    "The members were trained on {:,} of these {:,} rows, and fit does not retrain them, so a score is optimistic. "
+    "For out-of-fold scores: node.evaluate(X, y)"
 )
 
 
@@ -37,6 +36,7 @@ class Team:
     weights: Mapping[str, float] | None = None
     live = False
     quorum: int | None = None
+    _settings = SETTINGS
 
     def __init__(
         self,
@@ -53,6 +53,54 @@ class Team:
         self.weights = weights
         self.live = live
         self.quorum = quorum
+
+    def votes(self, X: Any) -> Any:
+        """Return each member's prediction for each row. It needs pandas.
+
+        Parameters
+        ----------
+        X : DataFrame, array or list
+            Input rows, as for `predict`.
+
+        Returns
+        -------
+        DataFrame
+            A column for each member, with the index of `X`. A cell is missing if the member did not vote.
+        """
+        import pandas
+
+        votes: dict[str, dict[int, Any]] = {}  # by member and row; a member may join or leave between two batches
+        rows = 0
+        for node, reply, columns in self._replies(X, with_votes=True):
+            classes = dict(enumerate(self._values(node, reply["classes"]))) if reply["classes"] else {}
+            for vote in reply["votes"]:
+                said = vote.get("predictions") or map(classes.get, vote.get("labels", []))
+                votes.setdefault(vote["name"], {}).update(enumerate(said, rows))
+            rows += len(columns[0])
+        index = X.index if isinstance(X, (pandas.DataFrame, pandas.Series)) and len(X) == rows else None
+        return pandas.DataFrame({name: list(map(votes[name].get, range(rows))) for name in sorted(votes)}, index=index)
+
+    def explain(self, X: Any) -> dict[str, Any]:
+        """Return sampled Shapley values of the ensemble. For each row, every member predicts about 1,000 made-up ones.
+
+        Parameters
+        ----------
+        X : DataFrame, array or list
+            Input rows, as for `predict`.
+
+        Returns
+        -------
+        dict
+            The arguments of `shap.Explanation`. "values" has the shape (n_samples, n_features), and in classification
+            a last axis for the classes in "output_names". With "base_values", it sums to the predictions or
+            probabilities. A missing value contributes 0, and a row without an explanation has NaN.
+        """
+        node = self._find()
+        card = node.ask("/card")
+        table = InputTable(X, card)
+        explanations = explain_rows(node, card, table, self._options(card) | self._wait_options())
+        classes = dict(sorted(zip(self._values(node, card["classes"]), card["classes"]))) if card["classes"] else {}
+        return as_shap(table, explanations, classes)
 
     def _see(self, X: Any, y: Any) -> list[Any]:
         """Note the columns of X, as scikit-learn's tools expect it of fit, and return the right answers."""
@@ -71,8 +119,7 @@ class Team:
         """Return the settings of a question. An old node would ignore them without a word."""
         if self.for_ not in (None, "me", "anyone"):
             raise ValueError(f'for_ must be "me" or "anyone", not {self.for_!r}')
-        number = re.match(r"v?(\d+)\.(\d+)", card.get("version", ""))
-        version = (int(number[1]), int(number[2])) if number else (0, 1)  # the first release did not know its number
+        version = version_of(card)
         too_old = f"the node {card['name']} is too old for"
         if self.here and version < (0, 2):
             raise RuntimeError(f"{too_old} here=True: it would send your rows to all members. Update Caucus there")
@@ -98,7 +145,7 @@ class Team:
             raise ValueError(f"timeout is {self.timeout!r}: pass a positive number of seconds, or None to wait")
         return {"timeout": f"{self.timeout:f}".rstrip("0").rstrip(".") + "s"}
 
-    def _requests(self, node: Node, X: Any) -> Iterator[Reply]:
+    def _requests(self, node: Node, X: Any, with_votes: bool) -> Iterator[Reply]:
         """Send the rows in batches. Yield the reply to each, and its columns: predictions, then class probabilities."""
         card = node.ask("/card")
         options = self._options(card) | self._wait_options()
@@ -107,18 +154,20 @@ class Team:
             total, replies = None, (ask_rows(node, rows, options) for rows in questions_of(X, bool(node.password)))
         else:
             table = InputTable(X, card)
-            total, replies = table.count, table.ask(node, options)
+            total, replies = table.count, table.ask(node, options, with_votes)
         with Progress(total) as progress:
             for reply, columns in replies:
                 yield reply, columns
                 progress.done += len(columns[0])
 
-    def _replies(self, X: Any) -> Iterator[tuple[Node, dict[str, Any], Columns]]:
+    def _replies(self, X: Any, with_votes: bool = False) -> Iterator[tuple[Node, dict[str, Any], Columns]]:
         """Yield the node, and what _requests does."""
         node = self._find()
         has_warned = False
-        for reply, columns in self._requests(node, X):
-            count = len(columns[0])
+        rows = overlap = 0
+        for reply, columns in self._requests(node, X, with_votes):
+            rows += len(columns[0])
+            overlap += reply.get("overlap", 0)
             if reply.get("not_joined"):
                 note = reply["notes"].pop(0)
                 if not has_warned:
@@ -128,10 +177,13 @@ class Team:
                 reasons = "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"])
                 raise RuntimeError("nobody voted: " + in_python(reasons))
             warn_about(node.url, reply)
-            is_fitted = hasattr(self, "n_features_in_")  # as by cross_val_score and score
-            if is_fitted and count >= 5 and reply.get("trained", 0) >= 0.95 * count:
-                warnings.warn(TOO_GOOD)
             yield node, reply, columns
+        if overlap:
+            warn_once(node.url, OVERLAP.format(overlap, rows))
+
+    def _values(self, node: Any, classes: list[str]) -> list[Any]:
+        """Return the team's classes as the user writes them."""
+        return classes
 
     def _find(self) -> Node:
         if self.node or shared:
@@ -147,11 +199,11 @@ class Team:
         takes = inspect.signature(type(self).__init__).parameters  # a subclass may take fewer, or more
         names = [name for name in takes if name in vars(self)]
         if any(parameter.kind == parameter.VAR_KEYWORD for parameter in takes.values()):
-            names += SETTINGS
+            names += self._settings
         return {name: getattr(self, name) for name in names}
 
     def set_params(self, **params: Any) -> Any:
-        for name in params.keys() - {*SETTINGS, *self.get_params()}:
+        for name in params.keys() - {*self._settings, *self.get_params()}:
             raise ValueError(f"invalid parameter {name}: use {', '.join(self.get_params())}")
         vars(self).update(params)
         return self

@@ -13,7 +13,8 @@ ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = ROOT / "python" / "caucus"
 PAGE = ROOT / "docs" / "reference" / "python.md"
 NAMES = ["share", "Node", "Classifier", "Regressor", "load", "table"]  # caucus.__all__, in reading order
-CONSTRUCTORS = {"Classifier": "Team", "Regressor": "Team"}  # the base class with their __init__; users create no Node
+BASES = {"Classifier": "Team", "Regressor": "Team"}
+INHERITED = ["__init__", "votes", "explain"]  # the base's other methods serve scikit-learn's tools
 
 Definition = ast.FunctionDef | ast.ClassDef
 
@@ -51,13 +52,16 @@ def markdown(definition: Definition) -> Iterator[str]:
 def describe(name: str, package: dict[str, Definition]) -> Iterator[str]:
     """Yield the paragraphs about a function, or a class with its public methods and properties."""
     definition = package[name]
+    members = definitions(definition.body)
     yield f"## caucus.{name}"
     if isinstance(definition, ast.FunctionDef):
         yield signature(f"caucus.{name}", definition)
-    elif name in CONSTRUCTORS:
-        yield signature(f"caucus.{name}", definitions(package[CONSTRUCTORS[name]].body)["__init__"])
+    elif name in BASES:  # users create no Node
+        for method in INHERITED:
+            members.setdefault(method, definitions(package[BASES[name]].body)[method])
+        yield signature(f"caucus.{name}", members["__init__"])
     yield from markdown(definition)
-    for member in definitions(definition.body).values():
+    for member in members.values():
         if not member.name.startswith("_"):
             yield f"### {name}.{member.name}"
             if "property" not in map(ast.unparse, member.decorator_list):

@@ -63,12 +63,16 @@ func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, 
 // scoreboard serves GET /evaluate: each member's score on this node's table and labelled rows.
 func (s routes) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
 
-func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
-	var given api.Options
-	if text := c.Query("threshold"); text != "" { // this route has no features that could have the name
+// options adds those of the URL to given. They include the threshold, since no feature can have that name here.
+func (s routes) options(c *gin.Context, given api.Options) (consensus.Options, error) {
+	if text := c.Query("threshold"); text != "" && given.Threshold.IsZero() {
 		_ = given.Threshold.UnmarshalJSON([]byte(text)) // cannot fail
 	}
-	o, err := s.ParseOptions(c, &given, c.Request.URL.Query())
+	return s.ParseOptions(c, &given, c.Request.URL.Query())
+}
+
+func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
+	o, err := s.options(c, api.Options{})
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +131,7 @@ func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 
 func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluation, error) {
 	given := api.Options{Method: table.Method, For: table.For, Here: table.Here, Threshold: table.Threshold, Patient: true}
-	o, err := s.ParseOptions(c, &given, c.Request.URL.Query())
+	o, err := s.options(c, given)
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ func (h *Votes) IsOverlap(m *team.Member, trained, rows int) bool {
 	return float64(trained) >= nearlyAll*float64(rows)
 }
 
-// chanceFor estimates from this node's table how often a new row equals one of m's training rows. That is more often if m
+// chanceFor bounds, from this node's table, how often a new row equals one of m's training rows. That is more often if m
 // has fewer features or more rows. ok is false if the two have no feature in common.
 func (h *Votes) chanceFor(m *team.Member) (chance float64, ok bool) {
 	var shared []ml.Column
@@ -45,6 +45,7 @@ func (h *Votes) chanceFor(m *team.Member) (chance float64, ok bool) {
 	}
 	rows := float64(h.Table.Len())
 	own := min(1, float64(h.countDuplicates(shared)+unseenTwins)/rows)
+	own = min(1, own+2*math.Sqrt(own*(1-own)/rows)) // two standard errors
 	return 1 - math.Pow(1-own, max(1, float64(m.Rows)/rows)), true
 }
 

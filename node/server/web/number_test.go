@@ -44,7 +44,7 @@ func TestANumber(t *testing.T) {
 	p.click("#ask")
 	p.wait(`/^price: 1[345]\d,000$/.test(document.getElementById("decided")?.textContent)`)
 	p.see("#answer", "90% prediction interval: 1")
-	p.see("#answer .banner", "close together")
+	p.see("#answer .banner", "The models agree")
 	p.wait(`document.querySelector(".big .shade-0")`)
 	p.wait(`[...document.querySelectorAll(".big .name")].every((name) => { // it does not cover the axis
 		const [plot, own] = [name.parentElement, name].map((element) => element.getBoundingClientRect());
@@ -52,6 +52,7 @@ func TestANumber(t *testing.T) {
 	})`)
 	p.click("#why summary")
 	p.see("#reasons", "Mostly because area is 100")
+	p.wait(`document.querySelector("#reasons tbody tr:nth-child(2) rect.lowers").width.baseVal.valueAsString === "50%"`)
 
 	p.enter("#truth input", "140000")
 	p.click("#truth button")
@@ -59,7 +60,7 @@ func TestANumber(t *testing.T) {
 	p.see("#learning", "Labels given")
 
 	p.drop("area,year\n100,1960\n60,2000\n")
-	p.see("#scored .headline", "2 rows: ")
+	p.see("#scored .headline", "2 rows: the models agree on")
 	p.choose("#test", "area,year,price\n"+strings.Repeat("101,1961,140000\n61,2001,110000\n", 10))
 	p.see("#tested tbody", "ensemble")
 	p.clean()
@@ -93,7 +94,7 @@ func TestNumbersAroundZeroAreClose(t *testing.T) {
 	p := open(t, thermometers(t, 0).PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
-	p.see("#answer .banner", "close together")
+	p.see("#answer .banner", "The models agree")
 }
 
 // What labelled rows say counts more than what the members think of themselves.
@@ -113,5 +114,5 @@ func TestNumbersAreCloseIfAnswersAreFurtherOff(t *testing.T) {
 	}
 	p.see("#learning", "40 labelled rows")
 	p.click("#ask")
-	p.see("#answer .banner", "close together")
+	p.see("#answer .banner", "The models agree")
 }

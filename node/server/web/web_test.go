@@ -112,7 +112,7 @@ func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
 
 	p.click("#why summary")
 	p.see("#reasons", "Mostly because length is 15")
-	p.see("#reasons tbody tr", "length 15")
+	p.see("#reasons tbody tr:nth-child(2)", "length 15")
 	p.clean()
 }
 

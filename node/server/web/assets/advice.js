@@ -53,7 +53,7 @@ export const sentences = {
 };
 
 const hintedFlags = "admin answers as data drop for groups hand-out here ignore join label lend members-only model name " +
-  "new-contest params person probabilities sheet test trust tunnel weights with";
+  "new-contest params person probabilities sheet test threshold trust tunnel weights with";
 
 /** flagHint matches a flag in parentheses. It names the flags, since a class may be called "negative (--ve)". */
 const flagHint = new RegExp(` \\(--(?:${hintedFlags.replaceAll(" ", "|")})\\b[^()]{0,500}\\)`, "g");

@@ -1,0 +1,89 @@
+"""Explanations, votes, thresholds, and the warning about overlap, against what the shared models themselves give."""
+
+import warnings
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+from sklearn.base import clone
+from sklearn.linear_model import LinearRegression, LogisticRegression
+
+import caucus
+
+Share = Callable[..., caucus.Node]
+
+
+def table(rows: int, seed: int) -> tuple[Any, Any]:
+    """Return features, and a target whose class 1 is rare."""
+    random = np.random.default_rng(seed)
+    X = pd.DataFrame(random.normal(size=(rows, 3)), columns=["c", "a", "b"], index=range(rows, 0, -1))
+    return X, (X.a - X.b + random.normal(size=rows) > 2.2).astype(int).rename("late")
+
+
+X, y = table(300, 0)
+NEW, NEW_Y = table(200, 1)
+
+
+def test_a_linear_model_has_its_known_shapley_values(share: Share) -> None:
+    price = (3 * X.a - X.b).rename("price")
+    model = LinearRegression().fit(X, price)
+    team = caucus.Regressor(share(model, X, price))
+    expected = (NEW[:3] - X.mean()) * model.coef_
+    for rows in NEW[:3], NEW[:3].to_numpy():
+        explained = team.explain(rows)
+        assert explained["feature_names"] == list(X)
+        np.testing.assert_allclose(explained["values"], expected, atol=0.05)
+        np.testing.assert_allclose(explained["base_values"] + explained["values"].sum(1), model.predict(NEW[:3]))
+    assert team.explain(NEW[:0])["values"].shape == (0, 3)
+    np.testing.assert_allclose(team.votes(NEW).iloc[:, 0], model.predict(NEW))
+
+
+def test_classes_are_explained_and_voted_as_y_has_them(share: Share) -> None:
+    model = LogisticRegression().fit(X, y)
+    team = caucus.Classifier(share(model, X, y, name="ana"))
+    explained = team.explain(NEW[:2].assign(id=["x", "y"]))
+    assert explained["output_names"] == ["0", "1"]
+    np.testing.assert_allclose(explained["base_values"] + explained["values"].sum(1), model.predict_proba(NEW[:2]))
+    pd.testing.assert_frame_equal(team.votes(NEW), pd.DataFrame({"ana": model.predict(NEW)}, index=NEW.index))
+
+
+def test_a_threshold_changes_only_the_class(share: Share) -> None:
+    model = LogisticRegression().fit(X, y)
+    node = share(model, X, y)
+    p = model.predict_proba(NEW)
+    for threshold, cut in ({1: 0.2}, 0.2), ("balanced", y.mean()):
+        team = clone(caucus.Classifier(node, threshold=threshold))
+        accuracy = pytest.approx(((p[:, 1] >= cut) == NEW_Y).mean())
+        np.testing.assert_array_equal(team.predict(NEW), p[:, 1] >= cut)
+        np.testing.assert_allclose(team.predict_proba(NEW), p)
+        assert team.score(NEW, NEW_Y) == accuracy
+        board = node.evaluate(NEW, NEW_Y, threshold=threshold)
+        assert board["joint"]["accuracy"] == board["members"][0]["accuracy"] == accuracy
+    for wrong in 0.2, {2: 0.2}, {1: 20}, "auto":
+        with pytest.raises(ValueError, match="threshold"):
+            caucus.Classifier(node, threshold=wrong).predict(NEW)
+
+    class Earlier(caucus.Classifier):
+        def __init__(self) -> None:
+            self.threshold = 0.3
+            super().__init__(node)
+
+    assert Earlier().threshold == 0.3
+    np.testing.assert_array_equal(Earlier().predict(NEW), model.predict(NEW))
+
+
+@pytest.mark.parametrize(
+    "own, asked, expected",
+    [(X, pd.concat([X[:60], NEW]), ["60 of these 260"]), (X, NEW, []), (X.round(), NEW.round(), [])],
+    ids=["another split", "new rows", "natural duplicates"],
+)
+def test_overlap_gives_one_warning(share: Share, own: Any, asked: Any, expected: list[str]) -> None:
+    team = caucus.Classifier(share(LogisticRegression().fit(own, y), own, y))
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        team.predict_proba(asked)
+        team.predict(asked)
+    texts = [str(warning.message) for warning in caught if "node.evaluate" in str(warning.message)]
+    assert [text.split("trained on ")[1].split(" rows")[0] for text in texts] == expected
