@@ -53,6 +53,7 @@ func TestANumber(t *testing.T) {
 	p.click("#why summary")
 	p.see("#reasons", "Mostly because area is 100")
 	p.wait(`document.querySelector("#reasons tbody tr:nth-child(2) rect.lowers").width.baseVal.valueAsString === "50%"`)
+	p.look("explanation")
 
 	p.enter("#truth input", "140000")
 	p.click("#truth button")
@@ -94,7 +95,8 @@ func TestNumbersAroundZeroAreClose(t *testing.T) {
 	p := open(t, thermometers(t, 0).PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
-	p.see("#answer .banner", "The models agree")
+	p.see("#answer .banner", "no prediction interval")
+	p.see("#more", "no voter's error has been measured") // votes that are far apart would be named first
 }
 
 // What labelled rows say counts more than what the members think of themselves.
