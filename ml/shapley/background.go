@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"gonum.org/v1/gonum/floats"
+	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
 	"caucus/ml/groups"
@@ -33,13 +34,17 @@ func (s Source) Background(row ml.Row, features []Feature, n int) []ml.Row {
 	for _, f := range features {
 		given := row[f.Index]
 		centroids := s.Centroids.OfColumn(s.Card, f.Column.Name)
-		for i, stratum := range random.Perm(n) {
-			u := (float64(stratum) + 0.5) / float64(n)
+		spread := s.spreadWithin(&f.Column, centroids)
+		offsets := strata(random, n)
+		for i, u := range strata(random, n) {
 			var drawn ml.Value
 			if centroids == nil {
 				drawn = fromCard(&f.Column, given, u)
 			} else {
-				drawn = fromCentroid(&f.Column, given, u, centroids[clusters[i]])
+				centroid := centroids[clusters[i]]
+				room := max(0, min(centroid.Number-f.Column.Min, f.Column.Max-centroid.Number))
+				centroid.Number += min(max(spread*normalQuantile(offsets[i]), -room), room)
+				drawn = fromCentroid(&f.Column, given, u, centroid)
 			}
 			if !isSame(&f.Column, drawn, given) {
 				rows[i][f.Index] = drawn
@@ -47,6 +52,34 @@ func (s Source) Background(row ml.Row, features []Feature, n int) []ml.Row {
 		}
 	}
 	return rows
+}
+
+// strata returns n evenly spaced numbers between 0 and 1, shuffled.
+func strata(random *rand.Rand, n int) (u []float64) {
+	for _, i := range random.Perm(n) {
+		u = append(u, (float64(i)+0.5)/float64(n))
+	}
+	return u
+}
+
+// spreadWithin guesses a number's standard deviation within a cluster. With many features, most play no part in the
+// clustering, so their centroids lie near the overall mean, and alone would give the background no high or low values.
+//
+// The total variance is at most that of the centroids times the size of a cluster. It is also taken to be at most that of
+// a normal distribution that fills the range.
+func (s Source) spreadWithin(c *ml.Column, centroids []groups.Mean) float64 {
+	if centroids == nil || c.Text || c.Date != "" {
+		return 0
+	}
+	var means, sizes []float64
+	for group, centroid := range centroids {
+		means = append(means, centroid.Number)
+		sizes = append(sizes, float64(s.Centroids.Rows[group]))
+	}
+	between := stat.PopVariance(means, sizes)
+	normal := (c.Max - c.Min) / 6
+	total := min(between*stat.Mean(sizes, nil), normal*normal)
+	return math.Sqrt(max(0, total-between))
 }
 
 // clusters picks n clusters by systematic sampling.
@@ -140,3 +173,5 @@ func pick(weights []float64, u float64) int {
 	}
 	return len(weights) - 1
 }
+
+func normalQuantile(u float64) float64 { return math.Sqrt2 * math.Erfinv(2*u-1) }

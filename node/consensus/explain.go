@@ -210,6 +210,8 @@ func because(e *api.Explanation) string {
 	switch {
 	case total == 0 || e.Class != "" && total < minSupport:
 		return "No single feature decides: none adds much to the base value."
+	case e.Background == api.FromCard: // "mostly" would be false about half of the time
+		return "In this rough estimate, it counts most that " + is(0) + "."
 	case supporting[0].Effect/total > ofOne:
 		return "Mostly because " + is(0) + "."
 	case (supporting[0].Effect+supporting[1].Effect)/total > ofTwo:

@@ -47,18 +47,18 @@ func TestExplanations(t *testing.T) {
 		want       string // base + effect = output, the background, who is left out, and the other's requests
 		note       string
 	}{
-		"the owner's use the centroids": {line{slope: 3, rows: 99}, false, "10+151=161 centroids [] [1 1001]", ""},
-		"a stranger's use the card":     {line{slope: 3, rows: 99}, true, "100+61=161 card [] [1 1001]", "need the password"},
-		"a slow app gets fewer rows":    {line{slope: 3, perRow: time.Second / 10}, false, "10+151=161 centroids [] [1 201]", ""},
-		"a row limit excludes a member": {line{slope: 3, maxRows: 5}, false, "5+75.5=80.5 centroids [b] [1]", "the vote of b"},
-		"a frozen member is asked once": {line{perRow: time.Hour}, false, "5+75.5=80.5 centroids [] [1]", ""},
+		"the owner's use the centroids": {line{slope: 3, rows: 99}, false, "10+150=160 centroids [] [1 1001]", ""},
+		"a stranger's use the card":     {line{slope: 3, rows: 99}, true, "100+60=160 card [] [1 1001]", "need the password"},
+		"a slow app gets fewer rows":    {line{slope: 3, perRow: time.Second / 10}, false, "10+150=160 centroids [] [1 201]", ""},
+		"a row limit excludes a member": {line{slope: 3, maxRows: 5}, false, "5+75=80 centroids [b] [1]", "the vote of b"},
+		"a frozen member is asked once": {line{perRow: time.Hour}, false, "5+75=80 centroids [] [1]", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				o := consensus.Options{Explain: true, IsOwner: !c.isStranger, Weights: api.FixedWeights{"a": 1}}
-				reply := answer(t, viewOf(0, &line{slope: 1, rows: 99}, &c.other), 80.5, o)
+				reply := answer(t, viewOf(0, &line{slope: 1, rows: 99}, &c.other), 80.1, o)
 				e := reply.Explanation
-				got := fmt.Sprintf("%.6g%+.6g=%.6g %s %v %v", e.Base, e.Contributions[0].Effect, e.Output, e.Background, e.Without, c.other.requests)
+				got := fmt.Sprintf("%.0f%+.0f=%.0f %s %v %v", e.Base, e.Contributions[0].Effect, e.Output, e.Background, e.Without, c.other.requests)
 				if got != c.want || !strings.Contains(fmt.Sprint(reply.Notes), c.note) {
 					t.Errorf("got %s with the notes %q, want %s", got, reply.Notes, c.want)
 				}

@@ -5,6 +5,7 @@ package scenarios
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"caucus/ml"
@@ -24,6 +25,27 @@ func (s *scenario) ask(p *person, words []string) {
 		p.neverSent = append(p.neverSent, value)
 	}
 	s.consensus(p, value, here)
+	if p.hasTable() && s.planted%3 == 0 {
+		s.explain(p, value, here)
+	}
+}
+
+// explain repeats a request with why and a threshold, so the variants of its row pass the checks for planted values. If
+// all voters take part, the explanation must sum to the prediction.
+func (s *scenario) explain(p *person, colour string, here bool) {
+	o := api.Options{Why: true, Threshold: api.Threshold{IsBalanced: true}, Timeout: "10s", Here: here, Unlisted: true}
+	answer, err := laptop.Call[api.Consensus](p.Laptop, "POST /consensus", api.Question{Features: question(colour), Options: o})
+	e := answer.Explanation
+	if err != nil || e == nil || e.Without != nil {
+		return
+	}
+	want, isClass := answer.Shares[e.Class]
+	if !isClass {
+		want = *answer.Prediction
+	}
+	if math.Abs(e.Output-want) > 1e-5*max(1, math.Abs(want)) {
+		s.broken("an explanation does not sum to its prediction", "%s predicts %v, and explains %+v", p.Name, want, e)
+	}
 }
 
 // consensus asks the team, and checks that the reply names every member that is missing.
