@@ -33,7 +33,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	}
 	uploads.Start(s, files)
 	uploadReader := batch.Start(s, files)
-	pack.Start(s, c.LentCopy, c.Policy)
+	pack.Start(s, pack.Own{File: c.LentCopy, Refusal: c.NotLent}, c.Policy)
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.finder.IsForeign))
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent, RowIDs: c.RowIDs})

@@ -43,6 +43,7 @@ type Config struct {
 	RowIDs      *team.RowIDs                 // set to match rows with teammates by an id column; Table must then have IDs
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
 	LentCopy    []byte                       // the serialised Model (lent.Encode) or its predictions, for teammates; nil shares neither
+	NotLent     error                        // why LentCopy is nil, although the user asked for it
 	Policy      export.Policy                // which copies may leave; LentCopy has passed it
 	Mailed      []*lend.Parcel               // other people's models, loaded from files (--with); they vote like members
 	MailedFiles []string                     // the absolute paths of those files

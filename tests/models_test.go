@@ -124,7 +124,7 @@ func TestPacksConform(t *testing.T) {
 			Copies: map[identity.ID]*team.Copy{"bo": {Name: "bo", File: must(lent.Encode(other, "")), Model: other}},
 			Trust:  team.Trust{Power: 1},
 		})
-		packed := must(pack.Write(view, nil, export.Policy{}))
+		packed := must(pack.Write(view, pack.Own{}, export.Policy{}))
 		if packed.Missing != nil || len(packed.Members) != 2 {
 			t.Fatalf("the pack has %v, and lacks %v", packed.Members, packed.Missing)
 		}
@@ -191,7 +191,7 @@ func TestPackSaysWhyAModelIsLeftOut(t *testing.T) {
 				Self:  cluster.Member{ID: "ana", Name: "ana", Online: true},
 				Cards: map[identity.ID]*team.Profile{"ana": team.NewProfile(team.Card{Card: m.Card()}, 0, m)},
 			})
-			if _, err := pack.Write(view, nil, export.Policy{}); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := pack.Write(view, pack.Own{}, export.Policy{}); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("got %v", err)
 			}
 		})

@@ -36,9 +36,8 @@ func (s spec) hasDialog() bool {
 // A draft is a node's configuration with the model loaded. assemble completes it.
 type draft struct {
 	node.Config
-	parent  fromParent // what a notebook has sent, if the model comes from one
-	notes   []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
-	notLent error      // why the model cannot be lent, although the user asked for it
+	parent fromParent // what a notebook has sent, if the model comes from one
+	notes  []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
 
 	lacksPersons bool // the stated persons are not found, so no centroids may leave
 }

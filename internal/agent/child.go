@@ -156,7 +156,7 @@ func (n *notebook) complete(p *plan, out *Host) {
 		p.config.DisplayName = cmp.Or(p.Change.Typed.Name, n.node.Name())
 	}
 	if n.parent.rows == nil || n.hasStarted { // at the start, a parent that sends rows says that itself
-		out.showWhatLeaves(p.config, p.notLent)
+		out.showWhatLeaves(p.config)
 	}
 	if n.parent.rows != nil {
 		p.printed = append(p.printed, p.warnings...)
@@ -225,8 +225,8 @@ func (n *notebook) announce(ctx context.Context) error {
 	if n.parent.heldOut != nil && p.config.Table != nil {
 		started.Units = p.config.Table.Units
 	}
-	if p.notLent != nil {
-		started.NotLent = p.notLent.Error()
+	if p.config.NotLent != nil {
+		started.NotLent = p.config.NotLent.Error()
 		started.ByPolicy = p.config.Policy.CheckModel() != nil
 	} else if p.config.LentCopy != nil {
 		started.InCopy = p.config.InCopy()

@@ -34,7 +34,7 @@ func (h *console) complete(p *plan, out *Host) {
 	p.config.DisplayName = p.Record.Name // pin the name, so that rolling back to this plan also undoes a rename
 	p.config.RestartCommand = h.selected.Again(p.Record.Name)
 	h.selected.WarnOfUndropped(out.Terminal, p.Decision, p.config.Model.Card())
-	out.showWhatLeaves(p.config, p.notLent)
+	out.showWhatLeaves(p.config)
 }
 
 func (h *console) record(p *plan, card ml.Card) settings.Record {
@@ -84,8 +84,8 @@ func (h *console) announce(context.Context) error {
 
 // publishPlan publishes the warnings that the console has printed while the running plan was made.
 func (h *console) publishPlan() {
-	if h.plan.notLent != nil {
-		h.events.Publish(api.Event{Kind: api.EventNotLent, Detail: h.plan.notLent.Error()})
+	if h.plan.config.NotLent != nil {
+		h.events.Publish(api.Event{Kind: api.EventNotLent, Detail: h.plan.config.NotLent.Error()})
 	}
 	if table := h.plan.config.Table; table != nil && len(table.Notes) > 0 && h.service.LogFormat != "" {
 		const text = "the table has notes; start without --log-format to read them" // they can quote its cells

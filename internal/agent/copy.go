@@ -13,7 +13,7 @@ import (
 )
 
 // applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentCopy). Every copy of the user's
-// model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.notLent says why.
+// model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.NotLent says why.
 // The error is a *hiddentest.Question if the node must not start before the user has answered.
 func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
 	request := h.exportRequest(d, wanted, past)
@@ -95,13 +95,13 @@ func exportNode(l *settings.Last) export.Node {
 func (h *Host) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) {
 	switch {
 	case !wanted.Lend && wanted.Answers != "":
-		d.notLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(wanted.Answers), advice.Lend)
+		d.NotLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(wanted.Answers), advice.Lend)
 	case !wanted.Lend:
 	case wanted.Answers == "" && d.parent.lentCount == 0:
-		d.LentCopy, d.notLent = d.copyModel(ctx, wanted.ModelFile)
+		d.LentCopy, d.NotLent = d.copyModel(ctx, wanted.ModelFile)
 	default:
-		d.notLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckAnswers())
-		if d.notLent == nil {
+		d.NotLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckAnswers())
+		if d.NotLent == nil {
 			d.LentCopy, err = h.copyAnswers(ctx, d, wanted)
 		}
 	}

@@ -40,7 +40,7 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 		return nil, fmt.Errorf("%w. Choose one with --name", err)
 	}
 	d, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, history{}, false)
-	if err := cmp.Or(err, d.notLent); err != nil {
+	if err := cmp.Or(err, d.NotLent); err != nil {
 		return nil, err
 	}
 	config = h.assemble(d, wanted.Settings)

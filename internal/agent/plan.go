@@ -22,7 +22,6 @@ type plan struct {
 	printed  []string        // the messages printed while the plan was made
 	advice   []advice.Advice // the advice in them
 	warnings []string        // see draft.notes
-	notLent  error           // see draft.notLent
 }
 
 func (p *plan) hasFlowers() bool { return p.Settings.HasFlowers() && p.config.HiddenTest.Taken == nil }
@@ -73,7 +72,6 @@ func (h *runner) makePlan(ctx context.Context, d resume.Decision) (*plan, error)
 		p.label = own.Table.AnswerName
 	}
 	p.warnings = own.notes
-	p.notLent = own.notLent
 	h.owner.complete(p, &recording)
 	return p, nil
 }

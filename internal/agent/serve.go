@@ -104,11 +104,11 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 }
 
 // showWhatLeaves tells the user whether teammates get a copy of the model, and warns about rare labels that they will see.
-func (h *Host) showWhatLeaves(config node.Config, notLent error) {
+func (h *Host) showWhatLeaves(config node.Config) {
 	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
 	switch {
-	case notLent != nil:
-		h.Terminal.Say("Note: %v", notLent)
+	case config.NotLent != nil:
+		h.Terminal.Say("Note: %v", config.NotLent)
 	case config.LentCopy != nil:
 		what := "model"
 		if answers.Is(config.LentCopy) {

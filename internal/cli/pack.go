@@ -68,6 +68,9 @@ func showPack(path string, p api.Pack) {
 	for _, missing := range p.Missing {
 		fmt.Println("Not included:", clean(missing))
 	}
+	if p.OmittedWeight > 0 {
+		fmt.Printf("The pack omits %.1f%% of the team's vote weight, so it may predict differently.\n", 100*p.OmittedWeight)
+	}
 	fmt.Printf("\nThe models can reveal exact ranges of their tables. Rare or unlisted text categories in them: %d.\n", rare)
 	fmt.Println("The file has no key, join link, address or labelled row. Ask the lenders before you share it.")
 	fmt.Printf("It predicts for anyone's rows: your model gets no self weight.\nTo use it: %s serve --model-file %s\n", programName(), quote(path))

@@ -3,6 +3,7 @@
 import json
 from typing import Any
 
+from ._lightgbm import booster_of, booster_to_onnx, register_converters, why_not_convertible
 from ._onnx import import_skl2onnx, parts_of, to_onnx
 
 # In these, scikit-learn keeps rows that a model was fitted on: neighbours, support vectors and the like.
@@ -29,14 +30,20 @@ def make_copy(model: Any, example: Any, missing: list[Any]) -> bytes:
             raise NotLentError(f"{type(part).__name__} stores training rows. {CHOOSE}")
     if hasattr(model, "get_booster") or hasattr(model, "save_raw"):
         return _xgboost_file(model, missing)
+    boosters = {booster_of(part) for part in (model, *parts_of(model))} - {None}
+    for reason in filter(None, map(why_not_convertible, boosters)):
+        raise NotLentError(f"{reason}, or lend predictions: lend=test")
+    converter = "onnxmltools" if boosters else "skl2onnx"  # the first installs the second
     try:
-        import_skl2onnx()
+        skl2onnx = import_skl2onnx()
+        if boosters:
+            register_converters(skl2onnx)
     except Exception as e:  # mismatched versions also raise AttributeError, TypeError and others
-        raise NotLentError(_explain_import_error(e)) from e
+        raise NotLentError(_explain_import_error(converter, e)) from e
     try:
-        file = to_onnx(model, example)
+        file = booster_to_onnx(model) if booster_of(model) is model else to_onnx(model, example)
     except Exception as e:  # it raises what it likes
-        raise NotLentError(f"skl2onnx cannot convert it ({_first_sentence(e)}). {CHOOSE}") from e
+        raise NotLentError(f"{converter} cannot convert it ({_first_sentence(e)}). {CHOOSE}") from e
     file.metadata_props.add(key="caucus_missing", value=json.dumps(missing))
     return bytes(file.SerializeToString())
 
@@ -62,17 +69,17 @@ def _xgboost_file(model: Any, missing: list[Any]) -> bytes:
     return json.dumps(file).encode()
 
 
-def _explain_import_error(error: Exception) -> str:
-    """Return why skl2onnx cannot be imported, and the command that repairs the installation."""
+def _explain_import_error(converter: str, error: Exception) -> str:
+    """Return why a converter cannot be imported, and the command that repairs the installation."""
     module = (error.name or "") if isinstance(error, ImportError) else ""
-    if isinstance(error, ModuleNotFoundError) and module in ("skl2onnx", "onnx", "sklearn"):
-        return f'{module} is missing. Run "pip install skl2onnx", and share the model again'
+    if isinstance(error, ModuleNotFoundError) and module in (converter, "skl2onnx", "onnx", "sklearn"):
+        return f'{module} is missing. Run "pip install {converter}", and share the model again'
     if module.startswith("sklearn"):
         command = f'pip install --upgrade skl2onnx "{TESTED_SKLEARN}"'
     else:
-        command = "pip install --upgrade skl2onnx onnx protobuf"
+        command = f"pip install --upgrade {converter} onnx protobuf"
     cause = f"{type(error).__name__}: {_first_sentence(error)}"
-    return f"skl2onnx cannot be imported ({cause}). Run this, and restart Python: {command}"
+    return f"{converter} cannot be imported ({cause}). Run this, and restart Python: {command}"
 
 
 def _first_sentence(error: Exception) -> str:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ._cells import names_of, plain, rows_of
+from ._lightgbm import booster_of
 
 # skl2onnx 1.20 imports these classes, only to list them as convertible. scikit-learn 1.10 has removed them.
 REMOVED_CLASSES = ("PassiveAggressiveClassifier", "PassiveAggressiveRegressor")
@@ -41,10 +42,12 @@ def to_onnx(model: Any, example: Any) -> Any:
         if type(part).__name__ == "Pipeline":
             fold_scalers(part)
     classes = {type(part).__name__: type(part) for part in parts}
+    opsets = {"": skl2onnx.get_latest_tested_opset_version(), "ai.onnx.ml": 3}  # onnxmltools states no version itself
     file = skl2onnx.convert_sklearn(
         model,
         name=f"ONNX({type(model).__name__})",  # the default is random, and teammates fetch a file that has changed
         initial_types=_inputs(example, by_name="ColumnTransformer" in classes),
+        target_opset=opsets if any(map(booster_of, parts)) else None,
         custom_conversion_functions={classes[name]: CONVERTERS[name] for name in classes.keys() & CONVERTERS},
     )
     if not hasattr(model, "predict_proba"):  # skl2onnx gives a hard VotingClassifier its shares of votes

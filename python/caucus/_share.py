@@ -145,7 +145,7 @@ def share(
         try:
             copy = voter.make_copy()
         except NotLentError as e:
-            not_lent = str(e)
+            not_lent = voter.card["not_lent"] = str(e)
     unnamed, name = not name, name or voter.card["kind"]
     replaced = [node for node in shared if node._folder == name]
     for old in replaced:

@@ -320,3 +320,53 @@ def test_xgboost_with_its_own_predict_is_not_lent(share: Share) -> None:
     y = (X.a > 50).astype(int).rename("high")
     with pytest.warns(UserWarning, match="not lent: Cautious predicts with its own"):
         share(Cautious(n_estimators=20).fit(X, y), X, y, lend=True)
+
+
+@pytest.mark.current
+@pytest.mark.parametrize("kind", ["LGBMClassifier", "LGBMRegressor"])
+@pytest.mark.parametrize("in_pipeline", [False, True])
+def test_lightgbm_is_lent(share: Share, kind: str, in_pipeline: bool) -> None:
+    model = getattr(pytest.importorskip("lightgbm"), kind)(n_estimators=10, n_jobs=1, verbose=-1)
+    columns = NUMERIC
+    if in_pipeline:
+        columns = [*NUMERIC, "city"]
+        model = make_pipeline(make_column_transformer((OrdinalEncoder(), ["city"]), (StandardScaler(), NUMERIC)), model)
+    check_copy(share, model, TRAIN[columns], TEST[columns][:60])
+
+
+def pack(node: caucus.Node) -> str:
+    command = [program(), "pack", "team.caucus", "--node", node.url]
+    return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+
+
+@pytest.mark.current
+@pytest.mark.parametrize("form", ["booleans", "strings", "booster"])
+def test_binary_lightgbm_is_packed(share: Share, form: str) -> None:
+    import lightgbm
+
+    X, y = TRAIN[NUMERIC], numpy.where(NUMBERS > 0, "yes", "no") if form == "strings" else NUMBERS > 0
+    model = lightgbm.LGBMClassifier(n_estimators=10, n_jobs=1, verbose=-1).fit(X, y)
+    assert "omits" not in pack(share(model.booster_ if form == "booster" else model, X, y, lend=True))
+    packed = caucus.load("team.caucus").predict_proba(TEST[NUMERIC])
+    numpy.testing.assert_allclose(packed, model.predict_proba(TEST[NUMERIC]), atol=1e-5)
+
+
+@pytest.mark.current
+@pytest.mark.parametrize("reason", ["category columns", "linear_tree", "predicts differently", "install onnxmltools"])
+def test_share_and_pack_say_why_lightgbm_is_not_lent(share: Share, monkeypatch: Any, reason: str) -> None:
+    X = COMPLETE.astype({"city": "category"}) if reason == "category columns" else COMPLETE[NUMERIC]
+    model = pytest.importorskip("lightgbm").LGBMClassifier(n_estimators=10, n_jobs=1, verbose=-1)
+    model.set_params(linear_tree=reason == "linear_tree", sigmoid=5 if reason == "predicts differently" else 1)
+    if reason == "install onnxmltools":
+        monkeypatch.setitem(sys.modules, "onnxmltools", None)
+    with pytest.warns(UserWarning, match=f"not lent: .*{reason}"):
+        node = share(model.fit(X, NUMBERS > 0), X, NUMBERS > 0, lend=True)
+    assert reason in pack(node)
+
+
+def test_pack_states_the_weight_that_it_omits(share: Share) -> None:
+    X = COMPLETE[NUMERIC]
+    ana = share(Ridge().fit(X, NUMBERS), X, NUMBERS, name="ana", lend=True, weights={"bo": 3})
+    share(Ridge(100).fit(X, NUMBERS), X, NUMBERS, name="bo", join=ana.join_link)
+    caucus.Regressor(ana, quorum=2).predict(X)  # waits for bo's card
+    assert "omits 75.0% of the team's vote weight" in pack(ana)

@@ -21,11 +21,10 @@ type Policy interface {
 	Warnings() []string
 }
 
-// Start serves /pack, which bundles the members' shared models into one file. ownCopy is this node's shared model file, or
-// nil.
-func Start(s *server.Server, ownCopy []byte, policy Policy) {
+// Start serves /pack, which bundles the members' shared models into one file.
+func Start(s *server.Server, own Own, policy Policy) {
 	get := func(*gin.Context) (any, error) {
-		packed, err := Write(s.Team.Now(), ownCopy, policy)
+		packed, err := Write(s.Team.Now(), own, policy)
 		if err != nil {
 			return nil, api.NewProblem(http.StatusConflict, err.Error())
 		}

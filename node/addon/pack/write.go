@@ -55,9 +55,14 @@ type member struct {
 
 func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
 
-// Write packs the copies of teammates' models that this node holds, and its own model if that can be exported. The
-// parameter own is the model file that this node already shares with teammates, or nil.
-func Write(v *team.View, own []byte, policy Policy) (*api.Pack, error) {
+// Own is what this node lends.
+type Own struct {
+	File    []byte // nil if it lends nothing
+	Refusal error  // why not, if its owner has asked for that
+}
+
+// Write packs the copies of teammates' models that this node holds, and its own model if that can be exported.
+func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
 	minVersion := 3
@@ -89,6 +94,7 @@ func Write(v *team.View, own []byte, policy Policy) (*api.Pack, error) {
 	if members == nil {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
 	}
+	out.OmittedWeight = omittedWeight(v, ids)
 	if v.Schema.IsPictures() {
 		minVersion = 5
 	}
@@ -207,7 +213,7 @@ func (f file) encode() ([]byte, error) {
 }
 
 // copyOf returns the model file to pack for m, or the reason why m is left out.
-func copyOf(v *team.View, m *team.Member, own []byte, policy Policy) (c *team.Copy, err error) {
+func copyOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Copy, error) {
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
@@ -222,22 +228,32 @@ func copyOf(v *team.View, m *team.Member, own []byte, policy Policy) (c *team.Co
 	case m.Lent != nil:
 		profile := cmp.Or(m.Lent.Profile, m.Profile) // a copy from before 0.7.0 has no card of its own
 		return m.Lent, policy.CheckBorrowed(m.ID, profile.Card.Card)
+	case m != v.Self && m.Profile != nil && m.Lends:
+		return nil, errors.New("it lends its model, but this node has no usable copy yet. See: caucus members")
 	case m != v.Self:
-		return nil, errors.New("it has not lent its model. Ask its owner to add --lend")
+		return nil, errors.New("it has not lent its model. Its owner must add --lend, or has been told why that failed")
 	}
 	if err := policy.CheckModel(); err != nil {
 		return nil, err
 	}
-	if own == nil {
-		switch properties := ml.PropertiesOf(m.Model); {
-		case properties.Imported && properties.Lendable:
-			return nil, errors.New("its model file is not lent. Add --lend")
-		case !properties.InProcess:
-			return nil, errors.New("its model runs in another program. In a notebook, share it with lend=True")
-		}
-		own, err = lent.Encode(m.Model, "")
+	switch {
+	case own.File != nil:
+		return &team.Copy{Time: time.Now(), File: own.File}, nil
+	case !ml.IsBuiltIn(m.Model):
+		return nil, cmp.Or(own.Refusal, lent.WhyNot(m.Model))
 	}
-	return &team.Copy{Time: time.Now(), File: own}, err
+	file, err := lent.Encode(m.Model, "")
+	return &team.Copy{Time: time.Now(), File: file}, err
+}
+
+// omittedWeight returns the share of the team's vote that belongs to members without an entry in packed.
+func omittedWeight(v *team.View, packed map[identity.ID]identity.ID) (share float64) {
+	for _, w := range v.MeanWeights().Members {
+		if packed[identity.ID(w.Node)] == "" {
+			share += w.Counts
+		}
+	}
+	return share
 }
 
 // withNewIDs returns the entries of the packed members, keyed by their new ids. ids maps old ids to new ones.

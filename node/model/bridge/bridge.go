@@ -19,6 +19,7 @@
 package bridge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,7 +56,8 @@ type card struct {
 	ml.Card
 	Bridge  int      `json:"bridge"`
 	RowWise bool     `json:"row_wise"`
-	Markers []string `json:"markers"` // see upstream.RestoreMarkers
+	Markers []string `json:"markers"`  // see upstream.RestoreMarkers
+	NotLent string   `json:"not_lent"` // why lend=True has failed to convert the model
 }
 
 // Open reads the card of the model at address. It returns nil unless that is on loopback, and speaks this protocol. If
@@ -131,6 +133,11 @@ func (m *Model) Named(team ml.Card) ml.Model {
 
 // RestoreMarkers changes rows from a node before 0.8.0; see upstream.RestoreMarkers.
 func (m *Model) RestoreMarkers(rows []ml.Row) { upstream.RestoreMarkers(m.card.Markers, rows) }
+
+// WhyNotLent implements lent.Converted.
+func (m *Model) WhyNotLent() error {
+	return errors.New(cmp.Or(m.card.NotLent, "this model runs in Python, and is not lent. Share it with lend=True"))
+}
 
 // Notes returns the error of the last call, if it has failed.
 func (m *Model) Notes() []string {

@@ -31,7 +31,7 @@ func Encode(m ml.Model, path string) (file []byte, err error) {
 	case properties.Lendable && properties.Imported:
 		file, err = os.ReadFile(path)
 	default:
-		return nil, whyNotLent(m)
+		return nil, WhyNot(m)
 	}
 	if err != nil && !errors.Is(err, train.ErrTooLarge) {
 		return nil, err
@@ -42,10 +42,22 @@ func Encode(m ml.Model, path string) (file []byte, err error) {
 	return file, nil
 }
 
-func whyNotLent(m ml.Model) error {
+// A Converted model is lent as a file that the program which runs it has to make.
+type Converted interface {
+	// WhyNotLent returns why that program has sent no file.
+	WhyNotLent() error
+}
+
+// WhyNot returns why there is no lent copy of m, and what its owner can do.
+func WhyNot(m ml.Model) error {
+	if converted, ok := m.(Converted); ok {
+		return converted.WhyNotLent()
+	}
 	switch properties := ml.PropertiesOf(m); {
 	case !properties.InProcess:
 		return fmt.Errorf("this model runs in another program, so it cannot be lent. %w", advice.ChooseLendable)
+	case properties.Lendable && properties.Imported:
+		return errors.New("its model file is not lent. Add --lend")
 	case properties.Imported:
 		return fmt.Errorf("this SVM stores training rows as support vectors, so it is not lent. %w", advice.ChooseLendable)
 	case ml.IsBuiltIn(m):
