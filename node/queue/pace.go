@@ -9,6 +9,7 @@ const quickRatio = 1.5
 type pace struct {
 	last, previous timing
 	oneRow         time.Duration // the latest call that had one row, and began and ended while no other was running
+	partRows       int           // see resizeParts; 0 until a call had one row
 }
 
 type timing struct {
@@ -25,6 +26,7 @@ func (p *pace) observe(rows int, took time.Duration, isOnlyCall bool) {
 	if rows == 1 && (isOnlyCall || p.oneRow == 0) {
 		p.oneRow = took
 	}
+	p.resizeParts(rows, took)
 }
 
 func (p *pace) perRow() time.Duration { return min(p.last.perRow, p.previous.perRow) }

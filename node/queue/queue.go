@@ -3,7 +3,7 @@
 // It limits the calls that run at once, drops the requests whose callers have left, and merges those that are already
 // waiting if the model is row-wise. No request waits for a timer. Under overload it sheds guests, while all others
 // wait until their deadline. queue.go runs the calls, and plan.go decides who is next and who is shed. pace.go and
-// window.go learn the model's capacity.
+// window.go learn the model's capacity, and parts.go splits large requests.
 package queue
 
 import (
@@ -54,7 +54,8 @@ const abandonTimeout = 30 * time.Second
 
 // A Queue holds the requests for one model.
 type Queue struct {
-	closed <-chan struct{}
+	closed   <-chan struct{}
+	partTurn chan struct{} // see predictPart
 
 	mu      sync.Mutex
 	waiting []*request // in order of arrival, but guests last
@@ -91,7 +92,9 @@ type result struct {
 }
 
 // New returns an empty queue. When ctx ends, so do the calls for which nobody waits.
-func New(ctx context.Context) *Queue { return &Queue{closed: ctx.Done()} }
+func New(ctx context.Context) *Queue {
+	return &Queue{closed: ctx.Done(), partTurn: make(chan struct{}, 1)}
+}
 
 // Stats returns the current figures.
 func (q *Queue) Stats() Stats {
@@ -108,6 +111,14 @@ func (q *Queue) Predict(ctx context.Context, model ml.Model, rows []ml.Row) ([]m
 	if q == nil || len(rows) == 0 || ml.PropertiesOf(model).Concurrency == 0 {
 		return model.Predict(ctx, rows)
 	}
+	if ml.PropertiesOf(model).RowWise {
+		return q.predictInParts(ctx, model, rows)
+	}
+	return q.predictWhole(ctx, model, rows)
+}
+
+// predictWhole waits for one call with all the rows.
+func (q *Queue) predictWhole(ctx context.Context, model ml.Model, rows []ml.Row) ([]ml.Prediction, error) {
 	r := newRequest(ctx, model, rows)
 	q.change(func() { q.insert(r) })
 	select {
