@@ -23,7 +23,10 @@ import (
 // ContentType is the media type of a message.
 const ContentType = "application/vnd.caucus.columnar"
 
-const numberSize = 8
+const (
+	numberSize = 8
+	maxLength  = 1 << 20 // of a row or a column, each of which costs far more memory than a value
+)
 
 // A Column to encode has either Numbers or Cells.
 type Column struct {
@@ -105,6 +108,9 @@ func checkLengths(h header[ml.Row], size int) error {
 		if count != h.Rows {
 			return fmt.Errorf("column %d has %d values, but the table has %d rows", j+1, count, h.Rows)
 		}
+	}
+	if max(h.Rows, len(h.Columns)) > maxLength {
+		return fmt.Errorf("the table has %d rows and %d columns: send at most %d of each", h.Rows, len(h.Columns), maxLength)
 	}
 	if size > 0 {
 		return fmt.Errorf("%d bytes follow the last column of the table", size)
