@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"math"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/api/columnar"
 	"caucus/node/question"
@@ -25,14 +27,23 @@ type columnarMeta struct {
 
 func isColumnar(c *gin.Context) bool { return c.ContentType() == columnar.ContentType }
 
-// columnarRows is questionRows for a request in the columnar format.
-func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
+// decodeColumnar reads a body in the columnar format.
+func decodeColumnar(c *gin.Context, meta any) ([]ml.Row, error) {
 	body, err := readBody(c)
 	if err != nil {
-		return q, asked, err
+		return nil, err
 	}
+	header, _, _ := bytes.Cut(body, []byte("\n"))
+	if err := checkJSONSize(header); err != nil {
+		return nil, err
+	}
+	return columnar.Decode(body, meta)
+}
+
+// columnarRows is questionRows for a request in the columnar format.
+func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
 	var meta columnarMeta
-	rows, err := columnar.Decode(body, &meta)
+	rows, err := decodeColumnar(c, &meta)
 	if err != nil {
 		return q, asked, err
 	}
@@ -52,10 +63,9 @@ func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, ask
 		return q, asked, err
 	case len(meta.Names) != len(rows[0]):
 		return q, asked, fmt.Errorf("the table has %d columns, but %d names", len(rows[0]), len(meta.Names))
-	case len(rows) > 1 && !s.HasPassword(c.Request):
-		if err := s.admitTable(c, len(rows), slices.Values(meta.Names), v.Self.Card.Card); err != nil {
-			return q, asked, err
-		}
+	}
+	if err := s.admitTable(c, v, len(rows), slices.Values(meta.Names)); err != nil {
+		return q, asked, err
 	}
 	asked, err = question.ReadColumns(v.Schema.Card.Card, v.Schema.Names, meta.Names, rows)
 	return q, asked, err

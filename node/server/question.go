@@ -58,6 +58,9 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	if err != nil {
 		return q, err
 	}
+	if err := checkJSONSize(body); err != nil {
+		return q, err
+	}
 	isJSON := bytes.ContainsAny(body[:min(2, len(body))], "{[") // curl -d sends JSON with the content type of a form
 	if len(body) > 0 && strings.Contains(c.ContentType(), "form") && !isJSON {
 		c.Request.Body = io.NopCloser(bytes.NewReader(body))
@@ -85,15 +88,13 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	return q, s.MergeOptions(&q.Options, given)
 }
 
-// Rows converts a request's features to rows. It limits their number for a client without the password.
+// Rows converts a request's features to rows. It limits their number.
 func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
 	if v.Schema.IsPictures() {
 		return s.pictureRows(c, v, features)
 	}
-	if len(features) > 1 && !s.HasPassword(c.Request) {
-		if err := s.admitTable(c, len(features), namesIn(features), v.Self.Card.Card); err != nil {
-			return question.Rows{}, err
-		}
+	if err := s.admitTable(c, v, len(features), namesIn(features)); err != nil {
+		return question.Rows{}, err
 	}
 	for i, f := range features {
 		if len(f.List)+len(f.ByName) == 0 { // a tiny request could hold thousands of empty rows
@@ -103,31 +104,8 @@ func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (qu
 	return v.Rows(features)
 }
 
-// Memory limits for clients without the password. A small request can expand to a large table, because every row gets a
-// cell for each column that any row, or the model, has.
-const (
-	cellBytes           = 32
-	maxPublicTableBytes = 64 << 20
-	maxPublicWhyBytes   = 64 << 10 // largest row for why=true, which explains a prediction by predicting hundreds of variants of the row
-)
-
-// admitTable reserves the memory for the rows of a client without the password. It refuses them if they are too many,
-// or would need too much.
-func (s *Server) admitTable(c *gin.Context, rows int, names iter.Seq[string], card ml.Card) error {
-	seen := map[string]bool{}
-	width := 0
-	for name := range names {
-		if !seen[name] {
-			seen[name] = true
-			width += cellBytes + len(name)
-		}
-	}
-	width = max(width, cellBytes*len(card.Columns), cellBytes*len(card.Labels), 1)
-	if limit := min(maxPublicRows, maxPublicTableBytes/width); rows > limit {
-		return tooManyRows(rows, limit)
-	}
-	return s.reserveTable(c, int64(rows*width))
-}
+// maxPublicWhyBytes is the largest row for why=true without the password. That predicts hundreds of variants of the row.
+const maxPublicWhyBytes = 64 << 10
 
 // namesIn yields the feature names of each row.
 func namesIn(features []api.Features) iter.Seq[string] {
@@ -162,6 +140,9 @@ func readBody(c *gin.Context) ([]byte, error) {
 func DecodeJSON(c *gin.Context, into any) error {
 	body, err := readBody(c)
 	if err != nil {
+		return err
+	}
+	if err := checkJSONSize(body); err != nil {
 		return err
 	}
 	return api.ParseJSON(tablefile.StrictJSON(body), into)
