@@ -58,6 +58,7 @@ type Space struct {
 	neighbours int              // number of nearest groups that set the bandwidth
 	credit     bool             // true if any group has Scores
 	lacks      bool             // this node has groups, but lacks some of the team's columns
+	isUniform  bool             // see haveSameGroups
 }
 
 // NewSpace builds a Space. starts[c] is the index in Group.Means at which the encoded features of column c begin. If a
@@ -86,6 +87,7 @@ func NewSpace(starts []int, members []MemberData) *Space {
 	if n == 0 {
 		return s
 	}
+	s.isUniform = !s.credit && haveSameGroups(members)
 	s.lacks = s.share[0] > 0 && slices.Contains(members[0].Has, false)
 	for c, start := range starts {
 		end := features
@@ -105,6 +107,15 @@ func NewSpace(starts []int, members []MemberData) *Space {
 		floats.Add(s.sums, squares)
 	}
 	return s
+}
+
+// haveSameGroups reports whether all members have the same clusters, as when they train on one file. Each then has the
+// same share of the rows near any new row, so no distance is needed.
+func haveSameGroups(members []MemberData) bool {
+	isSame := func(a, b Group) bool { return a.Rows == b.Rows && slices.Equal(a.Means, b.Means) }
+	return !slices.ContainsFunc(members, func(m MemberData) bool {
+		return !slices.Equal(m.Has, members[0].Has) || !slices.EqualFunc(m.Groups, members[0].Groups, isSame)
+	})
 }
 
 // column returns value(g) for each group. Groups of a member that lacks column c get the mean of the other groups.
@@ -137,6 +148,10 @@ func (s *Space) Locate(rows [][]Cell, groups []int) []Location {
 	part := func(start int) {
 		distances := make([]float64, len(s.rows))
 		for i := start; i < min(start+atOnce, len(rows)); i++ {
+			if s.isUniform && groups == nil && s.sharesColumn(0, rows[i]) {
+				locations[i] = s.location(nil, rows[i])
+				continue
+			}
 			s.distances(distances, rows[i])
 			if groups != nil && groups[i] >= 0 {
 				s.leaveOut(distances, rows[i], groups[i])
@@ -212,7 +227,7 @@ func (s *Space) sharesColumn(member int, row []Cell) bool {
 }
 
 // location computes how near a row is to each member's data, from its distances to their cluster means.
-// It overwrites distances.
+// It overwrites distances. If they are nil, all groups are equally near.
 func (s *Space) location(distances []float64, row []Cell) Location {
 	n := len(s.members)
 	lists := make([]float64, 2*n)
@@ -226,7 +241,10 @@ func (s *Space) location(distances []float64, row []Cell) Location {
 			distances[i] = math.Inf(1)
 		}
 	}
-	near := s.countNear(distances)
+	near := s.rows
+	if distances != nil {
+		near = s.countNear(distances)
+	}
 	all := floats.Sum(near)
 	for j := range placed {
 		p.Similarity[j], p.Density[j] = math.NaN(), 1
