@@ -33,12 +33,11 @@ func (m *Model) declaredInput(kind int, lists [][]float64) ml.Input {
 	return ml.Input{Type: ml.TypeFloat} // a tensor stores integers as floats too
 }
 
-// encode converts a row to the graph's input values. It panics if a value has the wrong type.
-func (m *Model) encode(row ml.Row) []float64 {
+// appendCells appends a row as the graph's input values. It panics if a value has the wrong type.
+func (m *Model) appendCells(cells []float64, row ml.Row) []float64 {
 	if len(row) != len(m.kinds) {
 		fail("the row has %d values, but the model has %d features", len(row), len(m.kinds))
 	}
-	cells := make([]float64, len(row))
 	for i, v := range row {
 		x, isNumber := v.Number()
 		if !isNumber || m.inputs[i].Type != ml.TypeFloat {
@@ -47,7 +46,7 @@ func (m *Model) encode(row ml.Row) []float64 {
 		if m.kinds[i] == typeFloat {
 			x = float64(float32(x))
 		}
-		cells[i] = x
+		cells = append(cells, x)
 	}
 	return cells
 }

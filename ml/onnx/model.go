@@ -84,9 +84,9 @@ func (m *Model) predict(ctx context.Context, rows []ml.Row, answers []ml.Predict
 		return ctx.Err()
 	}
 	err := try(func() {
-		var cells []float64
+		cells := make([]float64, 0, len(rows)*len(m.kinds))
 		for _, row := range rows {
-			cells = append(cells, m.encode(row)...)
+			cells = m.appendCells(cells, row)
 		}
 		outputs := m.file.compute(cells, len(rows), nil)
 		for i := range rows {

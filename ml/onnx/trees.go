@@ -13,6 +13,7 @@ type forest struct {
 	nodes  []treeNode
 	leaves []leafScore
 	width  int // minimum number of columns in an input row
+	walker walker
 }
 
 // A treeNode is a split or a leaf. In a split, yes and no are the indexes of the children, and the test is value <=
@@ -97,7 +98,7 @@ func (f *forest) compare(b branch, mode string, x float64) treeNode {
 	return treeNode{}
 }
 
-// add adds the trees' leaf scores to each row's scores. It works tree by tree, so that a tree stays in the CPU cache.
+// add adds the trees' leaf scores to each row's scores. It works on a few trees at a time, which stay in the CPU cache.
 //
 // It rounds float64 cells to float32 too. scikit-learn's trees do the same, and the exporters store thresholds as float32
 // even for float64 inputs, so an unrounded value on a threshold would take the wrong branch.
@@ -111,18 +112,19 @@ func (f *forest) add(cells []float64, columns int, scores []float64, labels int)
 		}
 	}
 	rows := len(cells) / columns
-	for _, root := range f.roots {
+	for group := range f.walker.roots {
+		trees := min(lanes, len(f.roots)-group*lanes)
 		for i := range rows {
-			row, n := values[2*columns*i:2*columns*(i+1)], &f.nodes[root]
-			for n.feature >= 0 {
-				next, yes := n.no, n.yes // load both first, so that the compiler can avoid a branch
-				if row[n.feature] <= n.threshold {
-					next = yes
-				}
-				n = &f.nodes[next]
+			leaves := f.walker.leaves(&f.walker.roots[group], values[2*columns*i:2*columns*(i+1)])
+			if f.walker.hasScores {
+				scores[i*labels] = f.walker.addScores(scores[i*labels], leaves[:trees])
+				continue
 			}
-			for _, s := range f.leaves[n.yes:n.no] {
-				scores[i*labels+int(s.label)] += float64(s.score)
+			for _, leaf := range leaves[:trees] {
+				n := &f.nodes[f.walker.nodes[leaf]]
+				for _, s := range f.leaves[n.yes:n.no] {
+					scores[i*labels+int(s.label)] += float64(s.score)
+				}
 			}
 		}
 	}
@@ -139,8 +141,8 @@ func (n treeNode) children() []int32 {
 	return []int32{n.yes, n.no}
 }
 
-// check panics if the nodes form a cycle, and sets f.width. Categorical splits give a node several parents, so it sorts the
-// nodes topologically (Kahn's algorithm).
+// check panics if the nodes form a cycle, and sets f.width and f.walker. Categorical splits give a node several parents, so
+// it sorts the nodes topologically (Kahn's algorithm).
 func (f *forest) check() {
 	parents := make([]int32, len(f.nodes))
 	for _, n := range f.nodes {
@@ -166,6 +168,7 @@ func (f *forest) check() {
 	if len(sorted) < len(f.nodes) {
 		panic(errDamaged)
 	}
+	f.walker = newWalker(f, sorted)
 }
 
 // below returns the largest float32 that is less than x or, if equal is set, less than or equal to x.
@@ -244,8 +247,8 @@ func (n *node) forest(prefix string) *forest {
 		}
 		f.nodes[i] = t
 	}
-	f.check()
 	f.addLeafScores(n, prefix, index)
+	f.check()
 	return f
 }
 
