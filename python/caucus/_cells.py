@@ -3,6 +3,7 @@
 Caucus sends numbers, texts and None. A model may have learnt from dates, intervals, whole numbers or True and False.
 """
 
+import array
 import collections
 import datetime
 import decimal
@@ -169,7 +170,7 @@ class Column:
 
     def read_all(self, values: Sequence[Any]) -> Sequence[Any]:
         """Return what read does for each of some plain values, which have None for NaN."""
-        kinds = set(map(type, values))
+        kinds = {float} if _are_floats(values) else set(map(type, values))
         if not self.is_text and kinds == {float}:
             return values
         if not self.is_text and kinds == {float, type(None)}:
@@ -180,11 +181,15 @@ class Column:
 
     def has_gaps(self, values: Sequence[Any]) -> bool:
         """Return whether some of what read has returned may be missing."""
+        if _are_floats(values):
+            return False
         return math.nan in values if self.is_text else math.isnan(sum(values))
 
-    def cells(self, values: Sequence[Any]) -> list[Any]:
+    def cells(self, values: Sequence[Any]) -> Sequence[Any]:
         """Return what cell does for each value."""
         is_float = type(self._example) is float and type(self._gap) is float and not self.is_text and not self._cells
+        if is_float and _are_floats(values):
+            return values
         return list(map(float, values)) if is_float else _map_distinct(self.cell, values)
 
     def cell(self, value: Any) -> Any:
@@ -224,6 +229,11 @@ class Column:
             return kind.fromisoformat(iso) if kind is datetime.time else text
         except ValueError:
             raise ValueError(f"{self.card['name']} must be a {kind.__name__}, not '{text:.40}'") from None
+
+
+def _are_floats(values: Sequence[Any]) -> bool:
+    """Return whether _columnar.decode has found that all values are floats, and none is missing."""
+    return isinstance(values, array.array)
 
 
 def _map_distinct(function: Callable[[Any], Any], values: Sequence[Any]) -> list[Any]:

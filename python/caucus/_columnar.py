@@ -33,8 +33,11 @@ def encode(columns: Sequence[Sequence[Any]], meta: Any = None) -> bytes:
     return header.encode() + b"\n" + numbers.tobytes()
 
 
-def decode(message: bytes) -> tuple[list[list[Any]], Any]:
-    """Return the columns of a message, with None for each missing value, and its meta."""
+def decode(message: bytes) -> tuple[list[Sequence[Any]], Any]:
+    """Return the columns of a message, with None for each missing value, and its meta.
+
+    Numbers of which none is missing stay an array("d"), so that later steps need not look at each.
+    """
     line, _, rest = message.partition(b"\n")
     header = json.loads(line)
     numbers = array.array("d", rest)
@@ -44,7 +47,7 @@ def decode(message: bytes) -> tuple[list[list[Any]], Any]:
     columns = []
     for cells in header["columns"]:
         if cells is None:
-            cells = _without_nan(numbers[start : start + rows].tolist())
+            cells = _without_nan(numbers[start : start + rows])
             start += rows
         if len(cells) != rows:
             raise ValueError(f"a column has {len(cells)} values, but the table has {rows} rows")
@@ -52,5 +55,5 @@ def decode(message: bytes) -> tuple[list[list[Any]], Any]:
     return columns, header.get("meta")
 
 
-def _without_nan(numbers: list[float]) -> Sequence[float | None]:
+def _without_nan(numbers: Sequence[float]) -> Sequence[float | None]:
     return [x if x == x else None for x in numbers] if math.isnan(sum(numbers)) else numbers

@@ -213,7 +213,8 @@ class Node(contextlib.AbstractContextManager):
     def _ask_columnar(self, columns: Any, meta: dict[str, Any]) -> tuple[list[list[Any]], dict[str, Any]]:
         """Send a table to /consensus, and return the columns and the meta of the reply."""
         body = columnar.encode(columns, meta)
-        return columnar.decode(self._send("/consensus", body, _socket_timeout(meta), columnar.CONTENT_TYPE))
+        columns, meta = columnar.decode(self._send("/consensus", body, _socket_timeout(meta), columnar.CONTENT_TYPE))
+        return list(map(list, columns)), meta
 
     def _send(self, path: str, body: bytes | None, timeout: float | None, content_type: str = "") -> bytes:
         if self._fingerprint:

@@ -100,5 +100,5 @@ class Tables:
             if dtype is not None:
                 columns.append(sys.modules["numpy"].array(cells[place], float if place in unfit else dtype))
             else:
-                columns.append(series_like(like, cells[place], as_float=place in unfit))
+                columns.append(series_like(like, list(cells[place]), as_float=place in unfit))
         return frame_like(self.like, column_names(self.like), columns) if is_frame(self.like) else columns[0]
