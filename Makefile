@@ -4,10 +4,13 @@ STACK ?= current
 MARKS_current = not pretrained
 MARKS_oldest = not current and not pretrained
 MARKS_pretrained = pretrained
+# These run the checkout's Python package, with the binary in CAUCUS_BIN or else a new build.
+BINARY = $(if $(CAUCUS_BIN),,build)
+CHECKOUT = OMP_NUM_THREADS=1 PYTHONPATH="$(CURDIR)/python" CAUCUS_BIN="$(or $(CAUCUS_BIN),$(CURDIR)/bin/caucus)"
 # $(call measure,PACKAGE,TEST) runs a benchmark in its folder, where go test shows what it prints.
 measure = go test -C $(1) -tags bench -timeout 1h -run '^$(2)$$'
 
-.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners contest peers peers-lock speed bench test-compose
+.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners contest peers peers-lock speed bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -43,10 +46,14 @@ test-python: ## install the Python package and test it; needs uv: make test-pyth
 pretrained: ## run the manual's pretrained networks with real weights; downloads PyTorch, some gigabytes
 	$(MAKE) test-python STACK=pretrained
 
-python-lock: ## pin the newest versions for make test-python and make pretrained
+python-lock: ## pin the newest versions for make test-python, pretrained and engines
 	for f in python/requirements/*.in; do \
 		uv pip compile --quiet --upgrade --universal --python-version 3.13 --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
 	done
+
+engines: $(BINARY) ## run the guide's snippets on Dask, Spark and MLflow; needs uv, and Java 17 for Spark: make engines [WITHOUT_SPARK=1]
+	$(CHECKOUT) python/tools/stack $(if $(WITHOUT_SPARK),engines,spark) \
+		pytest -p no:cacheprovider --durations=3 tests/engines $(if $(WITHOUT_SPARK),-k "not spark")
 
 interop: ## test against real model servers, exporters and clients; needs uv: make interop [ONLY=mlflow] [CAUCUS_UNPINNED=1]
 	uv run --no-project --isolated --python 3.11 --with-requirements tests/interop/requirements/pytest.txt \
@@ -118,7 +125,10 @@ peers-lock: ## pin the newest versions for make peers
 speed: ## the part of make bench that needs no root: throughput, training and batches: make speed [ONLY=TestNoRegression]
 	$(call measure,bench,$(or $(ONLY),.*))
 
-bench: speed many ## print each figure beside its goal; fails on a regression against the previous release
+scoring: $(BINARY) ## the part of make bench that compares a pack, the CLI and a live team with direct library calls; needs uv: make scoring [ROWS=1000000]
+	$(CHECKOUT) python/tools/stack current python bench/scoring.py $(or $(ROWS),1000000)
+
+bench: speed scoring many ## print each figure beside its goal; fails on a regression against the previous release
 	$(call measure,tests/simulation/laptop,TestAWholeLesson) -v
 	$(call measure,tests/e2e,TestLent)
 

@@ -28,7 +28,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, go, python, python-oldest, interop, compose]
+        stage: [lint, go, python, python-oldest, interop, engines, compose]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test-python, interop, pretrained]
+        target: [test-python, interop, engines, pretrained]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     env:
@@ -27,5 +27,10 @@ jobs:
         with:
           go-version: "1.26"
           check-latest: true
+      - if: matrix.target == 'engines'
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
       - run: pipx install uv
       - run: make ${{ matrix.target }}

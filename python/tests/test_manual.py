@@ -76,7 +76,8 @@ def write_script(page: str, folder: pathlib.Path) -> pathlib.Path:
 
 def test_no_page_is_left_out() -> None:
     pages = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
-    assert {page.relative_to(ROOT).as_posix() for page in pages if snippets(page)} == set(PAGES)
+    tested = {*PAGES, "docs/guides/engines.md"}  # by make engines
+    assert {page.relative_to(ROOT).as_posix() for page in pages if snippets(page)} == tested
 
 
 @pytest.mark.usefixtures("share")  # for its directory and environment
