@@ -128,6 +128,9 @@ type Card struct {
 	External bool   `json:"external,omitempty" description:"a voter is a model server or language model, so each row may cost a request (since 0.8.0)"`
 	ID       string `json:"id_column,omitempty" description:"the column by which rows are matched with teammates (--id, since 0.8.0)"`
 	Columnar bool   `json:"columnar,omitempty" description:"POST /consensus also takes the Python package's binary tables (since 0.9.0)"`
+
+	ColumnarTable bool `json:"columnar_table,omitempty" description:"POST /consensus/table also takes the CLI's binary tables (since 0.10.0)"`
+
 	ml.Card
 	Classes []string    `json:"classes" description:"the classes of all members; the prediction of /consensus is an index into this list"`
 	Others  []ml.Column `json:"others,omitempty" description:"features that only teammates use: first those that are constant here, then optional ones with empty set; needs the password"`

@@ -30,6 +30,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	reply.Role, reply.ID = v.Role, v.Self.IDColumn()
 	reply.External = v.Asked.HasExternalVoter()
 	reply.Columnar = !card.IsPictures()
+	reply.ColumnarTable = reply.Columnar
 	reply.Here, reply.Choice = s.Here, v.Asked.OwnValidation.Choice != ""
 	if isOwner && !card.IsPictures() { // clients without the password must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)
