@@ -1,11 +1,13 @@
 package table
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // A Value is one cell of a table: a number, a text, or unknown. The zero Value is unknown.
@@ -83,6 +85,10 @@ func (v Value) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON reads a number, a string, true, false or null.
 func (v *Value) UnmarshalJSON(b []byte) error {
+	if len(b) > 1 && b[0] == '"' && bytes.IndexByte(b, '\\') < 0 && utf8.Valid(b) { // fast path for plain strings
+		*v = Text(string(b[1 : len(b)-1]))
+		return nil
+	}
 	if x, err := strconv.ParseFloat(string(b), 64); err == nil && b[0] <= '9' { // fast path for numbers
 		*v = Number(x)
 		if math.Abs(x) >= 1e15 { // a long id would lose digits
@@ -124,7 +130,7 @@ func Parse(s string) Value {
 // separator.
 func Decimal(x float64) string {
 	s := Number(x).String()
-	if _, isText := Parse(s).Text(); isText {
+	if looksGrouped(x) {
 		s += "0"
 	}
 	return s

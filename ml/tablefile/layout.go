@@ -31,6 +31,12 @@ type Layout struct {
 	// SkipRangeIndex omits the RangeIndex of a Parquet file. Stored rows are compared with those that earlier releases stored without it.
 	SkipRangeIndex bool `json:"-"`
 
+	// Partitioned reads a folder of Parquet parts as Spark and Dask do: year=2024/ is a column, and part.2 precedes
+	// part.10. It is for prediction only, since stored hashes depend on the order of the training rows.
+	Partitioned bool `json:"-"`
+	// Streamed says that the caller keeps no rows, so Parquet's size limits apply only to each row group.
+	Streamed bool `json:"-"`
+
 	Progress func(part float64) `json:"-"` // called often, with the part of the file that is read, from 0 to 1
 	Size     int64              `json:"-"` // file size in bytes, for Progress
 }
@@ -75,12 +81,15 @@ func Open(r io.Reader, o Layout) (*Reader, error) {
 	if err := t.open(r); err != nil {
 		return nil, err
 	}
+	if t.IsParquet() { // it declares its header
+		return t, nil
+	}
 	return t, t.readHeader()
 }
 
 // open chooses the source of the rows by the first bytes of the file.
 func (t *Reader) open(file io.Reader) error {
-	if folder, ok := file.(*os.File); ok && Parts(folder.Name()) != nil {
+	if folder, ok := file.(*os.File); ok && isFolder(folder) {
 		return t.openParts(folder.Name())
 	}
 	in, err := unpack(t.file)
@@ -102,7 +111,7 @@ func (t *Reader) open(file io.Reader) error {
 	switch {
 	case err != nil:
 		return err
-	case begins(in, "PAR1\x15"):
+	case BeginsParquet(in):
 		return t.openParquet(file)
 	}
 	t.needsBOM = begins(in, "\xef\xbb") || begins(in, "\xff\xfe") || begins(in, "\xfe\xff")
@@ -227,7 +236,7 @@ func (t *Reader) take() row {
 
 func (t *Reader) read() row {
 	r := t.source.next()
-	if t.layout.Progress != nil && r.line%1000 == 0 {
+	if t.layout.Progress != nil && r.line%1000 == 0 && !t.IsParquet() { // Parquet reports its own progress
 		part := float64(t.file.read) / float64(max(1, t.layout.Size))
 		if s, ok := t.source.(*sheetRows); ok { // a spreadsheet is loaded at once, so count rows instead of bytes
 			part = float64(s.line) / float64(s.last)

@@ -1,302 +1,228 @@
 package tablefile
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/base64"
-	"encoding/binary"
+	"bufio"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"math"
-	"math/big"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
-	"unicode/utf8"
 
-	flatbuffers "github.com/google/flatbuffers/go"
-	"github.com/google/uuid"
 	"github.com/parquet-go/parquet-go"
-	"github.com/parquet-go/parquet-go/deprecated"
-	"github.com/parquet-go/parquet-go/format"
-	"github.com/x448/float16"
-
-	"caucus/ml/table"
 )
 
-// parquetRows reads the rows of a Parquet file, or of the parts in a folder.
-type parquetRows struct {
-	parts   []parquetPart         // the files that still have rows
-	columns map[int]parquetColumn // the flat (not nested) columns, by their index in the file
-	width   int                   // number of cells per row
-	row     [1]parquet.Row
-	line    int
-	bytes   int // total size of the cells read so far
-
-	timestamps map[int]bool // the cells of a row that are timestamps
-	hasRange   bool         // the first cell of a row comes from a rangeIndex
+// A parquetTable describes a Parquet file, or the parts in a folder. It holds no rows.
+type parquetTable struct {
+	parts   []*parquetPart // those that have rows
+	first   *parquet.File  // the metadata of the first one
+	columns []parquetColumn
+	rows    int64
 
 	packed, unpacked int64 // size of the files, and the uncompressed size that they declare
 }
 
-type parquetPart struct {
-	*parquet.GenericReader[any]
-	index *rangeIndex // nil if the file has none; Start advances with each row
+// A parquetColumn is stored in the files, is a rangeIndex, or is a key of the partitions.
+type parquetColumn struct {
+	name        string
+	stored      *parquet.Column
+	parquetType // of a flat stored column
+	isRange     bool
+	key         int // index in parquetPart.keys
 }
 
-var partNumber = regexp.MustCompile(`[-0-9a-f]*\d[-0-9a-f]*`)
+func (c *parquetColumn) isFlat() bool { return c.kind != nil }
 
-// Parts lists the files of a folder that holds one Parquet table, as Spark and Dask write it, or returns nil. The names may
-// differ only in their numbers, so train.parquet and test.parquet do not qualify.
-func Parts(folder string) []string {
-	names, _ := fs.Glob(os.DirFS(folder), "[^._]*") // without _SUCCESS and checksums
-	stem := func(name string) string { return partNumber.ReplaceAllString(name, "") }
-	if slices.ContainsFunc(names, func(name string) bool { return filepath.Ext(name) != ".parquet" || stem(name) != stem(names[0]) }) {
-		return nil
-	}
-	return names
-}
+// BeginsParquet reports whether in is at the start of a Parquet file.
+func BeginsParquet(in *bufio.Reader) bool { return begins(in, "PAR1\x15") }
 
-func (t *Reader) openParts(folder string) error {
-	if _, err := os.Stat(filepath.Join(folder, "_delta_log")); err == nil {
-		return errors.New("this is a Delta table, whose files also contain deleted rows. Save it as one file in Python: DeltaTable(FOLDER).to_pandas().to_parquet(FILE)")
-	}
-	for _, name := range Parts(folder) {
-		part, err := os.ReadFile(filepath.Join(folder, name))
-		if err == nil {
-			err = t.addParquet(bytes.NewReader(part), int64(len(part)))
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-	}
-	return nil
-}
-
-// openParquet accepts only a local file. The library trusts the page sizes that a file declares, so a file from the network
-// could exhaust a node's memory.
+// openParquet accepts only a local file. The library trusts the page sizes that a file declares, so a file from the
+// network could exhaust a node's memory.
 func (t *Reader) openParquet(r io.Reader) error {
 	file, ok := r.(*os.File)
 	if !ok {
 		return errors.New("Parquet is read only unzipped, in a terminal or in the web UI of your own node. Otherwise, save it as CSV")
 	}
-	info, _ := file.Stat() // ignore the error: the file has just been read
-	return t.addParquet(file, info.Size())
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	return t.openParquetTable([]*parquetPart{{file: file, info: info}})
 }
 
-// addParquet appends a file's rows to the table.
-func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
-	defer damagedParquet(&err)
-	f, err := parquet.OpenFile(file, size, parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
+// openParquetTable checks the metadata of all parts, so that a bad one fails before any work is done.
+func (t *Reader) openParquetTable(parts []*parquetPart) (err error) {
+	defer recoverDamaged(&err)
+	rows := &parquetRows{layout: t.layout}
+	for _, part := range parts {
+		if err := rows.add(part); err != nil {
+			return part.named(err)
+		}
+		if !t.layout.Streamed && rows.unpacked > unpackedLimit(rows.packed) {
+			const text = "this Parquet file is too large when decompressed (%d MB): save it as CSV"
+			return part.named(fmt.Errorf(text, rows.unpacked>>20))
+		}
+	}
+	rows.findColumns(t.layout)
+	var header []string
+	for _, c := range rows.columns {
+		if c.stored != nil && !c.isFlat() { // it stays as an empty column, so that --drop can still name it
+			t.note("Skipped (nested column): %.60s.", c.name)
+		}
+		if strings.HasPrefix(c.name, "__index_level_") { // an unnamed pandas index
+			c.name = ""
+		}
+		header = append(header, c.name)
+	}
+	t.source = rows
+	t.layout.Clean = true
+	if len(header) == 0 || len(header) > maxColumns {
+		return fmt.Errorf("this Parquet file has %d columns, but a table needs 1 to %d", len(header), maxColumns)
+	}
+	t.setNames(header, nil)
+	return nil
+}
+
+// add appends a part. It skips an empty one, whose types pandas and Dask can only guess.
+func (p *parquetTable) add(part *parquetPart) error {
+	f, err := part.open()
 	if err != nil {
-		return fmt.Errorf("this Parquet file is damaged (%w): download it again, or save it as CSV", err)
+		return err
 	}
-	if t.source == nil {
-		takeParquetColumns(t, f)
+	if p.parts == nil {
+		p.first = f
 	}
-	rows := t.source.(*parquetRows)
-	rows.parts = append(rows.parts, parquetPart{parquet.NewGenericReader[any](f), namedRange(f)})
-	rows.packed += size
+	p.packed += part.info.Size()
+	var rows int64
 	for _, group := range f.Metadata().RowGroups {
-		rows.unpacked += group.TotalByteSize
+		if group.TotalByteSize > unpackedLimit(p.packed) {
+			return groupTooLarge(group.TotalByteSize)
+		}
+		p.unpacked += group.TotalByteSize
+		rows += group.NumRows
 	}
-	switch {
-	case rows.unpacked > unpackedLimit(rows.packed):
-		return fmt.Errorf("this Parquet file is too large when decompressed (%d MB): save it as CSV", rows.unpacked>>20)
-	case f.Schema().String() != rows.parts[0].Schema().String():
-		return errors.New("its columns differ from those of the first part: name one file, or save all as one table")
+	if rows == 0 {
+		return nil
+	}
+	p.rows += rows
+	p.parts = append(p.parts, part)
+	if difference := firstDifference(describeColumns(part, f), describeColumns(p.parts[0], p.first)); difference != "" {
+		const text = "its columns differ from those of %s: %s. Name one file, or save all with one schema"
+		return fmt.Errorf(text, p.parts[0].name, difference)
 	}
 	return nil
 }
 
-func takeParquetColumns(t *Reader, f *parquet.File) {
-	rows, names := &parquetRows{columns: map[int]parquetColumn{}, timestamps: map[int]bool{}}, []string{}
-	types := arrowTypes(f)
-	if index := namedRange(f); index != nil && !t.layout.SkipRangeIndex {
-		names, rows.hasRange = append(names, fmt.Sprint(index.Name)), true
-	}
-	for _, c := range indexFirst(f) {
-		index, name := len(names), c.Name()
-		if strings.HasPrefix(name, "__index_level_") { // an unnamed pandas index
-			name = ""
-		}
-		names = append(names, name)
-		if c.Leaf() && !c.Repeated() {
-			rows.columns[c.Index()] = parquetColumn{index, c.Type(), types[name]}
-			if logical := c.Type().LogicalType(); logical != nil {
-				_, rows.timestamps[index] = logical.Value.(*format.TimestampType)
-			}
-		} else { // keep a nested column as an empty one, so that --drop can still name it
-			t.note("Skipped (nested column): %.60s.", name)
-		}
-	}
-	rows.width = len(names)
-	t.source, t.ahead, t.layout.Clean = rows, []row{{cells: names}}, true
+func groupTooLarge(bytes int64) error {
+	return fmt.Errorf("a row group of this Parquet file is too large when decompressed (%d MB or more): "+
+		"save it with a smaller row_group_size, or as CSV", bytes>>20)
 }
 
-// An arrowType is what Parquet's own schema does not say about a column.
-type arrowType struct {
-	duration time.Duration  // the unit, if its numbers are durations
-	zone     *time.Location // the time zone of its timestamps, or nil
+// describeColumns returns the names and types of a part's columns, such as "optional double age".
+func describeColumns(part *parquetPart, f *parquet.File) (columns []string) {
+	for _, c := range f.Root().Columns() {
+		words := strings.Fields(parquet.NewSchema("m", parquet.Group{c.Name(): c}).String()) // message m { ... }
+		columns = append(columns, strings.TrimSuffix(strings.Join(words[3:len(words)-1], " "), ";"))
+	}
+	for _, key := range part.keys {
+		columns = append(columns, "partition "+key)
+	}
+	return columns
 }
 
-// arrowTypes returns the types of durations and timestamps, by column name. They are in the schema that Apache Arrow adds as
-// metadata, a FlatBuffer defined in Arrow's Message.fbs and Schema.fbs.
-func arrowTypes(f *parquet.File) map[string]arrowType {
-	const header, fields, name, kind, details, unit, zone = 8, 6, 4, 8, 10, 4, 6 // FlatBuffers vtable offsets
-	const timestamp, duration, millisecond = 10, 18, 1
-	text, _ := f.Lookup("ARROW:schema")
-	b, _ := base64.StdEncoding.DecodeString(text)
-	b, found := bytes.CutPrefix(b, []byte("\xff\xff\xff\xff"))
-	if !found {
-		return nil
-	}
-	follow := func(at flatbuffers.UOffsetT) *flatbuffers.Table {
-		return &flatbuffers.Table{Bytes: b, Pos: at + flatbuffers.GetUOffsetT(b[at:])}
-	}
-	message, types := follow(4), map[string]arrowType{} // skip the 4-byte length prefix
-	schema := follow(message.Pos + flatbuffers.UOffsetT(message.Offset(header)))
-	list := flatbuffers.UOffsetT(schema.Offset(fields))
-	for i := range flatbuffers.UOffsetT(schema.VectorLen(list)) {
-		field := follow(schema.Vector(list) + 4*i)
-		id := field.GetByteSlot(kind, 0)
-		if id != duration && id != timestamp {
-			continue
-		}
-		column := field.String(field.Pos + flatbuffers.UOffsetT(field.Offset(name)))
-		params := follow(field.Pos + flatbuffers.UOffsetT(field.Offset(details)))
-		if id == duration {
-			units := []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
-			types[column] = arrowType{duration: units[params.GetInt16Slot(unit, millisecond)]}
-		} else if at := params.Offset(zone); at != 0 {
-			types[column] = arrowType{zone: timeZone(params.String(params.Pos + flatbuffers.UOffsetT(at)))}
+func firstDifference(got, want []string) string {
+	for i := range max(len(got), len(want)) {
+		switch {
+		case i == len(got):
+			return fmt.Sprintf("it lacks %.100q", want[i])
+		case i == len(want):
+			return fmt.Sprintf("it also has %.100q", got[i])
+		case got[i] != want[i]:
+			return fmt.Sprintf("it has %.100q instead of %.100q", got[i], want[i])
 		}
 	}
-	return types
+	return ""
 }
 
-func damagedParquet(err *error) {
-	if problem := recover(); problem != nil {
-		*err = fmt.Errorf("this Parquet file is damaged (%v): download it again, or save it as CSV", problem)
+func (p *parquetTable) findColumns(o Layout) {
+	if index := namedRange(p.first); index != nil && !o.SkipRangeIndex {
+		p.columns = append(p.columns, parquetColumn{name: fmt.Sprint(index.Name), isRange: true})
 	}
-}
-
-func (p *parquetRows) next() (r row) {
-	defer damagedParquet(&r.err)
-	if n, err := p.parts[0].ReadRows(p.row[:]); n == 0 && err == io.EOF && len(p.parts) > 1 {
-		p.parts = p.parts[1:]
-		return p.next()
-	} else if n == 0 && (err == nil || err == io.EOF) {
-		return row{err: io.EOF}
-	} else if n == 0 {
-		return row{err: fmt.Errorf("the Parquet file is damaged or truncated: %w", err)}
+	types := arrowTypes(p.first)
+	for _, stored := range indexFirst(p.first) {
+		c := parquetColumn{name: stored.Name(), stored: stored}
+		if strings.HasPrefix(c.name, "__index_level_") { // row hashes depend on reading it by its Parquet type alone
+			delete(types, c.name)
+		}
+		if stored.Leaf() && !stored.Repeated() {
+			c.parquetType = newParquetType(stored.Type(), types[c.name])
+		}
+		p.columns = append(p.columns, c)
 	}
-	p.line++
-	r = row{cells: make([]string, p.width), line: p.line}
-	if index := p.parts[0].index; p.hasRange && index != nil {
-		r.cells[0] = strconv.FormatInt(index.Start, 10)
-		index.Start += index.Step
+	if p.parts == nil {
+		return
 	}
-	p.bytes += len(p.row[0])
-	for _, v := range p.row[0] {
-		if c, ok := p.columns[v.Column()]; ok {
-			r.cells[c.index] = c.cell(v)
-			p.bytes += len(r.cells[c.index])
+	for i, key := range p.parts[0].keys {
+		if !slices.ContainsFunc(p.columns, func(c parquetColumn) bool { return c.name == key }) { // Polars stores it, too
+			p.columns = append(p.columns, parquetColumn{name: key, key: i})
 		}
 	}
-	if p.bytes > maxUnpacked {
-		return row{err: fmt.Errorf("this Parquet file exceeds %d MB when decompressed: save it as CSV", maxUnpacked>>20)}
+}
+
+// A rowGroup is a row group with its place in the table.
+type rowGroup struct {
+	parquet.RowGroup
+	part  *parquetPart
+	index *rangeIndex // nil if the part has none
+	first int64       // number of rows of the part before this group
+}
+
+// groups returns the row groups that have rows.
+func (p *parquetPart) groups() (groups []rowGroup, err error) {
+	f, err := p.open()
+	if err != nil {
+		return nil, p.named(err)
 	}
-	return r
+	next := rowGroup{part: p, index: namedRange(f)}
+	for _, group := range f.RowGroups() {
+		if group.NumRows() > 0 {
+			next.RowGroup = group
+			groups = append(groups, next)
+			next.first += group.NumRows()
+		}
+	}
+	return groups, nil
 }
 
-type parquetColumn struct {
-	index int // index of the column's cell in a row
-	kind  parquet.Type
-	arrowType
-}
-
-// cell writes a value as pandas writes it into a CSV file. Durations are minutes.
-func (c parquetColumn) cell(v parquet.Value) string {
-	logical, older := c.kind.LogicalType(), c.kind.ConvertedType()
+// implied returns a row's cell in a column that is not stored.
+func (g *rowGroup) implied(c *parquetColumn, row int64) string {
 	switch {
-	case v.IsNull():
+	case !c.isRange:
+		return g.part.values[c.key]
+	case g.index == nil:
 		return ""
-	case v.Kind() == parquet.Boolean:
-		return map[bool]string{true: "True", false: "False"}[v.Boolean()]
-	case v.Kind() == parquet.Int96: // Spark's time: nanoseconds, and the Julian day
-		const day1970 = 2_440_588
-		t := v.Int96()
-		return table.ISODate(time.Unix((int64(t[2])-day1970)*24*60*60, int64(t[1])<<32|int64(t[0])).UTC(), false)
-	case v.Kind() == parquet.Float || v.Kind() == parquet.Double:
-		x, _ := strconv.ParseFloat(v.String(), 64)
-		return table.Decimal(x)
-	case c.duration != 0:
-		return table.Decimal(float64(v.Int64())*float64(c.duration)/float64(time.Minute)) + " minutes"
-	case older != nil && *older == deprecated.Interval:
-		part := func(i int) float64 { return float64(binary.LittleEndian.Uint32(v.ByteArray()[4*i:])) }
-		months, days, milliseconds := part(0), part(1), part(2)
-		return table.Decimal((30*months+days)*24*60+milliseconds/60_000) + " minutes"
-	case logical == nil:
-		return textOrHex(v)
 	}
-	switch kind := logical.Value.(type) {
-	case *format.DateType:
-		return table.ISODate(table.Date(float64(v.Int32())), false)
-	case *format.TimestampType:
-		if !kind.IsAdjustedToUTC {
-			return table.Timestamp(v.Int64(), kind.Unit.Value.Duration(), nil)
-		}
-		return table.Timestamp(v.Int64(), kind.Unit.Value.Duration(), cmp.Or(c.zone, time.UTC))
-	case *format.TimeType:
-		return table.ISODate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), true)
-	case *format.DecimalType:
-		if kind.Scale == 0 { // avoid float64, so that a long id keeps all its digits
-			return wholeNumber(v).String()
-		}
-		x, _ := wholeNumber(v).Float64()
-		return table.Decimal(table.Shift(x, -int(kind.Scale)))
-	case *format.IntType:
-		if !kind.IsSigned && v.Kind() == parquet.Int32 {
-			return fmt.Sprint(v.Uint32())
-		} else if !kind.IsSigned {
-			return fmt.Sprint(v.Uint64())
-		}
-	case *format.Float16Type:
-		return table.Decimal(float64(float16.Frombits(binary.LittleEndian.Uint16(v.ByteArray())).Float32()))
-	case *format.UUIDType:
-		return uuid.UUID(v.ByteArray()).String()
-	}
-	return textOrHex(v)
+	return strconv.FormatInt(g.index.Start+(g.first+row)*g.index.Step, 10)
 }
 
-// textOrHex returns v as text, or in hexadecimal if it is binary data such as a geometry.
-func textOrHex(v parquet.Value) string {
-	s := v.String()
-	if !utf8.ValidString(s) || strings.Contains(s, "\x00") {
-		return fmt.Sprintf("%#x", s)
+// damaged explains an error of the Parquet library, unless the file system has caused it.
+func damaged(err error) error {
+	if cause, ok := errors.AsType[*fs.PathError](err); ok {
+		return cause
 	}
-	return s
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, errChanged):
+		return errChanged
+	}
+	return fmt.Errorf("this Parquet file is damaged (%v): download it again, or save it as CSV", err)
 }
 
-// wholeNumber returns the unscaled integer of a Parquet decimal.
-func wholeNumber(v parquet.Value) *big.Int {
-	switch v.Kind() {
-	case parquet.Int32: // v.Int64 would lose the sign of a dictionary-encoded value
-		return big.NewInt(int64(v.Int32()))
-	case parquet.Int64:
-		return big.NewInt(v.Int64())
+func recoverDamaged(err *error) {
+	if problem := recover(); problem != nil {
+		*err = damaged(fmt.Errorf("%v", problem))
 	}
-	b := v.ByteArray()
-	n := new(big.Int).SetBytes(b)
-	if len(b) > 0 && b[0] > math.MaxInt8 { // two's complement
-		n.Sub(n, new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))))
-	}
-	return n
 }

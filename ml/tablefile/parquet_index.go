@@ -69,5 +69,26 @@ func (r rangeIndex) len() int64 {
 // IsRangeIndex reports whether a column is the RangeIndex of a Parquet file, and so not one of the file's own columns.
 func (t *Reader) IsRangeIndex(column int) bool {
 	rows, ok := t.source.(*parquetRows)
-	return ok && rows.hasRange && column == 0
+	return ok && rows.columns[column].isRange
+}
+
+// pandasMetadata adapts the pandas metadata of f, which has the index and the dtypes, to a copy with more columns. In
+// the copy, a named RangeIndex is a column. It returns "" if f has no such metadata.
+func pandasMetadata(f *parquet.File) string {
+	var pandas map[string]any
+	text, _ := f.Lookup("pandas")
+	if json.Unmarshal([]byte(text), &pandas) != nil || pandas == nil {
+		return ""
+	}
+	pandas["column_indexes"] = []any{} // may say that all column names are integers
+	if index := namedRange(f); index != nil {
+		name := fmt.Sprint(index.Name)
+		columns, _ := pandas["columns"].([]any)
+		pandas["index_columns"] = []string{name}
+		pandas["columns"] = append(columns, map[string]any{
+			"name": name, "field_name": name, "pandas_type": "int64", "numpy_type": "int64", "metadata": nil,
+		})
+	}
+	adapted, _ := json.Marshal(pandas) // cannot fail: the values were decoded from JSON
+	return string(adapted)
 }

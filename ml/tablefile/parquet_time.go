@@ -22,7 +22,7 @@ func timeZone(name string) *time.Location {
 // isTimestamp reports whether a column has the timestamps of a Parquet file.
 func (t *Reader) isTimestamp(column int) bool {
 	rows, ok := t.source.(*parquetRows)
-	return ok && rows.timestamps[column]
+	return ok && rows.columns[column].isTimestamp
 }
 
 // IsParquet reports whether the table is a Parquet file, or a folder of them.

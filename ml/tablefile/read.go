@@ -115,6 +115,9 @@ func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 		c.IsRangeIndex = r.IsRangeIndex(i)
 		t.Columns = append(t.Columns, c)
 	}
+	if rows, ok := r.source.(*parquetRows); ok && !keep {
+		return nil, rows.scan(t.Columns)
+	}
 	bytes := 0
 	for len(problems) < maxProblems {
 		cells, err := r.Next()

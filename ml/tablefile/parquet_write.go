@@ -1,0 +1,169 @@
+package tablefile
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+
+	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/compress"
+	"github.com/parquet-go/parquet-go/encoding"
+)
+
+// An OutputColumn is a column for WriteParquet.
+type OutputColumn struct {
+	Name string
+	Type CellType // of its cells
+	Copy int      // index of the input column whose values and type it has instead, or -1
+}
+
+// The writer holds one row group in memory, of about groupBytes.
+const groupBytes = 32 << 20
+
+// WriteParquet writes a Parquet file. next returns a row's cells in the columns that are no copies, and io.EOF after the
+// last row. If t is Parquet, it must have as many rows; otherwise no column may be a copy. The position of t does not matter.
+func (t *Reader) WriteParquet(file io.Writer, columns []OutputColumn, next func() ([]string, error)) (err error) {
+	defer recoverDamaged(&err)
+	input := &parquetTable{}
+	if rows, ok := t.source.(*parquetRows); ok {
+		input = &rows.parquetTable
+	}
+	w := &parquetWriter{fields: input.outputFields(columns), next: next, values: make([][]parquet.Value, len(columns))}
+	w.Writer = parquet.NewWriter(file, input.writerOptions(w.fields)...)
+	if t.IsParquet() {
+		err = w.copyTable(input)
+	} else {
+		err = w.writeCells()
+	}
+	if err != nil {
+		return err
+	}
+	return w.Close()
+}
+
+// An outputField is a column of the file that is written.
+type outputField struct {
+	parquet.Node
+	name     string
+	source   *parquetColumn // nil unless it is a copy
+	leaves   []int          // if source is stored, its indexes in the input file; a nested column has several
+	cellType CellType       // otherwise
+
+	categorical parquet.Type // see withCategories; nil for other columns
+}
+
+func (f outputField) Name() string { return f.name }
+
+func (f outputField) Type() parquet.Type {
+	if f.categorical != nil {
+		return f.categorical
+	}
+	return f.Node.Type()
+}
+
+// Value is called only for rows that are Go values.
+func (outputField) Value(reflect.Value) reflect.Value { return reflect.Value{} }
+
+// Encoding does not follow the input, whose writer may have begun a dictionary of floats and given it up.
+func (f outputField) Encoding() encoding.Encoding {
+	if f.Leaf() && f.Type().Kind() == parquet.ByteArray {
+		return &parquet.RLEDictionary
+	}
+	return &parquet.Plain
+}
+
+func (outputField) Compression() compress.Codec { return &parquet.Snappy }
+
+// Fields applies the same to nested columns.
+func (f outputField) Fields() (fields []parquet.Field) {
+	for _, field := range f.Node.Fields() {
+		fields = append(fields, outputField{Node: field, name: field.Name()})
+	}
+	return fields
+}
+
+// An orderedGroup keeps the order of its fields, which parquet.Group sorts by name.
+type orderedGroup struct {
+	parquet.Group
+	fields []parquet.Field
+}
+
+func (g orderedGroup) Fields() []parquet.Field { return g.fields }
+
+// outputFields makes the names unique as pandas.read_csv does: a second "prediction" becomes "prediction.1".
+func (p *parquetTable) outputFields(columns []OutputColumn) (fields []outputField) {
+	taken := map[string]bool{}
+	for i, c := range columns {
+		f := outputField{cellType: c.Type}
+		if c.Copy >= 0 {
+			f.source = &p.columns[c.Copy]
+		}
+		switch {
+		case c.Name != "":
+		case f.source != nil:
+			c.Name = f.source.name
+		default:
+			c.Name = fmt.Sprint("Unnamed: ", i)
+		}
+		f.name = c.Name
+		for n := 1; taken[f.name]; n++ {
+			f.name = fmt.Sprint(c.Name, ".", n)
+		}
+		taken[f.name] = true
+		if f.source != nil && f.source.stored != nil {
+			f.Node = f.source.stored
+			f.leaves = leavesOf(f.source.stored)
+			if f.source.isCategorical {
+				f.categorical = withCategories(f.source.stored)
+			}
+		} else {
+			if f.source != nil {
+				f.cellType = p.impliedType(f.source)
+			}
+			f.Node = parquet.Optional(cellTypes[f.cellType].node)
+		}
+		fields = append(fields, f)
+	}
+	return fields
+}
+
+func leavesOf(c *parquet.Column) (leaves []int) {
+	if c.Leaf() {
+		return []int{c.Index()}
+	}
+	for _, child := range c.Columns() {
+		leaves = append(leaves, leavesOf(child)...)
+	}
+	return leaves
+}
+
+func (p *parquetTable) writerOptions(fields []outputField) []parquet.WriterOption {
+	var root orderedGroup
+	copies := 0
+	for _, f := range fields {
+		root.fields = append(root.fields, f)
+		if f.source != nil && f.name == f.source.name {
+			copies++
+		}
+	}
+	options := []parquet.WriterOption{
+		parquet.NewSchema("schema", root),
+		parquet.DataPageVersion(1), // which every reader knows
+		parquet.DictionaryMaxBytes(1 << 20),
+		parquet.PageBufferSize(min(parquet.DefaultPageBufferSize, groupBytes/len(fields))),
+	}
+	if copies == 0 {
+		return options
+	}
+	pandas := ""
+	if copies == len(p.columns) {
+		pandas = pandasMetadata(p.first)
+	}
+	if pandas != "" {
+		options = append(options, parquet.KeyValueMetadata("pandas", pandas))
+	}
+	if schema := arrowSchema(p.first, fields, pandas); schema != "" {
+		options = append(options, parquet.KeyValueMetadata(arrowKey, schema))
+	}
+	return options
+}
