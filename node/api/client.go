@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"caucus/cluster/machine"
+	"caucus/node/api/columnar"
 )
 
 // maxReply is the size of the largest reply that a Client reads.
@@ -69,7 +70,14 @@ func (c *Client) Batch(ctx context.Context, rows []Features, o Options) (Batch, 
 
 // PredictTable gets the ensemble prediction for each row of a table.
 func (c *Client) PredictTable(ctx context.Context, t Table) (ScoredTable, error) {
-	return call[ScoredTable](ctx, c.waiting(t.Options), http.MethodPost, "/consensus/table", t)
+	var body any = t
+	if t.Raw != nil {
+		var err error
+		if body, err = t.encodeRaw(); err != nil {
+			return ScoredTable{}, err
+		}
+	}
+	return call[ScoredTable](ctx, c.waiting(t.Options), http.MethodPost, "/consensus/table", body)
 }
 
 // waiting returns a client whose timeout leaves the node as much time for votes as o does.
@@ -253,8 +261,11 @@ func (c *Client) do(ctx context.Context, method, path string, body any) ([]byte,
 
 // send sends a request, and returns the response if its status is a success. The caller must close its body.
 func (c *Client) send(ctx context.Context, method, path string, body any) (*http.Response, error) {
-	var text []byte
-	if body != nil {
+	contentType := "application/json"
+	text, isColumnar := body.(columnarBody)
+	if isColumnar {
+		contentType = columnar.ContentType
+	} else if body != nil {
 		var err error
 		if text, err = json.Marshal(body); err != nil {
 			return nil, err
@@ -264,7 +275,7 @@ func (c *Client) send(ctx context.Context, method, path string, body any) (*http
 	if err != nil {
 		return nil, fmt.Errorf("%q is not a node's URL: use one such as http://localhost:5001", c.URL)
 	}
-	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("Content-Type", contentType)
 	if req.URL.Hostname() != "localhost" { // with this header, a node takes a request for a tunnelled one
 		req.Header.Set("Ngrok-Skip-Browser-Warning", "1")
 	}

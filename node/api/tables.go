@@ -1,6 +1,12 @@
 package api
 
-import "caucus/ml/table"
+import (
+	"math"
+
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/api/columnar"
+)
 
 // Table is the body of POST /consensus/table: many rows as CSV text, as they are in a file.
 type Table struct {
@@ -13,6 +19,49 @@ type Table struct {
 	Exact         bool         `json:"exact,omitempty" description:"do not round probabilities; before 0.8.0, also predictions"`
 	Pictures      []string     `json:"pictures,omitempty" description:"each row's image in base64, if the team classifies images; the CSV cells are then only echoed"`
 	Options
+
+	// Header and Raw replace CSV, for a node with Card.ColumnarTable. Raw has raw values (see table.Spell), and needs
+	// Forms. The reply then has neither the input's columns nor Doubt.Why.
+	Header []string `json:"-"`
+	Raw    []ml.Row `json:"-"`
+}
+
+// TableMeta accompanies Table.Raw in the columnar format.
+type TableMeta struct {
+	Table
+	Names []string `json:"names"`
+}
+
+// A columnarBody is the body of a request in the columnar format.
+type columnarBody []byte
+
+func (t Table) encodeRaw() (columnarBody, error) {
+	columns := make([]columnar.Column, len(t.Header))
+	for j := range columns {
+		columns[j].Numbers = make([]float64, len(t.Raw))
+	}
+	for i, row := range t.Raw {
+		for j, v := range row {
+			switch x, isNumber := v.Number(); {
+			case columns[j].Numbers == nil:
+			case isNumber:
+				columns[j].Numbers[i] = x
+			case v.IsUnknown():
+				columns[j].Numbers[i] = math.NaN()
+			default:
+				columns[j] = textColumn(t.Raw, j)
+			}
+		}
+	}
+	return columnar.Encode(len(t.Raw), columns, TableMeta{Table: t, Names: t.Header})
+}
+
+func textColumn(raw []ml.Row, j int) columnar.Column {
+	cells := make([]any, len(raw))
+	for i, row := range raw {
+		cells[i] = table.Spell(row[j])
+	}
+	return columnar.Column{Cells: cells}
 }
 
 // ScoredTable is the reply of POST /consensus/table: the input rows, followed by each class's probability (if requested),

@@ -17,10 +17,10 @@ import (
 	"caucus/node/team"
 )
 
-// PredictTable asks all members about each row of a CSV table, and adds the predictions as columns. It runs one round per chunk
+// PredictTable asks all members about each row of a table, and adds the predictions as columns. It runs one round per chunk
 // of rows, and passes that round to the callback. It fails once the output exceeds about maxBytes.
 func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
-	table, err := question.Open(view.Schema.Card.Card, q.CSV, q.Forms)
+	table, err := question.OpenTable(view.Schema.Card.Card, q)
 	if err != nil {
 		return nil, err
 	}
@@ -29,10 +29,10 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 		return nil, err
 	}
 	o.Batch = true
-	table.Pictures = q.Pictures
 	var text strings.Builder
 	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma(), exact: q.Exact}
 	w.Comma = table.Separator()
+	w.isBrief = q.Raw != nil
 	w.writeHeader(view, table.Header())
 	out.Header = text.String()
 	text.Reset()
@@ -94,6 +94,7 @@ type answerWriter struct {
 	*api.ScoredTable          // lists the members and labels that get a column
 	decimalComma     bool     // write 3,14 as the input file does, so that spreadsheets can read it
 	exact            bool     // don't round probabilities and agreement
+	isBrief          bool     // leave out the input's columns, and the reasons for doubts
 	voters, labels   []int    // for each of Members and Labels, its index in View.Voters or View.Labels; -1 if absent
 	written          int      // number of rows written
 	line             []string // buffer, reused for each row
@@ -116,13 +117,19 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 		line = append(line, column)
 		w.voters = append(w.voters, slices.IndexFunc(view.Voters, func(m *team.Member) bool { return m.Name == name }))
 	}
+	if w.isBrief {
+		line = line[len(names):]
+	}
 	w.Write(line)
 	w.Flush()
 }
 
 // write writes a row followed by the probabilities, the prediction, the weighted agreement and each member's prediction.
-func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
-	cells = append(w.line[:0], cells...)
+func (w *answerWriter) write(r *Round, row int, t tally, raw ml.Row) {
+	cells := w.line[:0]
+	if !w.isBrief {
+		cells = table.SpellAll(cells, raw)
+	}
 	digits := 6
 	if t.exact {
 		digits = -1
@@ -153,6 +160,9 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	w.line = cells
 	w.Write(cells)
 	if why := r.doubt(row, t); why != "" {
+		if w.isBrief {
+			why = ""
+		}
 		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: t.confidence(), Why: why})
 	}
 	if w.written++; r.anyone(t) != nil {

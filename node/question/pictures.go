@@ -13,6 +13,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/picture"
+	"caucus/ml/table"
 )
 
 // MaxPictures limits the images in one round, since all their pixels are in memory at once.
@@ -72,7 +73,8 @@ func (t *TableReader) takePictures(p *Chunk) error {
 			continue
 		}
 		if p.Truth[i] = ""; cells[i] != "" && len(t.Notes) < maxPictureNotes {
-			name := p.Cells[i][max(0, slices.IndexFunc(p.Cells[i], picture.HasExtension))]
+			row := table.SpellAll(nil, p.Cells[i])
+			name := row[max(0, slices.IndexFunc(row, picture.HasExtension))]
 			t.Notes = append(t.Notes, fmt.Sprintf("%.200s is skipped: %v", cmp.Or(name, "an image"), err))
 		}
 	}

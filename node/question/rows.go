@@ -22,7 +22,7 @@ type Rows struct {
 	Values   []ml.Row
 	FromFile bool // the rows come from a file, which may have more columns than the models need
 
-	cells  [][]string   // the file's raw cells
+	cells  []ml.Row     // the file's raw values; see table.Spell
 	forms  []table.Form // the format in which each column was parsed
 	target int          // index of the target column, which is never sent to members
 }
@@ -227,7 +227,7 @@ func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	case len(r.cells) != len(r.Values) || index == r.target:
 	case c.Text && r.forms[index].Text:
 	case c.Text:
-		return table.Form{Text: true}.Cell(r.cells[row][index])
+		return table.Form{Text: true}.Cell(table.Spell(r.cells[row][index]))
 	case isText:
 		return ml.Parse(text).WithOriginal(v.Original())
 	}

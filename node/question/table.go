@@ -2,6 +2,7 @@ package question
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -38,8 +39,8 @@ type TableReader struct {
 // A Chunk is a run of consecutive rows of a table.
 type Chunk struct {
 	Rows
-	Cells [][]string // the raw cells of the file
-	Truth []string   // each row's true target; empty if it is unknown
+	Cells []ml.Row // the raw values of the file; see table.Spell
+	Truth []string // each row's true target; empty if it is unknown
 
 	table *TableReader
 }
@@ -57,7 +58,7 @@ func (p *Chunk) Known(i int) map[string]ml.Value {
 		if !isNumber || p.ArePictures() || p.table.forms[j].Unit == "" {
 			continue
 		}
-		if k, cell := p.table.ownNames.Find(name), ml.ParseCell(p.Cells[i][j]); k >= 0 {
+		if k, cell := p.table.ownNames.Find(name), ml.ParseCell(table.Spell(p.Cells[i][j])); k >= 0 {
 			if read, ok := p.table.own.Columns[k].Read(cell); ok && read == x {
 				known[name] = cell
 			}
@@ -125,7 +126,6 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	if !own.Predicts() {
 		return nil, errNoLabels
 	}
-	ownNames := NamesOf(own.Columns)
 	reader, err := tablefile.Open(strings.NewReader(text), tablefile.Layout{Clean: true})
 	if err != nil {
 		return nil, err
@@ -135,22 +135,53 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
 		return &TableReader{Reader: reader, names: names, forms: forms, own: own, target: names.Find(own.Target), labels: map[string]string{}}, nil
 	}
-	// To detect a header, ignore the model's "Unnamed: ..." columns from pandas. "Unnamed: 0" matches "column1", the name
-	// that the reader invents for the first column of a file without a header.
-	named := NamesOf(slices.DeleteFunc(slices.Clone(own.Columns), func(c ml.Column) bool { return strings.HasPrefix(c.Name, "Unnamed: ") }))
 	var notes []string
 	if forms == nil {
-		clean := NewNames(reader.Names()).Overlaps(named) // trust line 1 as the header only if it names a column of the model
+		clean := NewNames(reader.Names()).Overlaps(namedColumns(own)) // trust line 1 as the header only if it names a column of the model
 		if reader, forms, notes, err = detectFormats(text, tablefile.Layout{Clean: clean}); err != nil {
 			return nil, err
 		}
 	}
+	return newTableReader(own, reader, forms, notes)
+}
+
+// OpenTable is Open for the table of a request.
+func OpenTable(own ml.Card, q api.Table) (*TableReader, error) {
+	switch {
+	case q.Raw == nil:
+		rows, err := Open(own, q.CSV, q.Forms)
+		if err == nil {
+			rows.Pictures = q.Pictures
+		}
+		return rows, err
+	case !own.Predicts():
+		return nil, errNoLabels
+	case own.IsPictures():
+		return nil, errors.New("the columnar format is not for images: send JSON")
+	}
+	reader, err := tablefile.FromRaw(q.Header, q.Raw)
+	if err != nil {
+		return nil, err
+	}
+	return newTableReader(own, reader, q.Forms, nil)
+}
+
+// namedColumns returns the names by which to detect a header: not the model's "Unnamed: ..." columns from pandas.
+// "Unnamed: 0" matches "column1", the name that the reader invents for the first column of a file without a header.
+func namedColumns(own ml.Card) Names {
+	isUnnamed := func(c ml.Column) bool { return strings.HasPrefix(c.Name, "Unnamed: ") }
+	return NamesOf(slices.DeleteFunc(slices.Clone(own.Columns), isUnnamed))
+}
+
+// newTableReader matches the columns of a file with those of the model.
+func newTableReader(own ml.Card, reader *tablefile.Reader, forms []table.Form, notes []string) (*TableReader, error) {
+	ownNames := NamesOf(own.Columns)
 	names := reader.Names()
 	if len(forms) != len(names) {
 		return nil, fmt.Errorf("this chunk has %d columns, but the file has %d", len(names), len(forms))
 	}
 	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
-	if !rows.names.Overlaps(named) {
+	if !rows.names.Overlaps(namedColumns(own)) {
 		if err := rows.matchByPosition(); err != nil {
 			return nil, err
 		}
@@ -230,23 +261,31 @@ func (t *TableReader) Next() (*Chunk, error) {
 // Take is like Next, but returns up to limit rows.
 func (t *TableReader) Take(limit int) (*Chunk, error) {
 	p := &Chunk{Rows: Rows{Names: t.names, FromFile: true, target: t.target}, table: t}
+	isPlain := make([]bool, len(t.forms))
+	for i, form := range t.forms {
+		isPlain[i] = form == table.Form{}
+	}
 	for len(p.Cells) < limit {
-		cells, err := t.Reader.Next()
+		raw, err := t.NextRaw()
 		if err == io.EOF {
 			break
 		}
 		if err != nil {
 			return nil, err
 		}
-		row, right := make(ml.Row, len(cells)), ""
-		for i, cell := range cells {
-			if i == t.target { // keep the true target out of the row that members get
-				right = t.trueAnswer(i, cell)
-			} else {
-				row[i] = t.value(i, cell)
+		row, right := slices.Clone(raw), ""
+		for i, v := range raw {
+			switch {
+			case i == t.target: // keep the true target out of the row that members get
+				right = t.trueAnswer(i, table.Spell(v))
+				row[i] = ml.Value{}
+			case !isPlain[i] || !table.IsPlain(v):
+				row[i] = t.value(i, table.Spell(v))
 			}
 		}
-		p.Cells, p.Values, p.Truth = append(p.Cells, slices.Clone(cells)), append(p.Values, row), append(p.Truth, right)
+		p.Cells = append(p.Cells, raw)
+		p.Values = append(p.Values, row)
+		p.Truth = append(p.Truth, right)
 	}
 	if len(p.Cells) == 0 {
 		return nil, io.EOF

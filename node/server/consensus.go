@@ -128,8 +128,8 @@ func (s *Server) awaitEvaluation(c *gin.Context, o *consensus.Options, wait time
 
 // consensusTable predicts each row of a CSV file.
 func (s *Server) consensusTable(c *gin.Context) (any, error) {
-	var table api.Table
-	if err := DecodeJSON(c, &table); err != nil {
+	table, err := decodeTable(c)
+	if err != nil {
 		return nil, err
 	}
 	if err := s.checkLinks(c, table.Pictures); err != nil {
@@ -141,7 +141,8 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 	maxBytes := maxTableReply
 	if !s.HasPassword(c.Request) {
 		maxBytes = maxPublicTableReply
-		if rows := max(strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r")); rows > maxPublicRows+1 {
+		rows := max(len(table.Raw), strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r"))
+		if rows > maxPublicRows+1 {
 			return nil, tooManyRows(rows, maxPublicRows)
 		}
 	}

@@ -1,0 +1,29 @@
+package server
+
+import (
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/api"
+	"caucus/node/api/columnar"
+)
+
+// decodeTable reads the body of POST /consensus/table, as JSON or in the columnar format.
+func decodeTable(c *gin.Context) (table api.Table, err error) {
+	if !isColumnar(c) {
+		err = DecodeJSON(c, &table)
+		return table, err
+	}
+	body, err := readBody(c)
+	if err != nil {
+		return table, err
+	}
+	var meta api.TableMeta
+	rows, err := columnar.Decode(body, &meta)
+	if err != nil {
+		return table, err
+	}
+	table = meta.Table
+	table.Header = meta.Names
+	table.Raw = rows
+	return table, nil
+}
