@@ -109,7 +109,7 @@ func (s *summary) show() {
 			s.Say("Note: %s joined later. Its votes count, but have no column.", name)
 		}
 	}
-	s.Say("%s: %s confident, %s with low confidence.", ml.CountRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
+	s.showCounts()
 	if s.empty > 0 {
 		s.Say("The latter include %s without a prediction.", ml.CountRows(s.empty))
 	}
@@ -122,6 +122,26 @@ func (s *summary) show() {
 			reason := cmp.Or(s.reasons[name], "it abstained or was offline. To see why, predict one such row alone")
 			s.Say("%s did not vote on %s: %s", name, ml.CountRows(n), reason)
 		}
+	}
+}
+
+// showCounts does not call a regression confident: models that agree can all be far off.
+func (s *summary) showCounts() {
+	rows := ml.CountRows(s.rows)
+	doubtful := thousands(s.rows - s.clear)
+	voters := 0
+	for _, name := range s.members {
+		if s.silent[name] < s.rows {
+			voters++
+		}
+	}
+	switch {
+	case !s.number:
+		s.Say("%s: %s confident, %s with low confidence.", rows, thousands(s.clear), doubtful)
+	case voters > 1 && s.clear > 0: // if all rows are doubtful, the cause need not be disagreement
+		s.Say("%s: the models agree on %s; %s to check.", rows, thousands(s.clear), doubtful)
+	default:
+		s.Say("%s: %s to check.", rows, doubtful)
 	}
 }
 
