@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"caucus/internal/terminal"
-	"caucus/ml/picture"
+	"caucus/ml/tablefile"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
 )
@@ -37,6 +38,7 @@ With a model file or a packed team as MODEL, no running node is needed.`,
   caucus consensus Sex=female Age=29 Pclass=1
   caucus consensus --here 5.1 3.5 1.4 0.2
   caucus consensus new.csv --save out.csv
+  caucus consensus parts/ --save out.parquet
   caucus consensus rose.jpg
   caucus consensus team.caucus new.csv --save out.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -54,11 +56,11 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 				defer stop()
 				a.node, args = link, args[1:]
 			}
-			if file.Data == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0]) || file.Save != "" && picture.HasExtension(args[0])) {
+			if file.Data == "" && len(args) == 1 && a.namesInput(cmd.Context(), args[0], file.Save != "") {
 				file.Data = args[0]
 			}
 			if file.Data == "" && len(args) > 1 && isTableFile(args[0]) && (file.Save != "" || isTableFile(args[1])) {
-				return usageError("unexpected argument %s: name one input table, and the output file with --save.\n%s", args[1], noBlend)
+				return secondTableError(args[0], args[1])
 			}
 			if file.Data != "" {
 				return answerFile(cmd.Context(), file, a, o)
@@ -93,13 +95,20 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 	return cmd
 }
 
+func secondTableError(first, second string) error {
+	if folder := filepath.Dir(first); folder == filepath.Dir(second) && len(tablefile.Parts(folder)) > 1 {
+		return usageError("unexpected argument %s: to predict all parts of a table, name their folder: %s", second, folder)
+	}
+	return usageError("unexpected argument %s: name one input table, and the output file with --save.\n%s", second, noBlend)
+}
+
 const noBlend = `Caucus blends models, not prediction files: share each model with caucus.share, and predict the test rows.
 For a plain mean of such files: pandas.concat(map(pandas.read_csv, files)).groupby("id").mean()`
 
 // fileFlags declares the flags for predicting all rows of a file.
 func fileFlags(cmd *cobra.Command, f *batch.File) {
-	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with the rows to predict")
-	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write the predictions there (default: print them)")
+	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with the rows to predict, or - for standard input")
+	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv`, OUT.parquet or OUT.xlsx: write the predictions there (default: print them)")
 	cmd.Flags().BoolVar(&f.Check, "check", false, "Also write OUT-to-check.csv: the rows with low confidence")
 	cmd.Flags().BoolVar(&f.Sure, "sure", false, "Add a column with each prediction's probability, or the half-width of its 90% prediction interval")
 	cmd.Flags().BoolVar(&f.Resume, "resume", false, "Continue OUT where the last run stopped")

@@ -66,7 +66,7 @@ For a row that it was trained on, a model gives its out-of-fold prediction. If i
 				}
 				return deleteLabels(cmd, a, all)
 			}
-			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0])) {
+			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || batch.HasPictures(args[0])) {
 				data.file = args[0]
 			}
 			if (data.file == "") == (answer == "") {

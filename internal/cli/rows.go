@@ -25,7 +25,39 @@ func isTableFile(arg string) bool {
 	case ".txt", ".tab", ".dat", ".data", ".test", ".arff", ".gz", ".zip", ".xls", ".ods", ".json", ".jsonl", ".ndjson", ".parquet":
 		return state.Exists(arg)
 	}
-	return tablefile.Parts(arg) != nil
+	return tablefile.Layout{Partitioned: true}.Parts(arg) != nil
+}
+
+// namesInput reports whether the only argument of consensus is a path, readable or not, rather than a row.
+func (a *asker) namesInput(ctx context.Context, arg string, saves bool) bool {
+	if arg == batch.Stdin || isTableFile(arg) || batch.HasPictures(arg) {
+		return true
+	}
+	if picture.HasExtension(arg) {
+		return saves
+	}
+	row, _ := readRow([]string{arg})
+	name, _, isNamed := strings.Cut(arg, "=")
+	_, isText := ml.Parse(arg).Text()
+	looksLikePath := state.Exists(arg) || strings.ContainsAny(name, `/\`)
+	if !isNamed && isText && len(row.List) == 1 {
+		looksLikePath = looksLikePath || saves || filepath.Ext(arg) != ""
+	}
+	if !looksLikePath {
+		return false
+	}
+	c, err := a.client()
+	if err != nil {
+		return false // predicting the row reports it
+	}
+	card, err := c.Card(ctx)
+	switch {
+	case err != nil, card.IsPictures():
+		return false
+	case isNamed: // sales/year=2024, but not km/h=50
+		return ml.FindName(ml.Names(slices.Concat(card.Columns, card.Others)), name) < 0 && state.Exists(filepath.Dir(name))
+	}
+	return saves || len(card.Columns) > 1 // any text can be the value of a single feature
 }
 
 // readRow reads one row from the command line: 5.1 3.5 1.4 0.2, or Sex=female Age=29.
@@ -75,12 +107,6 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 		}
 	}
 	return readRow(nil)
-}
-
-// hasPictures reports whether an argument names a folder with images.
-func hasPictures(arg string) bool {
-	files, _ := picture.All(arg)
-	return picture.IsFolder(arg) && files != nil
 }
 
 // withPicture returns the row that was typed, or the image that it names if the team predicts from images.

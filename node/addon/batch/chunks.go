@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -26,14 +28,24 @@ const (
 type chunker struct {
 	in       *tablefile.Reader
 	isImages bool
-	rows     int // of the next chunk
+	sendsRaw bool  // the node takes the raw values of Parquet
+	rows     int   // of the next chunk
+	ahead    chunk // begins the next chunk
+}
 
-	ahead     string // lines that begin the next chunk
-	aheadRows int
+// A chunk is a run of input rows.
+type chunk struct {
+	raw         []ml.Row // of Parquet
+	lines       string   // of other formats, as CSV without a header
+	rows, bytes int
+}
+
+func (c chunk) plus(d chunk) chunk {
+	return chunk{raw: append(c.raw, d.raw...), lines: c.lines + d.lines, rows: c.rows + d.rows, bytes: c.bytes + d.bytes}
 }
 
 func newChunker(in *tablefile.Reader, card api.Card, forms []table.Form) *chunker {
-	c := &chunker{in: in, isImages: card.IsPictures(), rows: chunkRows}
+	c := &chunker{in: in, isImages: card.IsPictures(), sendsRaw: card.ColumnarTable, rows: chunkRows}
 	switch {
 	case hasPercentages(card, forms): // their scale is chosen for each request, and the top of a sorted file misleads
 	case card.External && card.ID != "":
@@ -49,29 +61,69 @@ func hasPercentages(card api.Card, forms []table.Form) bool {
 		slices.ContainsFunc(card.Columns, func(c ml.Column) bool { return c.Form.Percent })
 }
 
-// next returns the next chunk as CSV with a header, and its row count, which is 0 at the end of the file.
-func (c *chunker) next() (text string, rows int, err error) {
+// next returns the next chunk, which has no rows at the end of the file.
+func (c *chunker) next() (chunk, error) {
 	if c.isImages {
-		return c.in.Part(picturesPerRequest, chunkBytes)
+		return c.read(picturesPerRequest, chunkBytes)
 	}
-	header, _, _ := c.in.Part(0, 0) // reads no row, so it cannot fail
-	part, rows, err := c.in.Part(c.rows-c.aheadRows, chunkBytes-len(c.ahead))
+	part, err := c.read(c.rows-c.ahead.rows, chunkBytes-c.ahead.bytes)
 	if err != nil {
-		return "", 0, err
+		return chunk{}, err
 	}
-	text, rows = header+c.ahead+strings.TrimPrefix(part, header), c.aheadRows+rows
+	part = c.ahead.plus(part)
 
 	shortRest := min(restRows, c.rows)
 	c.rows = min(2*c.rows, chunkRows)
-	ahead, aheadRows, err := c.in.Part(shortRest, restBytes)
-	if err != nil {
-		return "", 0, err
+	c.ahead, err = c.read(shortRest, restBytes)
+	if c.ahead.rows < shortRest && len(c.header())+c.ahead.bytes < restBytes {
+		part = part.plus(c.ahead)
+		c.ahead = chunk{}
 	}
-	lines := strings.TrimPrefix(ahead, header)
-	if aheadRows < shortRest && len(ahead) < restBytes {
-		c.ahead, c.aheadRows = "", 0
-		return text + lines, rows + aheadRows, nil
+	return part, err
+}
+
+// read reads rows until they reach one of the limits.
+func (c *chunker) read(maxRows, maxBytes int) (part chunk, err error) {
+	if !c.in.IsParquet() {
+		text, rows, err := c.in.Part(maxRows, maxBytes)
+		lines := strings.TrimPrefix(text, c.header())
+		return chunk{lines: lines, rows: rows, bytes: len(lines)}, err
 	}
-	c.ahead, c.aheadRows = lines, aheadRows
-	return text, rows, nil
+	valueBytes := 20 // of a number as text
+	if c.sendsRaw {
+		valueBytes = 8
+	}
+	for ; part.rows < maxRows && part.bytes < maxBytes; part.rows++ {
+		raw, err := c.in.NextRaw()
+		if err == io.EOF {
+			break
+		}
+		if err != nil {
+			return chunk{}, err
+		}
+		part.raw = append(part.raw, raw)
+		for _, v := range raw {
+			part.bytes += max(valueBytes, v.TextSize()+len(`"",`))
+		}
+	}
+	return part, nil
+}
+
+func (c *chunker) header() string {
+	line, _, _ := c.in.Part(0, 0) // reads no row, so it cannot fail
+	return line
+}
+
+// fill puts the rows of a chunk into a request.
+func (c *chunker) fill(q *api.Table, part chunk) {
+	switch {
+	case part.raw == nil:
+		q.CSV = c.header() + part.lines
+	case c.sendsRaw:
+		q.Header = c.in.Header()
+		q.Raw = part.raw
+	default: // neither call can fail: the rows are in memory, and have this header
+		rows, _ := tablefile.FromRaw(c.in.Header(), part.raw)
+		q.CSV, _, _ = rows.Part(math.MaxInt, math.MaxInt)
+	}
 }

@@ -50,15 +50,15 @@ func checkChunks(t *testing.T, card api.Card, total int, want []int, forms ...ta
 	}
 	var sizes []int
 	for chunks := newChunker(in, card, forms); ; {
-		text, rows, err := chunks.next()
+		chunk, err := chunks.next()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if rows == 0 {
+		if chunk.rows == 0 {
 			break
 		}
-		sizes = append(sizes, rows)
-		got.WriteString(text[strings.Index(text, "name")+len("name\"\n"):])
+		sizes = append(sizes, chunk.rows)
+		got.WriteString(chunk.lines)
 	}
 	if !slices.Equal(sizes, want) || got.String() != lines.String() {
 		t.Errorf("%d rows: chunks of %v, want %v; the same lines: %v", total, sizes, want, got.String() == lines.String())

@@ -101,3 +101,9 @@ func (j *job) nextPictures(ctx context.Context, from, rows int) []string {
 	j.summary.notes = append(j.summary.notes, notes...)
 	return found
 }
+
+// HasPictures reports whether path is a folder with images.
+func HasPictures(path string) bool {
+	files, _ := picture.All(path)
+	return picture.IsFolder(path) && files != nil
+}

@@ -8,7 +8,6 @@ import (
 	"os"
 
 	"caucus/ml"
-	"caucus/ml/picture"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
@@ -24,7 +23,7 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 	if card.IsPictures() {
 		return testPictures(ctx, c, t.Path, t.Column, t.Persisted)
 	}
-	if picture.IsFolder(t.Path) && tablefile.Parts(t.Path) == nil {
+	if tablefile.Parts(t.Path) == nil && HasPictures(t.Path) {
 		return test, nil, ErrNoPictures
 	}
 	file, err := os.Open(t.Path)
@@ -49,14 +48,14 @@ const pageBytes, pagePictures = 256 << 20, 2000
 
 // Read parses an input file as File.Predict does, and returns its rows. The web page requests the predictions itself.
 func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
-	file, err := os.Open(path)
+	in, err := openPath(path)
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
+	defer in.close()
 	noProgress := Screen{Progress: func(string) func(float64) { return nil }}
-	j := job{File: File{Data: path, Screen: noProgress}, card: card, client: &api.Client{}}
-	if err := j.openInput(ctx, file); err != nil {
+	j := job{File: File{Data: path, Screen: noProgress}, input: in, card: card, client: &api.Client{}}
+	if err := j.openInput(ctx); err != nil {
 		return nil, err
 	}
 	text, _, err := j.in.Part(math.MaxInt, pageBytes)

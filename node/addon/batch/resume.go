@@ -18,13 +18,7 @@ import (
 
 const utf8BOM = "\ufeff"
 
-// csvPath returns the CSV file that predictions are appended to. For a workbook, it is temporary and converted at the end.
-func (j *job) csvPath() string {
-	if isWorkbook(j.Save) {
-		return j.Save + ".part"
-	}
-	return j.Save
-}
+const notMadeFrom = "%s was not made from %s, or was made with another --like: choose another name"
 
 func (j *job) outputAt(path string, kind output.Kind) output.File {
 	return output.File{Path: path, Kind: kind, Protected: j.Protected}
@@ -33,7 +27,7 @@ func (j *job) outputAt(path string, kind output.Kind) output.File {
 // prepareOutput refuses to overwrite an existing output file. With --resume, it finds where that file continues.
 func (j *job) prepareOutput() error {
 	path := j.csvPath()
-	if isWorkbook(j.Save) {
+	if j.format != csvFormat {
 		if err := j.outputAt(j.Save, output.Predictions).Check(); err != nil {
 			return err
 		}
@@ -51,12 +45,17 @@ func (j *job) prepareOutput() error {
 	if j.Check && isJournal(j.journalPath()) { // there is no journal if the previous run lacked --check
 		j.journal, _ = openJournal(j.journalPath(), 0)
 	}
-	at, err := j.skipFinished(j.in.Next)
-	if _, isMismatch := errors.AsType[mismatchError](err); isMismatch && j.matchesLegacyReading() {
-		return j.restartLegacyOutput()
+	at, err := j.skipFinished(j.nextCopied)
+	if _, isMismatch := errors.AsType[mismatchError](err); isMismatch {
+		if difference := j.legacyDifference(); difference != "" {
+			return j.restartOutput(difference)
+		}
 	}
 	if err != nil {
 		return err
+	}
+	if j.summary.resumed > 0 && j.hidesOrder() && !j.hasOrderMarker() {
+		return j.restartOutput("without an id that shows their order, and Caucus up to 0.9.0 read part 10 before part 2")
 	}
 	if j.journal == nil {
 		j.removeJournal() // this run keeps no journal, so one from an earlier run would miss this run's uncertain rows
@@ -75,6 +74,15 @@ func (j *job) prepareOutput() error {
 	return output.Close(file)
 }
 
+// nextCopied returns the cells that stand for the next input row in the CSV output.
+func (j *job) nextCopied() (cells []string, err error) {
+	if !j.isCompact() {
+		return j.in.Next()
+	}
+	j.skipped, err = j.in.NextRaw()
+	return []string{checksum(j.skipped)}, err
+}
+
 // skipFinished calls nextInput for each complete row that the output already has, and returns where it continues.
 func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, err error) {
 	path := j.csvPath()
@@ -90,8 +98,7 @@ func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, 
 	header, _ := answered.Read() // restoreHeader rejects an unreadable header
 	copied, ok := j.restoreHeader(header)
 	if !ok {
-		const text = "%s was not made from %s, or was made with another --like: choose another name"
-		return at, mismatchError{fmt.Errorf(text, path, j.Data)}
+		return at, mismatchError{fmt.Errorf(notMadeFrom, path, j.Data)}
 	}
 	size, hasLineBreak, err := endOf(file)
 	if !hasLineBreak && strings.Contains(strings.Join(j.summary.members, ""), "\r") { // all rows were read as the header
@@ -162,6 +169,9 @@ func (j *job) finishWithoutReply() error {
 
 // countEarlier adds an output row of the previous run to the summary.
 func (j *job) countEarlier(cells []string) {
+	if j.isCompact() && j.Check {
+		cells = append(table.SpellAll(nil, j.skipped), cells[1:]...)
+	}
 	switch {
 	case j.sample != nil: // --like output has no vote columns to count
 		j.summary.resumed++
@@ -182,9 +192,9 @@ func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 		j.sample.written.idColumns = j.sample.idColumns(l)
 		return l.copied, slices.Equal(header, j.sample.names)
 	}
-	inputs := len(j.in.Header())
+	inputs := len(j.copiedHeader())
 	end := inputs + slices.Index(header[min(inputs, len(header)):], "prediction")
-	if end < inputs || len(header) < end+3 || !slices.Equal(header[:inputs], j.in.Header()) {
+	if end < inputs || len(header) < end+3 || !slices.Equal(header[:inputs], j.copiedHeader()) {
 		return nil, false
 	}
 	names := header[inputs:end]
@@ -201,7 +211,8 @@ func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 		}
 		j.summary.members = append(j.summary.members, table.UnescapeFormula(name))
 	}
-	j.header, j.Probabilities = header, j.labels != nil
+	j.header = slices.Concat(j.in.Header(), header[inputs:])
+	j.Probabilities = j.labels != nil
 	for i := range inputs {
 		copied = append(copied, i)
 	}
@@ -210,7 +221,7 @@ func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 
 func isCopy(answered, asked []string, copied []int) bool {
 	for i, k := range copied {
-		if k >= 0 && answered[i] != asked[k] {
+		if k >= 0 && answered[i] != strings.ReplaceAll(asked[k], "\r\n", "\n") { // as csv.Reader does in a quoted cell
 			return false
 		}
 	}
@@ -227,6 +238,9 @@ func (j *job) readOutput(file *os.File) (r *csv.Reader, start int64, err error) 
 	}
 	if r = csv.NewReader(in); j.sample != nil {
 		r.Comma = j.sample.separator
+		return r, start, nil
+	}
+	if j.isCompact() {
 		return r, start, nil
 	}
 	layout, err := tablefile.Open(io.NewSectionReader(file, 0, all), tablefile.Layout{Clean: true})

@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/parquet-go/parquet-go"
+
+	"caucus/node/api"
+)
+
+// putParts writes parts/part.2.parquet and parts/part.10.parquet. Their column x counts from first.
+func putParts(t *testing.T, first, rowsEach int) {
+	os.Mkdir("parts", 0o700)
+	for k, number := range []int{2, 10} {
+		rows := make([]struct {
+			X float32 `parquet:"x"`
+		}, rowsEach)
+		for i := range rows {
+			rows[i].X = float32(first+k*rowsEach+i) + 0.5
+		}
+		if err := parquet.WriteFile(fmt.Sprintf("parts/part.%d.parquet", number), rows); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// failSecond returns a node that fails on its second request.
+func failSecond(requests *atomic.Int32) func(api.Table) any {
+	return func(q api.Table) any {
+		if requests.Add(1) == 2 {
+			return nil
+		}
+		return sayYes(q)
+	}
+}
+
+func TestParquetOutputResumes(t *testing.T) {
+	const command = "consensus parts --save out.parquet"
+	var requests atomic.Int32
+	caucus := playNode(t, "", failSecond(&requests))
+	putParts(t, 0, 2800)
+	caucus(1, command)
+	caucus(1, command) // it needs --resume
+	putParts(t, 1, 2800)
+	caucus(1, command+" --resume") // other rows
+	putParts(t, 0, 2800)
+	caucus(0, command+" --resume")
+	caucus(0, command+" --resume")
+	caucus(1, command)
+	putParts(t, 1, 2800)
+	caucus(1, command+" --resume")
+
+	type scored struct {
+		X          float32 `parquet:"x"`
+		Prediction string  `parquet:"prediction"`
+	}
+	rows := must(parquet.ReadFile[scored]("out.parquet"))
+	for i, row := range rows {
+		if row != (scored{float32(i) + 0.5, "yes"}) {
+			t.Fatalf("row %d is %v", i, row)
+		}
+	}
+	if files := must(filepath.Glob("out*")); len(rows) != 5600 || requests.Load() != 3 || len(files) != 1 {
+		t.Errorf("%d rows from %d requests, and the files %v", len(rows), requests.Load(), files)
+	}
+}
+
+func TestResumeOfWhat090ReadFromParts(t *testing.T) {
+	const header, votes = "x,probability_no,probability_yes,prediction,agreement,ana\n", ",0.25,0.75,yes,1,yes\n"
+	const whole = header + "0.5" + votes + "1.5" + votes
+	caucus := playNode(t, "", sayYes)
+	putParts(t, 0, 1)
+
+	putFile(t, "csv.parquet", header+"0.5"+votes)
+	caucus(0, "consensus parts --save csv.parquet --resume")
+	wantFile(t, "csv.parquet", whole)
+
+	putFile(t, "out.csv", header+"1.5"+votes)
+	caucus(0, "consensus parts --save out.csv --resume")
+	wantFile(t, "out.csv", whole)
+	wantFile(t, "out.csv.old", header+"1.5"+votes)
+}
+
+func TestASubmissionWithoutIDsResumesOnlyInAKnownOrder(t *testing.T) {
+	const command, old = "consensus parts --like sample.csv --save out.csv --resume", "id,sold\n1,no\n"
+	var requests atomic.Int32
+	caucus := playNode(t, "", failSecond(&requests))
+	putParts(t, 0, 2800)
+	putFile(t, "sample.csv", old+"2,no\n")
+	putFile(t, "out.csv", old)
+	caucus(1, command)
+	wantFile(t, "out.csv.old", old)
+	caucus(0, command)
+	rows := strings.Count(string(must(os.ReadFile("out.csv"))), "yes")
+	if files := must(filepath.Glob("out*")); rows != 5600 || requests.Load() != 3 || len(files) != 2 {
+		t.Errorf("%d rows from %d requests, and the files %v", rows, requests.Load(), files)
+	}
+}

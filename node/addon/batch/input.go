@@ -1,0 +1,149 @@
+package batch
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+	"caucus/ml/tablefile"
+)
+
+// Stdin is the path that means standard input.
+const Stdin = "-"
+
+// An input is an opened file, folder or pipe.
+type input struct {
+	file  *os.File
+	pipe  io.Reader // replaces file if that can be read only once
+	size  int64
+	close func()
+}
+
+func openPath(path string) (*input, error) {
+	in := &input{file: os.Stdin, close: func() {}}
+	if path != Stdin {
+		file, err := os.Open(path)
+		if err != nil {
+			return nil, explainPath(path, err)
+		}
+		in = &input{file: file, close: func() { file.Close() }}
+	}
+	info, err := in.file.Stat()
+	if err != nil {
+		in.close()
+		return nil, err
+	}
+	offset, _ := in.file.Seek(0, io.SeekCurrent) // a script may have read the first lines of standard input
+	if info.IsDir() || picture.IsFile(info) && offset == 0 {
+		in.size = info.Size()
+		return in, nil
+	}
+	pipe := bufio.NewReader(in.file)
+	if tablefile.BeginsParquet(pipe) {
+		defer in.close()
+		return spool(pipe)
+	}
+	in.pipe = pipe
+	return in, nil
+}
+
+// explainPath adds advice for paths that Spark and Dask accept.
+func explainPath(path string, err error) error {
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+	case strings.Contains(path, "://"):
+		return fmt.Errorf("%s is a URL: download it, or pipe it into \"caucus consensus -\"", path)
+	case strings.Contains(path, "*"):
+		return fmt.Errorf("%s is a pattern: name one file, or the folder of the Parquet parts", path)
+	}
+	return err
+}
+
+// spool copies piped Parquet to a temporary file, since its metadata is at the end.
+func spool(pipe io.Reader) (*input, error) {
+	const failed = "copying the piped Parquet file: %w. Name the file instead, or set TMPDIR"
+	file, err := os.CreateTemp("", "caucus-*.parquet")
+	if err != nil {
+		return nil, fmt.Errorf(failed, err)
+	}
+	isRemoved := os.Remove(file.Name()) == nil // so a killed process leaves nothing, except on Windows
+	in := &input{file: file, close: func() {
+		file.Close()
+		if !isRemoved {
+			os.Remove(file.Name())
+		}
+	}}
+	if in.size, err = io.Copy(file, pipe); err != nil {
+		in.close()
+		return nil, fmt.Errorf(failed, err)
+	}
+	return in, nil
+}
+
+// rows returns a reader at the first row, which replaces any earlier one. For a pipe, call it only once.
+func (in *input) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
+	if in.pipe != nil {
+		return tablefile.Open(in.pipe, layout)
+	}
+	if _, err := in.file.Seek(0, io.SeekStart); err != nil {
+		return nil, err
+	}
+	layout.Size = in.size
+	return tablefile.Open(in.file, layout)
+}
+
+// excerpt returns nil if the first rows cannot be read. Reading all rows then reports the error.
+func (in *input) excerpt(layout tablefile.Layout) (e *excerpt) {
+	if in.pipe != nil {
+		e, in.pipe = peekExcerpt(in.pipe, layout)
+	} else if _, err := in.file.Seek(0, io.SeekStart); err == nil {
+		e, _ = readExcerpt(in.file, layout)
+	}
+	return e
+}
+
+// openInput sets j.in. Unless the input is a pipe, it first scans the whole file to detect each column's format, so that
+// all chunks are parsed alike.
+func (j *job) openInput(ctx context.Context) (err error) {
+	if j.card.IsPictures() {
+		return j.openPictures(ctx, j.input.file)
+	}
+	j.Layout.Partitioned = true
+	if picture.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasPictures(j.Data) {
+		return ErrNoPictures
+	}
+	j.Layout.Names = ml.Names(j.card.Columns)
+	j.Layout.KeepEmptyRows = j.sample == nil // the output lines up with the input, but a submission needs an id in each row
+	if j.sample != nil {
+		j.sample.input = j.input.excerpt(j.Layout)
+	}
+	if j.input.pipe == nil {
+		if err := j.scanInput(); err != nil {
+			return err
+		}
+		j.Layout.Progress = j.Progress("asking")
+	}
+	j.in, err = j.input.rows(j.Layout)
+	return err
+}
+
+func (j *job) scanInput() error {
+	j.Layout.Progress = j.Progress("scanning the file")
+	whole, err := j.input.rows(j.Layout)
+	if err != nil {
+		return err
+	}
+	j.forms, err = tablefile.ScanForms(whole)
+	j.summary.notes = whole.Notes()
+	if whole.NeedsBOM() {
+		j.bom = utf8BOM
+	}
+	return err
+}
