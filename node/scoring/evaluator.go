@@ -101,7 +101,7 @@ func Start(t *team.Team, c Config) *Evaluator {
 		e.groupColumns = e.groups.ColumnsOf(e.initialCard)
 	}
 	e.load()
-	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
+	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second, Budget: 3 * time.Second}
 	e.votes.Load(t.Folder)
 	t.Refresh() // the first validation needs a view with the state that was just loaded
 

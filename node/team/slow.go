@@ -19,7 +19,7 @@ type Pace struct {
 
 // paces has a Pace for each kind of request. A model may be quick enough only for single rows. And guests are served
 // last, so their misses must not make a member slow for the owner.
-type paces struct{ row, batch, guestRow, guestBatch Pace }
+type paces struct{ row, batch, guestRow, guestBatch, validation Pace }
 
 // Pace returns the member's pace for one kind of request.
 func (m *Member) Pace(isBatch, isGuest bool) *Pace {
@@ -32,6 +32,14 @@ func (m *Member) Pace(isBatch, isGuest bool) *Pace {
 		return &m.paces.batch
 	}
 	return &m.paces.row
+}
+
+// ValidationPace returns the member's pace on rows with known targets. A lent copy's is not remembered.
+func (m *Member) ValidationPace() *Pace {
+	if m.Copy != nil {
+		return &Pace{}
+	}
+	return &m.paces.validation
 }
 
 // IsSlow reports what SetSlow was last told.

@@ -58,9 +58,8 @@ type record struct {
 // stay in use if a local copy of its model stands in for it. The zero value is an empty cache. It is not safe for
 // concurrent use.
 type Cache struct {
-	Limits   Limits
-	failures int    // consecutive evaluation runs in which a request failed
-	runs     uint64 // number of evaluation runs
+	Limits Limits
+	runs   uint64 // number of evaluation runs
 
 	due map[identity.ID]bool // the members to recheck in this run
 
@@ -68,6 +67,7 @@ type Cache struct {
 	records    map[source]record
 	refreshes  map[source]refreshes
 	unsaved    bool
+	failures   int  // consecutive evaluation runs in which a request failed
 	failed     bool // a request has failed
 	unfinished bool // a rate-limited member has rows left to answer
 }
@@ -163,7 +163,7 @@ func (c *Cache) prune(v *team.View, q Questions) {
 }
 
 // predictions returns m's predictions by row hash. It first asks m about the uncached rows, skipping row k if done[k] is
-// set. If m is offline or the request fails, it returns m's earlier predictions.
+// set. If m is offline or answers nothing, it returns m's earlier predictions.
 func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
 	from := source{m.ID, q.Name, m.Copy != nil}
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
@@ -195,11 +195,12 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *t
 	if len(asked) == 0 || !m.CanVote() {
 		return old.Votes
 	}
-	predictions, ok := c.fetch(ctx, v, q, m, rows, asked, len(old.Votes) > 0)
+	predictions := c.fetch(ctx, v, q, m, rows, asked, len(old.Votes) > 0)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !ok {
-		c.failed = true
+	isPartial := len(predictions) < len(asked)
+	c.failed = c.failed || isPartial
+	if len(predictions) == 0 {
 		return old.Votes
 	}
 	for i, p := range predictions {
@@ -208,6 +209,9 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *t
 			continue
 		}
 		now.Votes[q.Keys[asked[i]]] = p
+		if isPartial { // a slow model is making progress, so do not back off
+			c.failures = 0
+		}
 	}
 	c.records[from], c.unsaved = now, c.unsaved || !from.Copy && m.ID != v.Self.ID
 	c.unfinished = c.unfinished || quota(m, len(missing)-len(asked), len(now.Votes)) > 0
@@ -237,18 +241,24 @@ func quota(m *team.Member, missing, answered int) int {
 	return max(0, min(missing, maxLimitedRows-answered, max(1, m.MaxRows/4)))
 }
 
-// fetch asks m about the rows at the given indexes, and reports whether it answered. A node before 0.5.0 abstains on every
-// row when its model server is down. So from such a node, a reply of only abstentions is a failure, unless hasAnswered says
-// that the node has voted before.
-func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) ([]ml.Prediction, bool) {
+// fetch returns m's predictions for the rows at the given indexes. After a failure, it has only the first ones, or none.
+// A node before 0.5.0 abstains on every row when its model server is down. So from such a node, a reply of only
+// abstentions is a failure, unless hasAnswered says that the node has voted before.
+func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) []ml.Prediction {
 	if q.HeldOut != nil && m.HasOurFolds() {
 		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()
 		all, err := q.HeldOut(ctx, m)
-		return table.Pick(all, indexes), err == nil
+		if err != nil {
+			return nil
+		}
+		return table.Pick(all, indexes)
 	}
-	predictions, err := Ask(ctx, v, m, table.Pick(rows, indexes), c.Limits)
+	predictions, _ := Ask(ctx, v, m, table.Pick(rows, indexes), c.Limits) // their number shows a failure
 	mayBeDown := m.Copy == nil && m.Format < 5 && !hasAnswered
 	hasVote := slices.ContainsFunc(predictions, func(p ml.Prediction) bool { return p.Abstain == "" })
-	return predictions, err == nil && (hasVote || !mayBeDown)
+	if mayBeDown && !hasVote {
+		return nil
+	}
+	return predictions
 }

@@ -8,14 +8,11 @@ package collect
 
 import (
 	"bytes"
-	"context"
 	"encoding/gob"
 	"os"
 	"slices"
-	"time"
 
 	"caucus/cluster/state"
-	"caucus/ml"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -36,28 +33,6 @@ func Answerers(v *team.View, m *team.Member, localOnly bool) (_ []*team.Member, 
 		return []*team.Member{m.AnsweredBy(nil), m.AnsweredBy(m.Lent)}, ""
 	}
 	return []*team.Member{m.AnsweredBy(nil)}, ""
-}
-
-// Limits bound each request to a member.
-type Limits struct {
-	Timeout    time.Duration // extended if the slowest voter needs longer for the rows of the request
-	BatchCells int           // approximate size of a request, in rows x columns; 0 sends all rows in one request
-}
-
-// Ask returns m's prediction for each row. If one request fails, it returns only the error.
-func Ask(ctx context.Context, v *team.View, m *team.Member, rows []ml.Row, limits Limits) (all []ml.Prediction, _ error) {
-	size := max(1, len(rows))
-	if limits.BatchCells > 0 {
-		size = 1 + limits.BatchCells/max(1, len(m.Columns))
-	}
-	for batch := range slices.Chunk(rows, size) {
-		predictions, err := m.OutOfFold().Predict(ctx, batch, max(limits.Timeout, v.Timeout(len(batch))))
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, predictions...)
-	}
-	return all, nil
 }
 
 // NoVotes returns a table of votes, indexed by row and voter, in which nobody has answered yet.
