@@ -144,20 +144,40 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	}
 	gain, reference := c.reference.minus(c.losses).sample(), c.reference.sample().mean
 	expected := reference
+	mayBeLuck := false
 	if own, ok := cardLoss(e.View.Voters[voter]); ok {
 		expected = min(expected, own)
+		mayBeLuck = !c.isBelowCard(e.View.Voters[voter], own)
 	} else if auto := baseline.sample(); auto.rows > 0 {
 		expected = min(expected, auto.mean)
 	}
 	voterLoss := reference - gain.mean
 	matters := expected-voterLoss > gain.mean/20 // over 5% of the voter's lead over the reference is unexpected
 	isReviewed := !e.View.Voters[voter].IsTrusted && c.has(voter, vote.CheckLeakage)
-	c.isSuspected = isReviewed && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
+	isSignificant := gain.isAboveZero() && !mayBeLuck
+	c.isSuspected = isReviewed && voterLoss < suspiciousLossRatio*expected && isSignificant && matters
 	c.expected = reference
 	if c.isSuspected {
 		c.expected = expected
 	}
 	return c
+}
+
+// isBelowCard reports whether the mean loss is significantly below the one on m's card. It uses the variance that the
+// losses would have if the card were right, since a lucky sample lacks the large errors and understates its own.
+// Absolute errors get the reference's coefficient of variation, and at least that of an exponential distribution.
+func (c claim) isBelowCard(m *team.Member, loss float64) bool {
+	variance := loss * (1 - loss)
+	if m.Number != nil {
+		reference := c.reference.sample()
+		variance = loss * loss * max(1, reference.variance/(reference.mean*reference.mean))
+	}
+	claimed := c.losses.sample()
+	ofDifference := variance / claimed.rows
+	if m.Tested > 0 {
+		ofDifference += variance / float64(m.Tested)
+	}
+	return loss-claimed.mean > zSignificant*math.Sqrt(ofDifference)
 }
 
 // cardLoss returns the loss stated on a member's model card, as an independent check of the member's votes. ok is false if

@@ -174,6 +174,8 @@ func (r *Result) reason(best int, leads bool) api.EvaluationFinding {
 		kind = finding.EqualTrust
 	case isBeaten(scores, best) || isBeaten(r.scores(labelled), best): // the most trusted voter need not be the most accurate
 		kind = finding.ByHelp
+	case r.isTied(scores, best):
+		kind = finding.ByHelp
 	}
 	name := r.View.Voters[best].Name
 	return kind.With("member", name, "rows", len(all), "shared", shared != nil, "taught", len(r.Taught) > 0)
@@ -184,6 +186,22 @@ func (r *Result) scores(set weight.ValidationSet) (scores []api.MemberWeight) {
 		scores = append(scores, score(set, j))
 	}
 	return scores
+}
+
+// isTied reports whether another voter's score is displayed like that of the given one.
+func (r *Result) isTied(scores []api.MemberWeight, voter int) bool {
+	displayed := func(m api.MemberWeight) string {
+		if r.View.Self.Number != nil {
+			return finding.FormatError(m.Error)
+		}
+		return finding.Percent(float64(m.Correct) / float64(m.Counted))
+	}
+	for j, m := range scores {
+		if j != voter && m.Counted > 0 && displayed(m) == displayed(scores[voter]) {
+			return true
+		}
+	}
+	return false
 }
 
 // isBeaten reports whether another voter has a higher accuracy or a lower error than the given one.

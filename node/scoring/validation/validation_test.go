@@ -290,3 +290,31 @@ func TestHeldOutVotesAreNeverSurelyWorseThanChance(t *testing.T) {
 		t.Errorf("held-out votes reach %v and an AUC of %v, and new rows %v", onTable.High, onTable.AUCRange, onNew.High)
 	}
 }
+
+func TestAnHonestExpertIsRarelySuspectedOnASmallTable(t *testing.T) {
+	suspected := func(bo member) (teams int) {
+		for seed := range uint64(60) {
+			c := newClass(seed, builtIn("ana", 0.5), bo)
+			e := validation.Evidence{View: c.view, Table: c.rows(30, true), TableRows: 30}
+			teams += len(e.NeedsMeans())
+		}
+		return teams
+	}
+	if honest, leaking := suspected(lender("bo", 0.8, 0.8)), suspected(lender("bo", 0.8, 1)); honest > 2 || leaking < 60 {
+		t.Errorf("of 60 each, %d honest and %d leaking models are suspected", honest, leaking)
+	}
+}
+
+func TestNobodyScoresBestInATie(t *testing.T) {
+	c := newClass(1, builtIn("ana", 0.95), builtIn("bo", 0.95), builtIn("cy", 0.95))
+	rows := c.rows(100, false)
+	for _, row := range rows { // the same classes, with less confidence
+		label := row.Votes[0].Label
+		row.Votes[1] = vote.Ballot{Label: label, Probabilities: vote.FromLabel(label, 0.6, 2)}
+		row.Votes[2] = row.Votes[1]
+	}
+	trust := validation.Run(validation.Evidence{View: c.view, Labelled: rows}).Trust
+	if trust.Best != "ana" || !strings.HasPrefix(trust.Reason, "a member has more weight if") {
+		t.Errorf("%+v", trust)
+	}
+}
