@@ -15,6 +15,8 @@ type MemberData struct {
 	Groups []Group // if empty, the member is weighted by Rows alone
 	Rows   float64 // table size, or 0 if unknown; a member with neither Groups nor Rows gets the average weight
 	Digest string  // hash of the training table; may be empty
+
+	Discount float64 // the share of its rows that earn it no weight, below 1
 }
 
 // A Group is a cluster of similar training rows.
@@ -254,6 +256,7 @@ func (s *Space) location(distances []float64, row []Cell) Location {
 			share := floats.Sum(near[s.first[j]:s.first[j+1]]) / all
 			p.Similarity[j], p.Density[j] = (1-bySize)*share+bySize*s.share[j], share/s.share[j]
 		}
+		p.Similarity[j] *= 1 - s.members[j].Discount
 	}
 	fillWithMean(p.Similarity)
 	s.evenOut(p.Similarity)
