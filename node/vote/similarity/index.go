@@ -18,6 +18,8 @@ type Summary struct {
 	Groups *groups.Set
 	Digest string      // hash of the training table
 	Scores [][]float64 // [cluster][member]: how well each member's model predicts these rows; nil if none was scored
+
+	Discount float64 // see weight.MemberData
 }
 
 // An Index finds the members whose training rows resemble a row. It unifies their column names, scales and categories.
@@ -102,6 +104,7 @@ func (k *Index) member(p *Summary, features int) weight.MemberData {
 	if p == nil {
 		return m
 	}
+	m.Discount = p.Discount
 	if m.Digest, m.Rows = p.Digest, float64(p.Rows); p.Groups == nil {
 		return m
 	}
