@@ -139,6 +139,7 @@ func Build(f Facts) *View {
 	if outdated != nil {
 		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
+	v.Notes = append(v.Notes, v.noGainNotes()...)
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
 	v.Fingerprint, v.skew = v.fingerprint(), meanSkew(v.Voters)
@@ -200,6 +201,7 @@ func SimilarityIndex(members []*Member, include func(*Member) bool) *similarity.
 		if include(m) {
 			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Scores: m.groupScores(members, include)}
 			summaries[i].Digest = cmp.Or(m.tableDigest, m.Digest)
+			summaries[i].Discount = m.sizeDiscount(members, include)
 		}
 	}
 	return similarity.NewIndex(summaries)

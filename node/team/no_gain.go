@@ -1,0 +1,69 @@
+package team
+
+import "fmt"
+
+// A member's weight grows with its table, so a large table with shuffled targets would outvote all others. Centroids
+// may be too coarse for the audit to show that, but the member's own cross-validation does.
+const (
+	minGain      = 0.02 // a model that avoids less than this share of its baseline's loss shows no gain
+	minSizeRatio = 2    // tables that differ by less are not discounted
+)
+
+// sizeDiscount returns the share of m's training rows that earn it no weight. If its card shows no gain over its
+// baseline, it counts like the largest teammate that has a clear gain and a lower loss. The latter spares a member with
+// nearly one class or a narrow range of targets, whose baseline is hard to beat.
+func (m *Member) sizeDiscount(team []*Member, include func(*Member) bool) float64 {
+	if m.IsTrusted || !m.showsNoGain() {
+		return 0
+	}
+	loss, _ := m.cardLosses()
+	rows := 0
+	for _, other := range team {
+		if !include(other) || !other.showsClearGain() || len(other.Labels) < len(m.Labels) {
+			continue
+		}
+		if otherLoss, _ := other.cardLosses(); otherLoss < loss {
+			rows = max(rows, other.Rows)
+		}
+	}
+	if rows == 0 || m.Rows/minSizeRatio <= rows {
+		return 0
+	}
+	return 1 - float64(rows)/float64(m.Rows)
+}
+
+// cardLosses returns the error rate or MAE of the model and of its baseline. The card must have Facts.
+func (p *Profile) cardLosses() (model, baseline float64) {
+	if p.Number != nil {
+		return p.Number.Error, p.Facts.Fixed
+	}
+	return 1 - p.Accuracy, 1 - p.Facts.Fixed
+}
+
+// showsClearGain also accepts a gain in squared error alone, without which no feature is listed as important.
+func (p *Profile) showsClearGain() bool {
+	return p.Facts.KnowsReliance() && (!p.Facts.NoBetter || len(p.Facts.Relies) > 0)
+}
+
+func (p *Profile) showsNoGain() bool {
+	if !p.Facts.KnowsReliance() || p.showsClearGain() {
+		return false
+	}
+	ranksRareClass := p.Facts.Rare != nil && p.Facts.Rare.Ranks
+	model, baseline := p.cardLosses()
+	return !ranksRareClass && model >= (1-minGain)*baseline
+}
+
+// noGainNotes names the voters that have lost weight because they do not beat the baseline on their own tables.
+func (v *View) noGainNotes() (notes []string) {
+	for _, m := range v.Voters {
+		switch {
+		case !m.CanVote() || m.Fixed != nil || v.Trust.IsMuted(m):
+		case m.sizeDiscount(v.Voters, (*Member).CanVote) > 0:
+			const text = "%s gets no extra weight for its larger table, since its model does not beat the baseline there. " +
+				"Its owner should check that the targets belong to their rows"
+			notes = append(notes, fmt.Sprintf(text, m.Name))
+		}
+	}
+	return notes
+}
