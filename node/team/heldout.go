@@ -22,12 +22,18 @@ func (p *Profile) HasFolds() bool {
 // SetFolds publishes on this node's card whether its model has out-of-fold predictions; folds is a value such as FoldsReady.
 func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds = folds }) }
 
-// A LeakCheck is the result of a notebook's check of its own model for target leakage.
+// A LeakCheck is the result of a notebook's check of its own model for target leakage, and against the baseline.
 type LeakCheck struct {
 	Passed bool   `json:"passed,omitempty"` // the check ran, and found no leakage
 	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen; if set, the model has no out-of-fold predictions
 	Cells  string `json:"cells,omitempty"`  // hash of the columns that the model relies on
+
+	// IsUnfit means that the model fails on its own training rows, as if its scaler were missing. Since format 10.
+	IsUnfit bool `json:"unfit,omitempty"`
 }
+
+// IsUnfit reports whether m's model fails on its own training rows, and the user does not vouch for it.
+func (m *Member) IsUnfit() bool { return m.Profile != nil && m.LeakCheck.IsUnfit && !m.IsTrusted }
 
 // Values of LeakCheck.Leak: the ways in which the targets of held-out rows can leak into a model.
 const (

@@ -1,6 +1,10 @@
 package team
 
-import "fmt"
+import (
+	"fmt"
+
+	"caucus/node/vote/weight"
+)
 
 // A member's weight grows with its table, so a large table with shuffled targets would outvote all others. Centroids
 // may be too coarse for the audit to show that, but the member's own cross-validation does.
@@ -59,6 +63,10 @@ func (v *View) noGainNotes() (notes []string) {
 	for _, m := range v.Voters {
 		switch {
 		case !m.CanVote() || m.Fixed != nil || v.Trust.IsMuted(m):
+		case m.IsUnfit() && weight.IsNegligible(m.Trust):
+			const text = "%s has almost no weight, since its model does not beat the baseline on its own training rows. " +
+				"Its owner should check that it was fitted on the shared X and y"
+			notes = append(notes, fmt.Sprintf(text, m.Name))
 		case m.sizeDiscount(v.Voters, (*Member).CanVote) > 0:
 			const text = "%s gets no extra weight for its larger table, since its model does not beat the baseline there. " +
 				"Its owner should check that the targets belong to their rows"

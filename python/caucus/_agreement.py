@@ -73,9 +73,9 @@ def why_too_good(voter: Any, trials: list[Trial]) -> str:
     """Say that votes on unseen rows are clearly better than the model is on rows that it knows, or nothing."""
     own = [loss(voter, vote, right) for _, vote, right in trials]
     gains = [x - loss(voter, vote, right) for x, (vote, _, right) in zip(own, trials)]
-    is_better = _standard_errors(gains) > CLEARLY and sum(gains) > sum(own) / 20
+    is_better = standard_errors(gains) > CLEARLY and sum(gains) > sum(own) / 20
     if is_better and (not _has_target_encoder(voter.model) or why_unrelated(voter, trials)):
-        return "they beat the model's own training score. Was it fitted with sample weights, or on another y?"
+        return "they beat the model's own training score. Was it fitted on a scaled X, on another y, or with weights?"
     return ""
 
 
@@ -102,7 +102,7 @@ def why_unrelated(voter: Any, trials: list[Trial]) -> str:
     if not voter.number or min(right for *_, right in trials) < 0:
         return ""
     means = [statistics.fmean(row[0] for row in side) for side in (given, own)]
-    if abs(_standard_errors([a[0] - b[0] for a, b in zip(given, own)])) > CLEARLY and max(means) > 2 * min(means):
+    if abs(standard_errors([a[0] - b[0] for a, b in zip(given, own)])) > CLEARLY and max(means) > 2 * min(means):
         return "their mean is {:.3g}, but the model predicts {:.3g} on average. Are they logarithms?".format(*means)
     return ""
 
@@ -117,7 +117,7 @@ def _correlation(a: Sequence[float], b: Sequence[float]) -> float | None:
     return statistics.correlation(a, b) if len(set(a)) > 1 and len(set(b)) > 1 else None
 
 
-def _standard_errors(values: list[float]) -> float:
+def standard_errors(values: list[float]) -> float:
     """Return by how many standard errors the mean of some values is above 0."""
     if len(values) < 2:
         return 0.0

@@ -12,7 +12,7 @@ import warnings
 from collections.abc import Callable
 from typing import Any
 
-from . import _folds
+from . import _baseline, _folds
 from ._agreement import Trial, Vote, label_orders_of, loss, orders_of, why_too_good, why_unrelated
 from ._answers import as_list
 from ._clone import clone_model, is_catboost
@@ -47,6 +47,12 @@ class HeldOut:
         is_reported = given is not None and not isinstance(given, bool)
         ways = [read_reported(voter, way) for way in _ways_to_read(voter, given, X)] if is_reported else []
         self.own = _own_votes(voter) if ways or self.task else {}
+        self.baseline = _baseline.BaselineCheck(voter, self.own or _tried_votes(voter))
+        self.is_unfit = not self.check.leak and self.baseline.is_worse()
+        if self.is_unfit:
+            warnings.warn(_baseline.WARNING, stacklevel=3)
+            self.task = b""
+            return
         objections = [why_unrelated(voter, t) or why_too_good(voter, t) for t in map(self._trials, ways)]
         if "" in objections:
             self.reported = ways[objections.index("")]
@@ -59,7 +65,7 @@ class HeldOut:
         return [(vote, own, right) for vote, own, right in rows if NO_VOTE not in (vote, own) and right == right]
 
     def __bool__(self) -> bool:
-        return bool(self.reported or self.task or self.check.leak)
+        return bool(self.reported or self.task or self.check.leak or self.is_unfit)
 
     def start(self, send: Callable[[dict[str, Any]], None], units: list[int] | None) -> None:
         """Send the votes when they are there. units has the same number for rows that must be held out together."""
@@ -72,6 +78,8 @@ class HeldOut:
     def _get(self, units: list[int] | None) -> dict[str, Any]:
         if self.check.leak:
             return {"leak": self.check.leak}
+        if self.is_unfit:
+            return {"unfit": True}
         if self.reported:
             return {**self._message(self.reported), "reported": True}
         try:
@@ -83,6 +91,10 @@ class HeldOut:
             objection = why_too_good(self.voter, self._trials(votes))
             if not objection:
                 return {**self._message(votes), "checked": self.check.is_done and bool(probe)}
+            self.is_unfit = self.baseline.lacks_skill()
+            if self.is_unfit:
+                warnings.warn(_baseline.WARNING)
+                return {"unfit": True}
             warnings.warn(f"The model votes, but its out-of-fold predictions are not used: {objection} {ADVICE}")
             return {}
         except Warning as e:  # this notebook makes errors of them
@@ -91,7 +103,7 @@ class HeldOut:
             why = f"one fold takes over {FIRST_FOLD:.0f} s" if self.too_slow else f"a clone fails ({e!s:.200})"
         if not self.closed:
             _report_untested(why)
-        return {"leak": self.check.leak}
+        return {"leak": self.check.leak, "unfit": self.is_unfit}
 
     def _message(self, votes: list[Vote]) -> dict[str, Any]:
         return {"votes": _for_node(self.voter, votes), "facts": facts_if_missed(self.voter, votes)}
@@ -255,6 +267,14 @@ def _own_votes(voter: Any) -> dict[int, Vote]:
     places = voter.sample_indexes[::step] if voter.right else []
     said = zip(places, voter.predict(voter.sample[::step]))
     return {place: _as_vote(voter, vote, voter.labels) for place, vote in said if "error" not in vote}
+
+
+def _tried_votes(voter: Any) -> dict[int, Vote]:
+    """Return what _own_votes does for fewer rows, without another call of the model."""
+    if not voter.sample_answers:
+        return {}
+    places = range(0, len(voter.right), voter.own_step)
+    return {place: _as_vote(voter, vote, voter.labels) for place, vote in zip(places, voter.own_votes)}
 
 
 def _ways_to_read(voter: Any, held_out: Any, X: Any) -> list[Any]:

@@ -124,7 +124,8 @@ class HeldOut(unittest.TestCase):
         y = pandas.Series(numpy.exp(3 + X.a / 5), name="price")
         weighted = LogisticRegression().fit(X, Y, sample_weight=numpy.where(Y == "ill", 20, 1))
         for model, answers in (LinearRegression().fit(X, numpy.log(y)), y), (weighted, Y):
-            with self.assertWarnsRegex(UserWarning, "beat the model's own training score"):
+            warning = "beat the model's own training score" if model is weighted else "or on another y"
+            with self.assertWarnsRegex(UserWarning, warning):
                 (own,) = scores(self.share(model, X, answers, name=answers.name)).values()
             self.assertEqual(own["counted"], 0)
 

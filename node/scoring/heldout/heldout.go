@@ -48,6 +48,8 @@ type ExternalVotes struct {
 	// Added in release 0.7.0.
 	Checked bool   `json:"checked"` // the notebook has checked for leakage
 	Leak    string `json:"leak"`    // the leakage that it found; see team.LeakCheck
+
+	IsUnfit bool `json:"unfit"` // see team.LeakCheck; there are no votes then
 }
 
 // Config holds the arguments of Start. If Table is nil, the other fields are ignored.
@@ -141,7 +143,7 @@ func (h *Votes) receive(ctx context.Context) {
 		return
 	}
 	if given.Leak != "" || len(given.Votes) != h.Table.Len() {
-		h.team.SetCheckedFolds("", team.LeakCheck{Leak: given.Leak})
+		h.team.SetCheckedFolds("", team.LeakCheck{Leak: given.Leak, IsUnfit: given.IsUnfit})
 		return
 	}
 	own := byRow{}

@@ -17,6 +17,9 @@ func hasLeak(m *team.Member) bool {
 	return m.Profile != nil && m.LeakCheck.Leak != "" && m.Match != team.OtherTable && !m.IsTrusted
 }
 
+// failsOwnCheck reports whether a member's notebook has found a fault that only new rows can clear.
+func failsOwnCheck(m *team.Member) bool { return hasLeak(m) || m.IsUnfit() }
+
 // passedLeakCheck reports whether a member's notebook cross-validated on data that this node also has, and found no
 // leakage. Its out-of-fold predictions then count, however good they are. A trusted notebook needs no check.
 func (e *Evidence) passedLeakCheck(m *team.Member) bool {
@@ -26,12 +29,12 @@ func (e *Evidence) passedLeakCheck(m *team.Member) bool {
 	return e.HasCells[m.ID] && m.Folds == team.FoldsReady && m.LeakCheck.Passed
 }
 
-// lowerLeaks mutes the voters with target leakage: their trust (vote weight multiplier) drops to almost zero, or to the
+// lowerLeaks mutes the voters that fail their own check: their trust (vote weight multiplier) drops to almost zero, or to the
 // value measured on a separate test file. A voter is spared if it was scored on enough rows outside its training data.
 func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 	usual := r.meanWithoutLeaks(trust)
 	for j, m := range r.View.Voters {
-		if !hasLeak(m) || hasEnoughNewRows(rows, j) {
+		if !failsOwnCheck(m) || hasEnoughNewRows(rows, j) {
 			continue
 		}
 		trust[j] = weight.Negligible
@@ -51,15 +54,15 @@ func (r *Result) trustOnFile(m *team.Member) float64 {
 	return test.Trust
 }
 
-// leaksOnFile uses a test file to fit a fair vote weight multiplier for each voter with target leakage.
+// leaksOnFile uses a test file to fit a fair vote weight multiplier for each voter that fails its own check.
 func (r *Result) leaksOnFile(file []Row) map[identity.ID]FileResult {
 	tests := map[identity.ID]FileResult{}
-	if !slices.ContainsFunc(r.View.Voters, hasLeak) {
+	if !slices.ContainsFunc(r.View.Voters, failsOwnCheck) {
 		return tests
 	}
 	trust := r.validationSet(vote.RaiseTrust, file, 2, r.equalTrust()).FitTrust(len(r.View.Voters))
 	for j, m := range r.View.Voters {
-		if hasLeak(m) && hasEnoughNewRows(file, j) {
+		if failsOwnCheck(m) && hasEnoughNewRows(file, j) {
 			tests[m.ID] = FileResult{Trust: trust[j] / r.meanWithoutLeaks(trust), Version: m.Version}
 		}
 	}
@@ -70,11 +73,11 @@ func hasEnoughNewRows(rows []Row, voter int) bool {
 	return lossesOf(rows, voter, isNew).sample().rows >= weight.MinRows
 }
 
-// meanWithoutLeaks returns the mean weight multiplier of the voters without target leakage, or 1 if there are none.
+// meanWithoutLeaks returns the mean weight multiplier of the voters that lowerLeaks leaves alone, or 1 if there are none.
 func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 	sum, voters := 0.0, 0.0
 	for j, m := range r.View.Voters {
-		if !hasLeak(m) {
+		if !failsOwnCheck(m) {
 			sum, voters = sum+trust[j], voters+1
 		}
 	}
@@ -85,7 +88,7 @@ func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 }
 
 // isSilenced reports whether trust is the near-zero value that lowerLeaks gives a voter with leakage.
-func isSilenced(trust float64) bool { return trust > 0 && trust < 100*weight.Negligible }
+func isSilenced(trust float64) bool { return weight.IsNegligible(trust) }
 
 // KeepTrust returns the vote weight multipliers to use while some votes are missing, as when teammates are offline. Each
 // voter keeps its earlier value. The exception is a voter whose leakage was just found or fixed: it gets its new value,

@@ -28,6 +28,7 @@ func hasFinding(e *api.Evaluation, code string) bool {
 
 func TestOnlyAFactTakesRankAndWeight(t *testing.T) {
 	otherRows := func(c *team.Card) { c.Digest = "other" }
+	unfit := func(c *team.Card) { c.LeakCheck.IsUnfit = true }
 	for _, c := range []struct {
 		name        string
 		bo          member
@@ -44,6 +45,8 @@ func TestOnlyAFactTakesRankAndWeight(t *testing.T) {
 		{"a frozen model", leaky("bo", 0.8, team.LeakFrozen), true, 0, "leak", false, 0, 0.001},
 		{"too few new rows", leaky("bo", 0.98, team.LeakColumn), true, 19, "leak", false, 0, 0.001},
 		{"good on new rows", leaky("bo", 0.98, team.LeakColumn), true, 100, "on_labelled", true, 0.6, 1},
+		{"unfit on another table", leaky("bo", 0.5, "").with(unfit).with(otherRows), false, 0, "other_rows", true, 0, 0.001},
+		{"unfit, but good on new rows", leaky("bo", 0.98, "").with(unfit), true, 100, "on_labelled", true, 0.6, 1},
 		{"a leak in another table", leaky("bo", 0.8, team.LeakColumn).with(otherRows), false, 0, "other_rows", true, 0.45, 0.55},
 	} {
 		e := newClass(1, builtIn("ana", 0.8), c.bo).evidence(c.labelled)

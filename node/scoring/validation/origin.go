@@ -49,12 +49,12 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 }
 
 // NeedsMeans returns the voters whose votes on this node's training rows are unavailable or unusable. They must predict the
-// mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters with leakage are left
-// out: lowerLeaks mutes them.
+// mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters that fail
+// their own check are left out: lowerLeaks mutes them.
 func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 	needs, standings := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {
-		if j == 0 || !m.CanVote() || hasLeak(m) {
+		if j == 0 || !m.CanVote() || failsOwnCheck(m) {
 			continue
 		}
 		origin := standings[j].origin(OnTable(m))

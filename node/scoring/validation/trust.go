@@ -71,7 +71,7 @@ func (r *Result) learn() team.Trust {
 
 func (r *Result) allShareTable() bool {
 	for j, m := range r.View.Voters {
-		if m.CanVote() && !hasLeak(m) && !r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust) {
+		if m.CanVote() && !failsOwnCheck(m) && !r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust) {
 			return false
 		}
 	}

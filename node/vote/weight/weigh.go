@@ -105,3 +105,6 @@ func (c Combiner) Count(votes []vote.Ballot) vote.Result {
 	}
 	return c.Personal(ballots, c.Anyone(ballots))
 }
+
+// IsNegligible reports whether a trust was set to Negligible, even if it has been normalised since.
+func IsNegligible(trust float64) bool { return trust > 0 && trust < 100*Negligible }
