@@ -14,16 +14,16 @@ const (
 )
 
 // sizeDiscount returns the share of m's training rows that earn it no weight. If its card shows no gain over its
-// baseline, it counts like the largest teammate that has a clear gain and a lower loss. The latter spares a member with
+// baseline, it counts like the largest teammate that has a gain and a lower loss. The latter spares a member with
 // nearly one class or a narrow range of targets, whose baseline is hard to beat.
 func (m *Member) sizeDiscount(team []*Member, include func(*Member) bool) float64 {
-	if m.IsTrusted || !m.showsNoGain() {
+	if m.IsTrusted || !m.Facts.KnowsReliance() || m.showsGain() {
 		return 0
 	}
 	loss, _ := m.cardLosses()
 	rows := 0
 	for _, other := range team {
-		if !include(other) || !other.showsClearGain() || len(other.Labels) < len(m.Labels) {
+		if !include(other) || !other.Facts.KnowsReliance() || !other.showsGain() {
 			continue
 		}
 		if otherLoss, _ := other.cardLosses(); otherLoss < loss {
@@ -44,18 +44,12 @@ func (p *Profile) cardLosses() (model, baseline float64) {
 	return 1 - p.Accuracy, 1 - p.Facts.Fixed
 }
 
-// showsClearGain also accepts a gain in squared error alone, without which no feature is listed as important.
-func (p *Profile) showsClearGain() bool {
-	return p.Facts.KnowsReliance() && (!p.Facts.NoBetter || len(p.Facts.Relies) > 0)
-}
-
-func (p *Profile) showsNoGain() bool {
-	if !p.Facts.KnowsReliance() || p.showsClearGain() {
-		return false
-	}
+// showsGain reports whether the model beats its baseline by any figure of its card, which must have Facts. Features are
+// listed as important only after a gain, if only in squared error.
+func (p *Profile) showsGain() bool {
 	ranksRareClass := p.Facts.Rare != nil && p.Facts.Rare.Ranks
 	model, baseline := p.cardLosses()
-	return !ranksRareClass && model >= (1-minGain)*baseline
+	return !p.Facts.NoBetter || len(p.Facts.Relies) > 0 || ranksRareClass || model < (1-minGain)*baseline
 }
 
 // noGainNotes names the voters that have lost weight because they do not beat the baseline on their own tables.
