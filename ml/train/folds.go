@@ -181,6 +181,17 @@ func only(d algorithms.Data, rows []int) algorithms.Data {
 	return d
 }
 
+// onlyInputs returns d with the given positions of each encoded row, and without free text.
+func onlyInputs(d algorithms.Data, inputs []int) algorithms.Data {
+	d.X = slices.Clone(d.X)
+	for i, x := range d.X {
+		d.X[i] = table.Pick(x, inputs)
+	}
+	d.Categories = table.Pick(d.Categories, inputs)
+	d.Words = nil
+	return d
+}
+
 // without returns all rows of d except the given ones.
 func without(d algorithms.Data, rows []int) algorithms.Data {
 	out := make([]bool, len(d.X))

@@ -160,11 +160,7 @@ func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone flo
 // lead is the share of the constant baseline's error that this model avoids. A model drops out as soon as it cannot
 // reach the score least.
 func (r *permutationTest) scoreWith(ctx context.Context, columns []int, least float64) (score, lead float64) {
-	d, inputs := r.sample, r.inputs(columns...)
-	d.X, d.Categories, d.Words = make([][]float64, len(d.X)), table.Pick(d.Categories, inputs), nil
-	for i := range d.X {
-		d.X[i] = table.Pick(r.sample.X[i], inputs)
-	}
+	d := onlyInputs(r.sample, r.inputs(columns...))
 	errorsOf, folds := errorsOf, newFolds(d, 0)
 	if d.Numbers != nil {
 		errorsOf = squaredErrors

@@ -40,6 +40,8 @@ type modelFile[Card, Classifier any] struct {
 	Trained     []uint32    `json:"trained"`
 	Vocabulary  []string    `json:"vocabulary,omitempty"`
 	Classifier  Classifier  `json:"classifier"`
+
+	Autocorrelated bool `json:"autocorrelated,omitempty"` // releases before 0.10.0 ignore it
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file. A file cannot lie about
@@ -67,6 +69,7 @@ func (m *Model) Format() int {
 func (m *Model) WithoutFingerprints() *Model {
 	other := *m
 	other.trained, other.card = nil, m.card.Rounded()
+	other.autocorrelated = false
 	return &other
 }
 
@@ -75,7 +78,16 @@ func (m *Model) SaveCopy(w io.Writer) error { return m.WithoutFingerprints().Sav
 
 // Save writes the model as a file that Load reads.
 func (m *Model) Save(w io.Writer) error {
-	f := modelFile[ml.Card, algorithms.Classifier]{fileFormat, m.Format(), m.card, m.calibration, m.trained, m.classifier.Vocabulary, m.classifier.Classifier}
+	f := modelFile[ml.Card, algorithms.Classifier]{
+		Format:         fileFormat,
+		Version:        m.Format(),
+		Card:           m.card,
+		Calibration:    m.calibration,
+		Trained:        m.trained,
+		Vocabulary:     m.classifier.Vocabulary,
+		Classifier:     m.classifier.Classifier,
+		Autocorrelated: m.autocorrelated,
+	}
 	b, err := json.Marshal(f)
 	if err != nil {
 		return err
@@ -121,6 +133,7 @@ func Load(r io.Reader) (*Model, error) {
 		return nil, err
 	}
 	m := &Model{card: card, encoder: ml.NewEncoder(card.Columns), classifier: newWithWords(classifier, f.Vocabulary), calibration: f.Calibration, trained: f.Trained}
+	m.autocorrelated = f.Autocorrelated
 	if err := m.check(); err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}

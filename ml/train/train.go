@@ -48,6 +48,8 @@ type Model struct {
 	calibration calibration
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
 
+	autocorrelated bool
+
 	// The following fields are not saved in the model file.
 	params    map[string]float64            // the hyperparameters, for refitting
 	table     weak.Pointer[dataset.Dataset] // the training data
@@ -69,6 +71,9 @@ func (m *Model) Properties() ml.Properties {
 // card does.
 func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
 
+// IsAutocorrelated implements ml.BuiltIn.
+func (m *Model) IsAutocorrelated() bool { return m.autocorrelated }
+
 // With veryLarge rows or more, the model from cross-validation is kept. Refitting it with the held-out rows would add little.
 const veryLarge = 500_000
 
@@ -85,6 +90,9 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	m.trained = fingerprints(data)
 	later := newTimeSplit(t)
 	importance := newPermutationTest(t, data)
+	if later.rows == nil && t.Persons == nil {
+		m.autocorrelated = isAutocorrelated(ctx, data, importance.inputs(importance.tried...))
+	}
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}

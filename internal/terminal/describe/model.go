@@ -44,6 +44,9 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	if !ok {
 		return facts
 	}
+	if warning := RowOrder(m); warning != "" {
+		facts = append(facts, warning)
+	}
 	madeOf := ""
 	card.Facts = m.Facts()
 	if m.MadeOf() != "" {
@@ -64,6 +67,15 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 		}
 	}
 	return facts
+}
+
+// RowOrder returns a warning if the order of a model's training rows makes its score doubtful, or else "".
+func RowOrder(model ml.Model) string {
+	if m, ok := model.(ml.BuiltIn); !ok || !m.IsAutocorrelated() {
+		return ""
+	}
+	return "This score may be optimistic: the folds are random, but consecutive rows are alike, as in a time series. " +
+		"Evaluate on later rows, or add a date column."
 }
 
 func topFeatures(f *ml.Facts) string {
