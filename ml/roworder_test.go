@@ -11,13 +11,16 @@ import (
 	"caucus/ml/train"
 )
 
-// sensorLog returns 500 rows with two drifting readings, and a target that changes every 20 rows, whatever they are.
+// sensorLog returns 500 rows with six drifting readings, and a target that changes every 20 rows, whatever they are.
 func sensorLog(first string, cell func(row int) string) string {
-	var a, b float64
-	return madeUp(first+",a,b,answer", 500, func(i int, r *rand.Rand) string {
-		a += r.NormFloat64()
-		b += r.NormFloat64()
-		return fmt.Sprintf("%s,%.3f,%.3f,%d", cell(i), a, b, i/20%2)
+	var readings [6]float64
+	return madeUp(first+",a,b,c,d,e,f,answer", 500, func(i int, r *rand.Rand) string {
+		line := cell(i)
+		for j := range readings {
+			readings[j] += r.NormFloat64()
+			line += fmt.Sprintf(",%.3f", readings[j])
+		}
+		return fmt.Sprintf("%s,%d", line, i/20%2)
 	})
 }
 
