@@ -6,9 +6,9 @@ The guard gets the task on standard input, and hands it to the fitter, which run
 ends, also with a killed notebook, the guard ends the fitter and its workers. A thread of the fitter could not do
 that: a fit may hold Python's lock for minutes.
 
-The task has three pickles: sys.path, then scikit-learn's settings with the model, X and y, then the folds. The fitter
-writes None when it has loaded them, then for each fold what the clone says, and at last the result of probe. If
-something fails, it writes a text.
+The task has three pickles: sys.path, then scikit-learn's settings with the model, X and y, then the folds with their
+time limits. The fitter writes None when it has loaded them, then for each fold what the clone says, and at last the
+result of probe. If something fails, it writes a text, and at a time limit a TimeoutError.
 """
 
 import contextlib
@@ -24,7 +24,8 @@ import sys
 import tempfile
 import threading
 import time
-from typing import Any
+from collections.abc import Iterator
+from typing import Any, BinaryIO
 
 PROBED_CELLS = 5_000_000  # of the table that a step of a Pipeline makes
 ROUNDING = 1e-9  # of the range of the predictions. With n_jobs, a forest adds up its trees in any order
@@ -155,7 +156,8 @@ def guard() -> None:
     task = pickle.load(sys.stdin.buffer)
     folder = tempfile.mkdtemp(prefix="caucus-clones-")
     try:
-        fitter = _run("fitter", cwd=folder, stdout=sys.stdout, stderr=subprocess.DEVNULL)
+        env = {"OMP_WAIT_POLICY": "PASSIVE", **os.environ}  # on a busy machine, spinning threads use up the CPU limit
+        fitter = _run("fitter", cwd=folder, env=env, stdout=sys.stdout, stderr=subprocess.DEVNULL)
         os.dup2(2, 1)  # so the notebook sees it when the fitter ends
         threading.Thread(target=_hand_over, args=(task, fitter.stdin), daemon=True).start()
         del task
@@ -180,6 +182,28 @@ def _end_with_workers(pid: int) -> None:
         os.killpg(pid, signal.SIGKILL)
 
 
+@contextlib.contextmanager
+def _cpu_limit(seconds: float, out: BinaryIO) -> Iterator[None]:
+    """Write a TimeoutError once the block has taken this much CPU time, and, as it may use many cores, wall time."""
+    deadline = time.process_time() + seconds
+    done = threading.Event()
+
+    def watch() -> None:
+        done.wait(seconds)
+        while not done.wait(0.1):
+            if time.process_time() > deadline:
+                pickle.dump(TimeoutError(f"{seconds:g} s of CPU time"), out)
+                return
+
+    watcher = threading.Thread(target=watch, daemon=True)
+    watcher.start()
+    try:
+        yield
+    finally:
+        done.set()
+        watcher.join()  # only one thread may write
+
+
 def fit() -> None:
     out = os.fdopen(os.dup(1), "wb", buffering=0)
     os.dup2(2, 1)  # models print what they like
@@ -187,16 +211,21 @@ def fit() -> None:
         os.nice(5)
     try:
         sys.path[:] = pickle.load(sys.stdin.buffer)
-        (config, fresh, X, y), folds = pickle.load(sys.stdin.buffer), pickle.load(sys.stdin.buffer)
+        config, fresh, X, y = pickle.load(sys.stdin.buffer)
+        folds, limits = pickle.load(sys.stdin.buffer)
         if config:  # CatBoost works without scikit-learn
             importlib.import_module("sklearn").set_config(**config)
         pickle.dump(None, out)
-        for fold in folds:
+        for fold, limit in zip(folds, limits):
             model = None  # so that only one is in memory
             others = sorted(set(range(len(y))) - set(fold))
-            model = fitted(fresh, X, y, others, others)
-            pickle.dump(answer(model, take(X, fold)), out)
-        pickle.dump(probe(fresh, X, y, model, fold), out)
+            with _cpu_limit(limit, out):
+                model = fitted(fresh, X, y, others, others)
+                predictions = answer(model, take(X, fold))
+            pickle.dump(predictions, out)
+        with _cpu_limit(limits[-1], out):
+            probed = probe(fresh, X, y, model, fold)
+        pickle.dump(probed, out)
     except Exception as e:  # models raise what they like
         pickle.dump(str(e).strip() or type(e).__name__, out)
 

@@ -21,8 +21,11 @@ from ._leak_check import LeakCheck
 from ._rare import facts_if_missed
 
 FOLDS = 5
-FIRST_FOLD = 15.0  # seconds. If the first fold takes longer, it is stopped
-LATER_FOLD = 60.0  # a busy moment must not waste the folds that are done
+FIRST_FOLD = 15.0  # seconds of CPU time. If the first fold takes longer, it is stopped
+LATER_FOLD = 60.0  # a slower fold must not waste those that are done
+# The CPU limit misses a fit that hangs, holds Python's lock or runs in other processes. This many times it is the
+# limit in wall time.
+WALL_FACTOR = 10
 LIBRARIES = {"sklearn", "xgboost", "lightgbm", "catboost"}  # the fit of others may write files, or fill a GPU
 # Through these parameters, a clone would write to the files of the model itself.
 NO_FILES = {"callbacks": None, "memory": None, "train_dir": ".", "save_snapshot": False}
@@ -36,7 +39,7 @@ class HeldOut:
     """The held-out votes of a Model: those that its owner gives, or those of clones."""
 
     def __init__(self, voter: Any, X: Any, y: Any, given: Any) -> None:
-        self.voter, self.closed, self.too_slow = voter, False, False
+        self.voter, self.closed, self.too_slow = voter, False, ""  # too_slow names the limit that was exceeded
         self.process: Any = None
         self.reported: list[Vote] = []
         self.check = LeakCheck(voter, X, y)
@@ -100,7 +103,7 @@ class HeldOut:
         except Warning as e:  # this notebook makes errors of them
             why = str(e)
         except Exception as e:  # models raise what they like
-            why = f"one fold takes over {FIRST_FOLD:.0f} s" if self.too_slow else f"a clone fails ({e!s:.200})"
+            why = f"one fold takes over {self.too_slow}" if self.too_slow else f"a clone fails ({e!s:.200})"
         if not self.closed:
             _report_untested(why)
         return {"leak": self.check.leak, "unfit": self.is_unfit}
@@ -114,11 +117,12 @@ class HeldOut:
         self.process = _folds.start()
         try:
             paths = [os.path.abspath(path) for path in sys.path]  # the clones run in another folder
-            pickle.dump(pickle.dumps(paths) + self.task + pickle.dumps(folds), self.process.stdin)
+            limits = [FIRST_FOLD] + [LATER_FOLD] * FOLDS
+            pickle.dump(pickle.dumps(paths) + self.task + pickle.dumps((folds, limits)), self.process.stdin)
             self.process.stdin.flush()
             self.task = b""
             self._receive_within(LATER_FOLD)  # it has loaded the model
-            for fold, limit in zip(folds, [FIRST_FOLD] + [LATER_FOLD] * FOLDS):
+            for fold, limit in zip(folds, limits):
                 for place, vote in zip(fold, _votes_of(self.voter, *self._receive_within(limit))):
                     votes[place] = vote
             probe: dict[str, Any] = {}
@@ -135,12 +139,13 @@ class HeldOut:
             with contextlib.suppress(OSError):  # it has ended already
                 self.process.stdin.close()
 
-    def _stop_slow(self) -> None:
-        self.too_slow = True
+    def _stop_slow(self, limit: str) -> None:
+        self.too_slow = limit
         self._stop()
 
-    def _receive_within(self, seconds: float) -> Any:
-        timer = threading.Timer(seconds, self._stop_slow)
+    def _receive_within(self, cpu_seconds: float) -> Any:
+        seconds = WALL_FACTOR * cpu_seconds
+        timer = threading.Timer(seconds, self._stop_slow, [f"{seconds:g} s"])
         timer.daemon = True
         timer.start()
         try:
@@ -149,6 +154,9 @@ class HeldOut:
             said = "its process has crashed, or has run out of memory"
         finally:
             timer.cancel()
+        if isinstance(said, TimeoutError):
+            self._stop_slow(str(said))
+            raise said
         if isinstance(said, str) or self.closed:
             raise RuntimeError(said)
         return said

@@ -46,7 +46,7 @@ def step(rows):
     return rows
 
 X, y = [[i] for i in range(100)], [i % 2 for i in range(100)]
-caucus._held_out.FIRST_FOLD = limit
+caucus._held_out.FIRST_FOLD = limit / caucus._held_out.WALL_FACTOR
 caucus.share(make_pipeline(FunctionTransformer(step), LogisticRegression()).fit(X, y), X, y, name=f"stuck{port}")
 input()
 """

@@ -109,7 +109,7 @@ class HeldOut(unittest.TestCase):
         model = Slow().fit(X, Y)
         (own,) = scores(self.share(model, held_out=False)).values()
         self.assertEqual(own["counted"], 0)
-        with mock.patch.object(_held_out, "FIRST_FOLD", 0.5), mock.patch("builtins.print") as shown:
+        with mock.patch.object(_held_out, "FIRST_FOLD", 0.05), mock.patch("builtins.print") as shown:
             (own,) = scores(self.share(model, held_out=True)).values()
         self.assertEqual(own["counted"], 0)
         self.assertIn("one fold takes over", str(shown.call_args_list))

@@ -21,7 +21,6 @@ def share(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[C
     monkeypatch.setenv("CAUCUS_LISTEN", "127.0.0.1:0")
     monkeypatch.setenv("CAUCUS_NEARBY", "false")
     monkeypatch.setenv("OMP_NUM_THREADS", "1")
-    monkeypatch.setattr("caucus._held_out.FIRST_FOLD", 120.0)  # a busy machine must not stop the clones
     with contextlib.ExitStack() as nodes:
 
         def start(*args: Any, **settings: Any) -> caucus.Node:

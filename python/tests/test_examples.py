@@ -27,7 +27,6 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "examples"
 PORT = re.compile(r"\b[56]00[1-3]\b")
 TIMEOUT = 300  # seconds; enough for a busy machine
-PATIENT = "import caucus._held_out; caucus._held_out.FIRST_FOLD = 120.0\n"  # a busy machine must not stop the clones
 pytestmark = pytest.mark.current
 
 
@@ -101,7 +100,7 @@ def follow_readme(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> It
                 continue
             if name == "jupyter":
                 code = run("python", ROOT / "python" / "tools" / "notebook_code.py", words[-1])
-                words = ["python", "-W", "error::UserWarning", "-c", PATIENT + code]
+                words = ["python", "-W", "error::UserWarning", "-c", code]
             outputs.setdefault(name, []).append(run(*words))
             print(outputs[name][-1], flush=True)
         return outputs
