@@ -26,7 +26,7 @@ def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) 
     try:
         asked = votes(tables(transpose(rows)))
         wrong = [place for place, pair in enumerate(zip(direct, asked)) if not is_same_vote(*pair)]
-        problem = f"The model's votes differ from its predictions for {len(wrong)} of {len(rows)} rows of X."
+        problem = f"The model's votes differ from its predictions for {len(wrong)} of {len(rows)} checked rows of X."
     except Exception as e:  # models raise what they like
         wrong, problem = list(range(len(rows))), f"The model predicts rows of X, but cannot vote on them ({e})."
     if not wrong:

@@ -28,6 +28,14 @@ def facts_if_missed(voter: Any, held_out: list[Any] | None = None) -> dict[str, 
     return {"always": always, "fixed": count / counts.total(), "rare": worst, "only_rare": True}
 
 
+def low_recall_warning(rare: dict[str, Any]) -> str:
+    """Word the entry "rare" of facts_if_missed. Its counts may be those of a sample."""
+    return (
+        'Low recall on the rare class "{label}": {found} of {rows} checked training rows. '.format(**rare)
+        + 'To predict it more often, pass threshold="balanced" to caucus.Classifier.'
+    )
+
+
 def _count_found(voter: Any, label: str, held_out: list[Any] | None) -> dict[str, Any]:
     """Return how many rows with a label were tried, and how many of them got that label."""
     rows = [place for place, answer in enumerate(voter.sample_answers) if answer == label]

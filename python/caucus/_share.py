@@ -18,7 +18,7 @@ from ._node import Node, shared
 from ._overrule import trust_flag, weights_flag
 from ._persons import person_codes
 from ._pictures import PictureModel, are_pictures
-from ._rare import facts_if_missed
+from ._rare import facts_if_missed, low_recall_warning
 from ._secrets import Secret
 from ._server import Server
 from ._settings import as_arguments, flag_value, setting_name
@@ -198,8 +198,7 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     if voter.doubt:
         warnings.warn(voter.doubt, stacklevel=3)
     if voter.card["facts"]:
-        rare = voter.card["facts"]["rare"]
-        print('Low recall on the rare class "{label}": {found} of {rows} training rows.'.format(**rare))
+        print(low_recall_warning(voter.card["facts"]["rare"]))
     if "left_behind" in started:
         names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
         print(f"This is a new node in a new team. To rejoin your teammates with this model, add {names}.")

@@ -162,7 +162,8 @@ class Cells(unittest.TestCase):
             ([2**70, 2**70 + 1, 5], "1180591620717411303425 arrives as 1180591620717411303424"),
         ]:
             X = pandas.DataFrame({"fine": 1, "odd": column(values)})
-            with self.assertWarnsRegex(UserWarning, rf"for \d+ of 120 rows of X. In the column odd, {change}\. Conv"):
+            warning = rf"for \d+ of 120 checked rows of X. In the column odd, {change}\. Conv"
+            with self.assertWarnsRegex(UserWarning, warning):
                 caucus.share(by_text().fit(X, Y), X, Y).close()
 
     def test_a_model_that_reads_the_index_is_told_and_one_that_guesses_is_not(self) -> None:

@@ -18,7 +18,7 @@ from sklearn.tree import DecisionTreeClassifier
 
 import caucus
 from caucus._model import Model
-from caucus._rare import facts_if_missed
+from caucus._rare import facts_if_missed, low_recall_warning
 
 RANDOM = numpy.random.default_rng(1)
 X = pandas.DataFrame(RANDOM.normal(size=(600, 2)).round(3), columns=["a", "b"])
@@ -117,6 +117,8 @@ class Missing(unittest.TestCase):
             for votes, want in (None, own), ([{"label": voter.labels.index(label)} for label in said], held_out):
                 facts = facts_if_missed(voter, votes)
                 self.assertEqual(facts and facts["rare"], want and {"label": "ill", "found": want[0], "rows": want[1]})
+                if facts:
+                    self.assertRegex(low_recall_warning(facts["rare"]), 'checked training rows.*threshold="balanced"')
 
 
 unittest.main()

@@ -38,3 +38,10 @@ func TestWhoUpdates(t *testing.T) {
 		}
 	}
 }
+
+func TestLowRecallNamesItsRowsAndTheRemedy(t *testing.T) {
+	text := rareClassRecall(&ml.Rare{Label: "ill", Rows: 72, Found: 18, Ranks: true})
+	if !strings.Contains(text, "18 of 72 validation rows") || !strings.Contains(text, "--threshold balanced") {
+		t.Error(text)
+	}
+}

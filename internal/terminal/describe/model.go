@@ -123,9 +123,9 @@ func rareClassRecall(r *ml.Rare) string {
 	if r == nil {
 		return ""
 	}
-	text := fmt.Sprintf("Recall of the rare class %q: %d of %d rows.", r.Label, r.Found, r.Rows)
+	text := fmt.Sprintf("Recall of the rare class %q: %d of %d validation rows.", r.Label, r.Found, r.Rows)
 	if 2*r.Found < r.Rows && r.Ranks {
-		text += " Its probabilities (--probabilities of caucus consensus) still rank the rows."
+		text += " To predict it more often, add --threshold balanced to caucus consensus or evaluate."
 	}
 	return text
 }
