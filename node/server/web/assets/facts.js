@@ -30,7 +30,7 @@ export function factWarnings(facts) {
   return [
     noBetter && "The model is not clearly better than the baseline.",
     giveAway && `Suspected leakage: with only ${list(giveAway)}, ${always ? `accuracy is ${percent(alone)}` : `R\u00b2 is ${alone.toFixed(2)}`}.`,
-    rare && `Recall of the rare class \u201c${rare.label}\u201d: ${rare.found} of ${rare.rows}.`,
+    rare && `Recall of the rare class \u201c${rare.label}\u201d: ${rare.found} of ${rare.rows} checked rows.`,
   ].filter(Boolean);
 }
 
