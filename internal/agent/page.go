@@ -113,6 +113,7 @@ func (h *runner) setPlan(p *plan) {
 		Unnamed:      c.DisplayName != p.Stored.Saved().Name && h.isDefaultName(c.DisplayName),
 		Command:      p.command(),
 		About:        describe.About(c.Model.Card(), c.Model, p.leftOut()),
+		RowOrder:     describe.RowOrder(c.Model),
 		Notes:        p.printed,
 		Kinds:        describe.Kinds(),
 		Switches:     p.switchTexts(),

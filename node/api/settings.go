@@ -62,6 +62,7 @@ type Setup struct {
 
 	Values     []SettingValue `json:"values,omitempty" description:"the settings as flags, with their sources (since 0.10.0)"`
 	NotDropped []string       `json:"not_dropped,omitempty" description:"the names in drop that the table lacks (since 0.10.0)"`
+	RowOrder   string         `json:"row_order,omitempty" description:"the warning in about that consecutive rows are alike (since 0.10.0)"`
 }
 
 // A SettingValue is one line of "caucus set".

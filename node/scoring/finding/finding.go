@@ -53,9 +53,10 @@ var (
 	FarAhead      = Kind{"far_ahead", "{{.member}} is far ahead, and Caucus found no leakage. Check that it does not use another model trained on these rows"}
 	LaterDates    = Kind{"later_dates", `these folds are random. In a time-based split on {{printf "%.40s" .column}}, {{.member}} has ` +
 		`{{if .error}}an MAE of {{off .error}}{{else}}an accuracy of {{percent .accuracy}}{{end}}`}
-	Muted        = Kind{"muted", "{{.note}}"}
-	MissingVotes = Kind{"missing_votes", "some members did not vote on all rows: {{.who}}"}
-	RowsSent     = Kind{"rows_sent", "the rows were sent to the members, without the target column"}
+	Autocorrelated = Kind{"autocorrelated", "these folds are random, but consecutive rows are alike, so the scores may be optimistic. Evaluate on later rows"}
+	Muted          = Kind{"muted", "{{.note}}"}
+	MissingVotes   = Kind{"missing_votes", "some members did not vote on all rows: {{.who}}"}
+	RowsSent       = Kind{"rows_sent", "the rows were sent to the members, without the target column"}
 )
 
 // Notes on one member, printed after the member's name.

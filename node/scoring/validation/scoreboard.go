@@ -243,6 +243,9 @@ func (b *Board) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
 			later, name, rank = m.Later, m.Name, s.Rank
 		}
 	}
+	if own, ok := b.View.Self.Model.(ml.BuiltIn); ok && own.IsAutocorrelated() {
+		notes = append(notes, finding.Autocorrelated.With())
+	}
 	if later == nil {
 		return notes
 	}

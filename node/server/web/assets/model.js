@@ -49,13 +49,14 @@ function showScores({ kind: algorithm, accuracy, number, facts, later }) {
   const score = number?.error || accuracy, format = number ? scoreFormat([number.error]) : percent;
   /** @type {(name: string, value: number) => HTMLElement} */
   const stat = (name, value) => el("div", null, el("dt", null, term(name)), el("dd", null, format(value)));
+  const warnings = [setup?.row_order, ...factWarnings(facts), facts?.give_away && "Untick features that are unknown at prediction time."];
   fill("model-now",
     el("dl", { class: "stats" },
       el("div", null, el("dt", null, "In use"), el("dd", null, whole(algorithm))),
       score && stat(number ? "MAE" : "Accuracy", score),
       facts && stat("Baseline", facts.fixed),
       later && stat("On later dates", later.error ?? later.accuracy ?? 0)),
-    banner([...factWarnings(facts), ...facts?.give_away ? ["Untick features that are unknown at prediction time."] : []].map((text) => ["warn", "", text])));
+    banner(warnings.filter(Boolean).map((text) => ["warn", "", text])));
 }
 
 /** @type {import("./settings.js").Watcher} */
