@@ -4,7 +4,6 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/node/api"
-	"caucus/node/api/columnar"
 )
 
 // decodeTable reads the body of POST /consensus/table, as JSON or in the columnar format.
@@ -13,12 +12,8 @@ func decodeTable(c *gin.Context) (table api.Table, err error) {
 		err = DecodeJSON(c, &table)
 		return table, err
 	}
-	body, err := readBody(c)
-	if err != nil {
-		return table, err
-	}
 	var meta api.TableMeta
-	rows, err := columnar.Decode(body, &meta)
+	rows, err := decodeColumnar(c, &meta)
 	if err != nil {
 		return table, err
 	}

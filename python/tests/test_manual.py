@@ -76,7 +76,7 @@ def write_script(page: str, folder: pathlib.Path) -> pathlib.Path:
 
 def test_no_page_is_left_out() -> None:
     pages = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
-    tested = {*PAGES, "docs/guides/engines.md"}  # by make engines
+    tested = {*PAGES, "docs/guides/engines.md", "docs/guides/explanations.md"}  # by make engines
     assert {page.relative_to(ROOT).as_posix() for page in pages if snippets(page)} == tested
 
 

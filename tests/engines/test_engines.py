@@ -163,3 +163,12 @@ def test_mlflow(pack: Any, worker: dict[str, str], monkeypatch: pytest.MonkeyPat
     code = "import mlflow, pandas; print(*mlflow.pyfunc.load_model('model').predict(pandas.read_parquet('rows')))"
     output = subprocess.check_output([sys.executable, "-c", code], env=os.environ | worker)
     assert list(map(int, output.split())) == list(pack.predict(NEW))
+
+
+def test_shap_plots_an_explanation(node: caucus.Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MPLBACKEND", "agg")
+    (snippet,) = re.findall(r"```python\n(.*?)```", GUIDE.with_name("explanations.md").read_text("utf-8"), re.DOTALL)
+    names: dict[str, Any] = {"caucus": caucus, "node": node, "X_test": TABLE[-3:]}
+    exec(snippet, names)
+    sums = names["values"].base_values + names["values"].values.sum(axis=1)
+    assert sums == pytest.approx(names["team"].predict_proba(TABLE[-3:]))
