@@ -21,6 +21,7 @@ var mayWrite = map[string]string{
 	"node/addon/batch/journal.go":      "a journal beside the predictions, never over another file",
 	"internal/agent/token.go":          "a new --token-file, never over another file",
 	"cluster/state/replace.go":         "the atomic write itself",
+	"python/caucus/_pool.py":           "a loaded model, in a new temporary folder",
 	"cluster/machine/machine.go":       "state",
 	"internal/cli/probe.go":            "state",
 	"internal/settings/record.go":      "state",
