@@ -125,6 +125,9 @@ func (f Form) IsAmbiguousDate(cell string) bool {
 	if f.Date == "" || isDayFirst(f.Date) || isMonthFirst(f.Date) {
 		return false
 	}
+	if end := strings.IndexAny(cell, "/-"); end != 1 && end != 2 { // it begins with no month, and all layouts are slow to try
+		return false
+	}
 	a, _ := Form{Date: "1/2/2006"}.days(cell)
 	b, _ := Form{Date: "2/1/2006"}.days(cell)
 	return a != b
