@@ -3,6 +3,7 @@ package tablefile
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/parquet-go/parquet-go"
@@ -22,7 +23,7 @@ type parquetRows struct {
 	groups  []rowGroup    // the remaining ones of the last of these
 	group   *groupReader  // nil between groups
 	block   []table.Value // the decoded rows that were not yet returned, one after another
-	skipped map[int]bool  // columns that are left empty
+	skipped map[int]bool  // columns that are not decoded
 	done    int64         // number of decoded rows
 	bytes   int           // total size of the cells that next has returned
 }
@@ -45,7 +46,7 @@ var errTooLarge = fmt.Errorf("this Parquet file exceeds %d MB when decompressed:
 
 func (p *parquetRows) nextRaw() (raw []table.Value, err error) {
 	if len(p.block) == 0 {
-		if p.block, err = p.readBlock(); err != nil {
+		if p.block, err = p.readBlock(nil); err != nil {
 			return nil, err
 		}
 	}
@@ -55,15 +56,15 @@ func (p *parquetRows) nextRaw() (raw []table.Value, err error) {
 	return raw, nil
 }
 
-// readBlock returns at least one row, or io.EOF.
-func (p *parquetRows) readBlock() ([]table.Value, error) {
+// readBlock returns at least one row, or io.EOF. It may overwrite spare, an earlier block.
+func (p *parquetRows) readBlock(spare []table.Value) ([]table.Value, error) {
 	if p.group == nil {
 		if err := p.nextGroup(); err != nil {
 			return nil, err
 		}
 	}
 	g := p.group
-	block, err := g.read(p.columns, p.skipped)
+	block, err := g.read(p.columns, p.skipped, spare)
 	if err != nil {
 		return nil, g.part.named(err)
 	}
@@ -98,10 +99,11 @@ func (p *parquetRows) nextGroup() (err error) {
 
 // scan gives each column the evidence for its form. A column of declared numbers is read only until that is certain:
 // it has a value, and a decimal point if it can have one, which settles ambiguous text in other columns.
-func (p *parquetRows) scan(columns []*table.Column) error {
+func (p *parquetRows) scan(columns []*table.Column) (err error) {
+	var block []table.Value
 	p.skipped = map[int]bool{}
 	for size := 0; len(p.skipped) < len(columns); {
-		block, err := p.readBlock()
+		block, err = p.readBlock(block)
 		if err == io.EOF {
 			break
 		}
@@ -142,11 +144,11 @@ type groupReader struct {
 	bytes   int64                                  // their size; a dictionary can make that far more than is declared
 }
 
-func (g *groupReader) read(columns []parquetColumn, skipped map[int]bool) (block []table.Value, err error) {
+func (g *groupReader) read(columns []parquetColumn, skipped map[int]bool, spare []table.Value) (block []table.Value, err error) {
 	defer recoverDamaged(&err)
 	width := len(columns)
 	rows := int(min(int64(len(g.buffer)), g.NumRows()-g.done))
-	block = make([]table.Value, rows*width)
+	block = slices.Grow(spare[:0], rows*width)[:rows*width]
 	if g.bytes += int64(len(block)); g.bytes > maxUnpacked {
 		return nil, groupTooLarge(g.bytes)
 	}
