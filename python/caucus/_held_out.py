@@ -51,6 +51,8 @@ class HeldOut:
         ways = [read_reported(voter, way) for way in _ways_to_read(voter, given, X)] if is_reported else []
         self.own = _own_votes(voter) if ways or self.task else {}
         self.baseline = _baseline.BaselineCheck(voter, self.own or _tried_votes(voter))
+        if self.baseline.lacks_skill() and voter.prepare:  # a group's size is wrong for a row that is asked again
+            self.baseline = _baseline.BaselineCheck(voter, _votes_as_trained(voter))
         self.is_unfit = not self.check.leak and self.baseline.is_worse()
         if self.is_unfit:
             warnings.warn(_baseline.WARNING, stacklevel=3)
@@ -283,6 +285,16 @@ def _tried_votes(voter: Any) -> dict[int, Vote]:
         return {}
     places = range(0, len(voter.right), voter.own_step)
     return {place: _as_vote(voter, vote, voter.labels) for place, vote in zip(places, voter.own_votes)}
+
+
+def _votes_as_trained(voter: Any) -> dict[int, Vote]:
+    """Return what _own_votes does, with the features that prepare has computed from all of X together."""
+    places = list(range(0, len(voter.right), 1 + len(voter.right) // TRIED_ROWS))
+    try:
+        votes = voter.votes_on(_folds.take(voter.prepare.made, [voter.indexes[place] for place in places]))
+    except Exception:  # models raise what they like
+        return {}
+    return {place: _as_vote(voter, vote, voter.labels) for place, vote in zip(places, votes)}
 
 
 def _ways_to_read(voter: Any, held_out: Any, X: Any) -> list[Any]:

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 import numpy
+import pandas
 import pytest
 from sklearn.datasets import load_wine
 from sklearn.dummy import DummyClassifier, DummyRegressor
@@ -37,10 +38,12 @@ def test_a_forgotten_scaler_costs_the_weight(share: Callable[..., caucus.Node], 
         assert any("bo has almost no weight" in note for note in weights["notes"])
 
 
-def test_a_regressor_is_checked_too() -> None:
-    rows, y = X[:, 1:], X[:, 0]
+@pytest.mark.parametrize("prepare", [None, lambda rows: rows.fillna(0)])
+def test_a_regressor_is_checked_too(prepare: Any) -> None:
+    rows, y = pandas.DataFrame(X[:, 1:]).add_prefix("x"), X[:, 0]
+    model = LinearRegression().fit((rows - rows.mean()) / rows.std(), y)
     with pytest.warns(UserWarning, match=WARNING):
-        HeldOut(Model(LinearRegression().fit(scale(rows), y), rows, y), rows, y, False)
+        HeldOut(Model(model, rows, y, prepare=prepare), rows, y, False)
 
 
 @pytest.mark.parametrize("model, is_number", [

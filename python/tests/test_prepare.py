@@ -96,8 +96,9 @@ def test_a_feature_that_needs_the_other_rows_gets_a_warning(share: Any, count: i
 def test_lent_rows_are_prepared_together(share: Any) -> None:
     (train, y), (test, _) = orders(50, 0), orders(10, 1000)
     model = Ridge().fit(with_size(train), y)
-    with pytest.warns(UserWarning, match="only other rows are affected"):
+    with pytest.warns(UserWarning, match="only other rows are affected") as caught:
         bo = share(model, train, y, prepare=with_size, lend=test, name="bo")
+    assert not any("constant prediction" in str(warning.message) for warning in caught)
     expected = model.predict(with_size(test))
     np.testing.assert_allclose(caucus.Regressor(bo).predict(test), expected)
     bo.save("bo.caucus")
