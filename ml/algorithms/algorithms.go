@@ -49,6 +49,7 @@ type Options struct {
 	MaxNumbers     int                // Fit fails early if the model would store more numbers than this; 0 is no limit
 	NoClassWeights bool               // don't raise the probabilities of rare labels
 	Rows           int                // train on a sample of about this many rows; 0 is all. Ignored if the kind ReadsWords
+	Validation     Data               // optional held-out rows; boosting stops early when their loss stops falling
 
 	Progress func(part float64) // optional; boosting calls it with the fraction done, from 0 to below 1
 }

@@ -37,6 +37,7 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 	// For each row, the negative gradient of the loss (positive if the row's score is too low), and the hessian (the second
 	// derivative). The loss is the log loss, or the squared error in regression.
 	rows := make([]sums, len(d.X))
+	stopping := newEarlyStopping(m, o.Validation)
 	for round := range int(o.Params["max_iter"]) {
 		if o.Progress != nil {
 			o.Progress(float64(round) / o.Params["max_iter"])
@@ -61,6 +62,10 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 				rows[i] = sums{target - p, p * (1 - p)}
 			}
 			m.Trees = append(m.Trees, g.grow(rows, func(row int32, value float64) { scores[int(row)*len(m.Start)+k] += value }))
+		}
+		if stopping.shouldStop(m) {
+			m.Trees = m.Trees[:stopping.bestTrees]
+			break
 		}
 	}
 	for k, w := range logScores(rareWeights(d, o.NoClassWeights)) {

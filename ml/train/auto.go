@@ -22,15 +22,21 @@ type candidate struct {
 	folds   []*withWords // for each fold, the model fitted without it; nil if that failed
 }
 
-const manyLabels = 30 // with more labels, boosting and splines are too slow on any table
+const (
+	manyLabels = 30     // with more labels, boosting and splines are too slow on any table
+	forestRows = 50_000 // with more rows, a forest gets slow and large, and boosting is better anyway
+
+	// Boosting on more than forestRows rows has time for two fits of refitRounds iterations, or for one of maxRounds.
+	refitRounds = 100
+	maxRounds   = 256
+)
 
 // candidates returns the models that suit a table of this size. Each starts with the ensemble weight that is best for most
 // tables.
 func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	const (
-		forestRows  = 50_000 // with more rows, a forest gets slow and large, and boosting is better anyway
-		splineWidth = 80     // with more columns, the linear model cannot learn which spline knots matter
-		boostWidth  = 2000   // limit on columns × labels, all of which boosting has to search
+		splineWidth = 80   // with more columns, the linear model cannot learn which spline knots matter
+		boostWidth  = 2000 // limit on columns × labels, all of which boosting has to search
 	)
 	add := func(kind string, share float64, rows int, params map[string]float64) {
 		options := algorithms.Options{Seed: o.Seed, Params: params, MaxNumbers: (o.MaxNumbers + 1) / 2, Rows: rows, NoClassWeights: true}
@@ -70,11 +76,29 @@ type ensembleSearch struct {
 
 func newEnsembleSearch(d algorithms.Data, o algorithms.Options) *ensembleSearch {
 	c := &ensembleSearch{data: d, folds: newFolds(d, o.Seed), candidates: candidates(d, o), progress: o.Progress}
+	if len(d.X) > forestRows && len(c.folds) == 1 {
+		c.boostLonger()
+	}
 	c.fits = len(c.candidates) * len(c.folds)
 	if len(d.X) < veryLarge {
 		c.fits += len(c.candidates)
 	}
 	return c
+}
+
+// boostLonger spends the forest's time on more boosting iterations, with early stopping on the only fold.
+func (c *ensembleSearch) boostLonger() {
+	i := slices.IndexFunc(c.candidates, func(k *candidate) bool { return k.Kind == "boost" })
+	if i < 0 {
+		return
+	}
+	o := &c.candidates[i].options
+	o.Validation = only(c.data, c.folds[0])
+	o.Params["learning_rate"] = 0.15
+	if len(c.data.X) < veryLarge { // a larger table has no refit whose time could be spent
+		o.Params["max_iter"] = maxRounds
+	}
+	c.candidates = slices.DeleteFunc(c.candidates, func(k *candidate) bool { return k.Kind == "randforest" })
 }
 
 // fitAuto fits and evaluates the ensemble.
@@ -157,6 +181,10 @@ func (c *ensembleSearch) fit(ctx context.Context, k *candidate, d algorithms.Dat
 		k.options.Progress(0)
 	}
 	k.withWords, err = fitClassifier(ctx, k.Kind, d, k.options)
+	if err == nil && k.options.Validation.X != nil { // later fits train on these rows, so they reuse the stopping point
+		k.options.Validation = algorithms.Data{}
+		k.options.Params["max_iter"] = float64(algorithms.Rounds(k.Classifier))
+	}
 	c.done++
 	return k.withWords, err
 }
@@ -216,11 +244,12 @@ func residuals(answers [][]float64, truth algorithms.Data) []float64 {
 	return off
 }
 
-// fitAll refits the candidates on all rows and returns the ensemble, without those that fail. For a very large table it reuses
-// the models from cross-validation.
+// fitAll refits the candidates on all rows and returns the ensemble, without those that fail. It reuses a model from
+// cross-validation if the held-out rows would add little for the time that a refit takes.
 func (c *ensembleSearch) fitAll(ctx context.Context) (m ensemble, err error) {
 	for _, k := range c.candidates {
-		if len(c.data.X) < veryLarge || k.withWords == nil {
+		isCostly := len(c.data.X) >= veryLarge || k.options.Params["max_iter"] > refitRounds
+		if !isCostly || k.withWords == nil {
 			_, err = c.fit(ctx, k, c.data)
 		}
 	}

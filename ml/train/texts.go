@@ -43,6 +43,7 @@ func fitClassifier(ctx context.Context, kind string, d algorithms.Data, o algori
 		m = newWithWords(nil, selectWords(splitAtMedian(d)))
 	}
 	d.X = m.extend(d.X, d.Words)
+	o.Validation.X = m.extend(o.Validation.X, o.Validation.Words)
 	d.Categories = append(slices.Clone(d.Categories), make([]int, len(m.Vocabulary))...)
 	if len(d.Categories) == 0 && !algorithms.ReadsWords(kind) {
 		return nil, errors.New("no word in these texts separates the classes: add more rows")
