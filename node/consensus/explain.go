@@ -210,7 +210,7 @@ func because(e *api.Explanation) string {
 	switch {
 	case total == 0 || e.Class != "" && total < minSupport:
 		return "No single feature decides: none adds much to the base value."
-	case e.Background == api.FromCard: // "mostly" would be false about half of the time
+	case e.Background == api.FromCard: // on some tables, "mostly" would nearly always be false
 		return "In this rough estimate, it counts most that " + is(0) + "."
 	case supporting[0].Effect/total > ofOne:
 		return "Mostly because " + is(0) + "."

@@ -87,9 +87,6 @@ func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 	return sum / voters
 }
 
-// isSilenced reports whether trust is the near-zero value that lowerLeaks gives a voter with leakage.
-func isSilenced(trust float64) bool { return weight.IsNegligible(trust) }
-
 // KeepTrust returns the vote weight multipliers to use while some votes are missing, as when teammates are offline. Each
 // voter keeps its earlier value. The exception is a voter whose leakage was just found or fixed: it gets its new value,
 // because muting or unmuting it does not depend on the missing votes.
@@ -97,7 +94,7 @@ func (r *Result) KeepTrust(earlier map[identity.ID]float64) map[identity.ID]floa
 	kept := map[identity.ID]float64{}
 	maps.Copy(kept, earlier)
 	for _, m := range r.View.Voters {
-		if now := r.Trust.Of[m.ID]; m.CanVote() && !m.IsFitting() && isSilenced(now) != isSilenced(earlier[m.ID]) {
+		if now := r.Trust.Of[m.ID]; m.CanVote() && !m.IsFitting() && weight.IsNegligible(now) != weight.IsNegligible(earlier[m.ID]) {
 			kept[m.ID] = now
 		}
 	}

@@ -189,7 +189,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
 			notes = append(notes, finding.Twins.With("member", m.Name))
 		}
-		hasWeight := !isSilenced(b.Trust.Learnt(m.ID)) && !b.Trust.IsMuted(m)
+		hasWeight := !weight.IsNegligible(b.Trust.Learnt(m.ID)) && !b.Trust.IsMuted(m)
 		if m.CanVote() && (s.Counted > 0 || hasWeight) {
 			canVote++
 		}
@@ -284,7 +284,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
 		// A silenced vote has almost no weight. Weights are relative, so nobody is silenced if all voters have leakage.
-		silenced := isSilenced(b.Trust.Learnt(m.ID))
+		silenced := weight.IsNegligible(b.Trust.Learnt(m.ID))
 		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case compare.IsInverted(s.AUCRange) && !origin.IsLearnt():

@@ -165,7 +165,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	}
 	// Without out-of-fold predictions, a built-in model stands in for this node's. That compares tables, and not models.
 	hasEvidence := otherTable || !v.HasStandIn()
-	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !isSilenced(r.Trust.Learnt(v.Self.ID))
+	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !weight.IsNegligible(r.Trust.Learnt(v.Self.ID))
 	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
 		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
 	}
