@@ -229,7 +229,7 @@ func copyOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Copy, e
 		profile := cmp.Or(m.Lent.Profile, m.Profile) // a copy from before 0.7.0 has no card of its own
 		return m.Lent, policy.CheckBorrowed(m.ID, profile.Card.Card)
 	case m != v.Self && m.Profile != nil && m.Lends:
-		return nil, errors.New("it lends its model, but this node has no usable copy yet. See: caucus members")
+		return nil, errors.New("it has not lent this node a usable copy yet. See: caucus members")
 	case m != v.Self:
 		return nil, errors.New("it has not lent its model. Its owner must add --lend, or has been told why that failed")
 	}
