@@ -35,8 +35,8 @@ func TestThresholdsInRequests(t *testing.T) {
 			}
 		}
 		e, err := clientOf(ana).Scoreboard(t.Context(), api.Options{Threshold: api.Threshold{IsBalanced: true}})
-		if err != nil || !strings.Contains(fmt.Sprint(e.Notes), "balanced accuracy is 80%") {
-			t.Errorf("%v: %q", err, e.Notes)
+		if err != nil || !strings.Contains(fmt.Sprint(e.Notes), "balanced accuracy is 80%") || !strings.HasPrefix(e.Verdict, "A decision threshold") {
+			t.Errorf("%v: %s %q", err, e.Verdict, e.Notes)
 		}
 	})
 }

@@ -123,7 +123,7 @@ func countingFlags(cmd *cobra.Command, o *api.Options) {
 		}
 		return nil
 	})
-	const help = "`CLASS=P`: predict that class from this probability on. Or balanced: divide each probability by the class's share of your table"
+	const help = "`CLASS=P`: predict that class from this probability on; may be repeated. Or balanced: divide each probability by the class's share of your table"
 	cmd.Flags().Func("threshold", help, o.Threshold.Add)
 }
 

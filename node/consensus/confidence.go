@@ -75,15 +75,18 @@ func (r *Round) doubtAboutNumber(row int, t tally) string {
 	case t.Agreement < api.MinClearAgreement:
 		return "the members' predictions are far apart"
 	case r.hasUnknownError(row, t):
-		return "no voter's error has been measured"
+		return "its error has not been measured"
 	}
 	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Margin > 0 && math.Abs(b.Number-t.Number) > t.Margin })
 }
 
 // hasUnknownError reports whether a predicted number has no interval, and not because its models are exact.
 func (r *Round) hasUnknownError(row int, t tally) bool {
-	isMeasured := func(v voter) bool { return v.voted(row) && (v.Number.Error > 0 || v.Tested > 0) }
-	return len(r.Labels) == 0 && t.counted > 0 && t.Margin == 0 && !slices.ContainsFunc(r.voters, isMeasured)
+	isExact := func(v voter) bool {
+		isMeasured := v.voted(row) && (v.Number.Error > 0 || v.Tested > 0)
+		return isMeasured && v.ballots[row].Margin == 0
+	}
+	return len(r.Labels) == 0 && t.counted > 0 && t.Margin == 0 && !slices.ContainsFunc(r.voters, isExact)
 }
 
 // intervalNote says how to get a prediction interval, if the first row has none.
@@ -91,7 +94,10 @@ func (r *Round) intervalNote() []string {
 	if len(r.Labels) > 0 || !r.hasUnknownError(0, r.count(0)) {
 		return nil
 	}
-	const text = "there is no prediction interval, since no voter's error has been measured. " +
+	if r.Self.IsFitting() && !r.Trust.IsPacked {
+		return []string{"there is no prediction interval yet, since cross-validation is still running"}
+	}
+	const text = "there is no prediction interval, since the error has not been measured. " +
 		"To measure it, give a node at least %d labelled rows that no model was trained on: caucus label FILE.csv"
 	return []string{fmt.Sprintf(text, weight.MinRows)}
 }

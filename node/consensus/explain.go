@@ -207,8 +207,11 @@ func because(e *api.Explanation) string {
 		total += c.Effect
 	}
 	is := func(i int) string { return fmt.Sprintf("%s is %s", supporting[i].Column, supporting[i].Value) }
-	switch {
-	case total == 0 || e.Class != "" && total < minSupport:
+	isWeak := total == 0 || e.Class != "" && total < minSupport
+	switch largest := e.Contributions[0]; {
+	case isWeak && e.Class != "" && largest.Effect < -minSupport/3:
+		return fmt.Sprintf("The prediction is %s, although %s is %s.", e.Class, largest.Column, largest.Value)
+	case isWeak:
 		return "No single feature decides: none adds much to the base value."
 	case e.Background == api.FromCard: // on some tables, "mostly" would nearly always be false
 		return "In this rough estimate, it counts most that " + is(0) + "."

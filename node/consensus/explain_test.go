@@ -79,3 +79,10 @@ func TestContributionsSumToEachProbability(t *testing.T) {
 		t.Error(reply.Because)
 	}
 }
+
+func TestTheSentenceNamesWhatSpeaksAgainstACommonClass(t *testing.T) {
+	reply := answer(t, viewOf(0, tuned{slope: 0.005, threshold: 0.5}), 80, consensus.Options{Explain: true, IsOwner: true})
+	if reply.Because != "The prediction is no, although x is 80." {
+		t.Error(reply.Because)
+	}
+}

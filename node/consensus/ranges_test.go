@@ -41,3 +41,13 @@ func TestAnUnknownRangeVouchesForNoValue(t *testing.T) {
 		})
 	}
 }
+
+func TestAnIntervalNeedsMeasuredVotersWithWeight(t *testing.T) {
+	v := viewOf[ml.Model](0, says(1000), &line{slope: 100})
+	for weight, want := range map[float64]bool{1: true, 100: false} {
+		got := answer(t, v, 10, consensus.Options{Weights: api.FixedWeights{"b": weight}})
+		if (got.Interval != nil) != want || got.Clear != want {
+			t.Errorf("if the app has the weight %v, the interval is %v, and the doubt %q", weight, got.Interval, got.Doubt)
+		}
+	}
+}

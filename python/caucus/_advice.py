@@ -63,10 +63,10 @@ def warn_about(url: str, reply: dict[str, Any]) -> None:
             warnings.warn(in_python(note), stacklevel=_level_of_user())
 
 
-def warn_once(url: str, note: str) -> None:
-    """Warn, unless that was done for this node before."""
-    if (url, note) not in told:
-        told.add((url, note))
+def warn_once(url: str, topic: str, note: str) -> None:
+    """Warn, unless this node has had a warning on that topic."""
+    if (url, topic) not in told:
+        told.add((url, topic))
         warnings.warn(in_python(note), stacklevel=_level_of_user())
 
 

@@ -24,7 +24,7 @@ def explain_rows(node: Node, card: dict[str, Any], table: InputTable, options: d
             reply = node.ask("/consensus", {"features": table.named(row), "why": True, "unlisted": True, **options})
             warn_about(node.url, reply)
             if "explanation" not in reply:
-                warn_once(node.url, "Some Shapley values are NaN. " + reply.get("because", reply["summary"]))
+                warn_once(node.url, "NaN", "Some Shapley values are NaN. " + reply.get("because", reply["summary"]))
             yield reply.get("explanation")
             progress.done += 1
 

@@ -52,7 +52,7 @@ def checked_threshold(threshold: Any, card: dict[str, Any], values: list[Any]) -
     if isinstance(threshold, str) and threshold == "balanced":
         return threshold
     if not isinstance(threshold, Mapping):
-        raise ValueError(f'threshold is {threshold!r}: pass "balanced", or a dict such as {{{values[-1]!r}: 0.2}}')
+        raise ValueError(f'threshold is {threshold!r}: pass "balanced", or a dict such as {{RARE_CLASS: 0.2}}')
     classes = {name: name for name in card["classes"]} | dict(zip(values, card["classes"]))
     for value, probability in threshold.items():
         if value not in classes:

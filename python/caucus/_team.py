@@ -178,8 +178,9 @@ class Team:
                 raise RuntimeError("nobody voted: " + in_python(reasons))
             warn_about(node.url, reply)
             yield node, reply, columns
-        if overlap:
-            warn_once(node.url, OVERLAP.format(overlap, rows))
+        if overlap:  # predicting one's training rows must not use up the warning about a test set
+            topic = "training rows" if overlap > 0.95 * rows else "overlap"
+            warn_once(node.url, topic, OVERLAP.format(overlap, rows))
 
     def _values(self, node: Any, classes: list[str]) -> list[Any]:
         """Return the team's classes as the user writes them."""

@@ -200,7 +200,6 @@ class HeldOut(unittest.TestCase):
         with warnings.catch_warnings():
             warnings.filterwarnings("error", ".*score is optimistic")
             cross_val_score(team, NEW_X, NEW_Y, error_score="raise")
-        with self.assertWarnsRegex(UserWarning, "score is optimistic"):
             team.predict(X)
 
 

@@ -84,6 +84,6 @@ def test_overlap_gives_one_warning(share: Share, own: Any, asked: Any, expected:
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always")
         team.predict_proba(asked)
-        team.predict(asked)
+        team.predict(asked[10:])
     texts = [str(warning.message) for warning in caught if "node.evaluate" in str(warning.message)]
     assert [text.split("trained on ")[1].split(" rows")[0] for text in texts] == expected

@@ -225,8 +225,10 @@ func (j *job) copiedInParquet(header []string) (copied []int, ok bool) {
 		copied = append(copied, i)
 	}
 	isPrediction := func(name string) bool { return strings.HasPrefix(name, "prediction") }
+	isAgreement := func(name string) bool { return strings.HasPrefix(name, "agreement") }
+	hasOutputs := slices.ContainsFunc(header[inputs:], isPrediction) && slices.ContainsFunc(header[inputs:], isAgreement)
 	hasInputs := slices.EqualFunc(header[:inputs], j.in.Header(), strings.HasPrefix)
-	return copied, hasInputs && slices.ContainsFunc(header[inputs:], isPrediction)
+	return copied, hasInputs && hasOutputs
 }
 
 // isSavedAs reports whether the raw value of an input column can have become this one in a Parquet output.

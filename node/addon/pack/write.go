@@ -83,6 +83,9 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		card := m.Original()
 		card.RowIDs = nil // a pack has no table to match, and the sketch is private
 		card.Credit = withoutOverruledDoubts(card.Credit, v)
+		if v.IsAlone {
+			card.Number = withSpread(card.Number, v.OwnValidation.Spread)
+		}
 		if m.Match == team.SameIDs {
 			card.Digest = v.Self.Digest
 		}
@@ -128,6 +131,16 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 	var err error
 	out.File, err = f.encode()
 	return out, err
+}
+
+// withSpread gives a card without errors, such as a notebook's, those that its node has measured. number may be nil.
+func withSpread(number *ml.NumberCard, spread ml.Spread) *ml.NumberCard {
+	if number == nil || number.Most > 0 {
+		return number
+	}
+	measured := *number
+	measured.Spread = spread
+	return ml.Card{Number: &measured}.Rounded().Number
 }
 
 // withoutOverruledDoubts drops a member's reports that a trusted member has swapped classes. A pack has no --trust, so

@@ -38,7 +38,8 @@ var (
 
 // Notes that qualify the table of the members' scores as a whole.
 var (
-	Threshold   = Kind{"threshold", "the threshold applies to every model with probabilities. The ensemble's balanced accuracy is {{percent .balanced}}"}
+	Threshold   = Kind{"threshold", "A decision threshold chose the classes wherever there are probabilities, trading accuracy for recall."}
+	Balanced    = Kind{"balanced_accuracy", "with this threshold, the ensemble's balanced accuracy is {{percent .balanced}}"}
 	NoThreshold = Kind{"threshold_ignored", "threshold is ignored: {{.reason}}"}
 
 	RareLabel = Kind{"rare_label", `{{.label}} is rare: {{with .without}}without {{.}}, {{end}}the ensemble recalled {{few .found .least}} of its {{.rows}} rows, with ` +

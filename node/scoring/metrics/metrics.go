@@ -244,6 +244,9 @@ func (b *Board) Evaluation() api.Evaluation {
 		}
 	}
 	verdict := slices.Concat(b.baselineVerdict(e), b.verdict(ranked))
+	if b.Thresholds != nil { // a verdict by accuracy would favour whoever flags the fewest rows
+		verdict = []api.EvaluationFinding{finding.Threshold.With()}
+	}
 	notes := b.notes()
 	e.Verdict, e.Notes, e.Findings = finding.Join(verdict...), finding.Texts(notes), append(verdict, notes...)
 	return e

@@ -160,7 +160,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	b.addCounts(e.Members)
 	notes = slices.Concat(metrics.Rare(e, 0), notes)
 	if b.Thresholds != nil && e.Joint.Counted > 0 {
-		notes = append(notes, finding.Threshold.With("balanced", metrics.BalancedAccuracy(e.Confusion)))
+		notes = append(notes, finding.Balanced.With("balanced", metrics.BalancedAccuracy(e.Confusion)))
 	}
 	if onTable {
 		notes = append(notes, b.tableNotes(e.Members)...)

@@ -96,7 +96,7 @@ func TestNumbersAroundZeroAreClose(t *testing.T) {
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
 	p.see("#answer .banner", "no prediction interval")
-	p.see("#more", "no voter's error has been measured") // votes that are far apart would be named first
+	p.see("#more", "its error has not been measured") // votes that are far apart would be named first
 }
 
 // What labelled rows say counts more than what the members think of themselves.

@@ -69,13 +69,16 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowS
 			r.Margin += (b.Margin - r.Margin) * weights[i] / known
 		}
 	}
+	if known < influentialShare { // the errors of these voters say little about the result
+		r.Margin = 0
+	}
 	if f.Margin > 0 && len(ballots) > 1 {
 		r.Margin = f.Margin
 	}
 	if off := f.Spread.At(r.Number); off > 0 && ownRowScore > 0 {
 		r.Margin = ownRowScore*off + (1-ownRowScore)*cmp.Or(r.Margin, off)
 	}
-	if r.Margin == 0 && f.SelfWeight == 0 && !f.IsFixed { // Spread was measured with these very weights
+	if r.Margin == 0 && f.SelfWeight < influentialShare && !f.IsFixed { // Spread was measured with about these weights
 		r.Margin = f.Spread.At(r.Number)
 	}
 	f.setAgreement(&r, ballots, weights)
