@@ -9,7 +9,8 @@ import sys
 import warnings
 from typing import Any
 
-PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
+PLAIN = {"--lend=false": "lend=False", "--lend": "lend=True"}
+PLAIN |= {"--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
 PLAIN |= {"--person=": 'person=""', "--live": "live=True", "--weights": "weights="}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust|person|threshold"

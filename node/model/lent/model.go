@@ -57,7 +57,7 @@ func WhyNot(m ml.Model) error {
 	case !properties.InProcess:
 		return fmt.Errorf("this model runs in another program, so it cannot be lent. %w", advice.ChooseLendable)
 	case properties.Lendable && properties.Imported:
-		return errors.New("its model file is not lent. Add --lend")
+		return fmt.Errorf("its model file is not lent. %w", advice.Lend)
 	case properties.Imported:
 		return fmt.Errorf("this SVM stores training rows as support vectors, so it is not lent. %w", advice.ChooseLendable)
 	case ml.IsBuiltIn(m):
