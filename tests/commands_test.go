@@ -100,8 +100,14 @@ for clinic in south west; do
 	caucus export $clinic.csv --label diagnosis --drop birthday --groups 20 --members-only --model linear --save $clinic.caucus
 done
 `,
-	"model-servers.md":    "caucus up\n",
-	"batch-prediction.md": "cut -d, -f1,2 test.csv >sample.csv\ncut -d, -f1,3- labelled.csv | tee new.csv >test.csv\n",
+	"model-servers.md": "caucus up\n",
+	"batch-prediction.md": `
+cut -d, -f1,2 test.csv >sample.csv
+cut -d, -f1,3- labelled.csv | tee new.csv >test.csv
+mkdir -p sales/year=2024
+command caucus train titanic.csv --label Survived --model tree --save earlier.caucus
+command caucus consensus earlier.caucus new.csv --save sales/year=2024/part.0.parquet
+`,
 }
 
 // wantedOutput has patterns that the output of a document's commands must match.
