@@ -181,7 +181,7 @@ func TestPackSaysWhyAModelIsLeftOut(t *testing.T) {
 	for want, m := range map[string]ml.Model{
 		"knn stores training rows": knn,
 		"runs in another program":  declaring{knn, ml.Properties{}},
-		"Add --lend":               declaring{knn, ml.Properties{InProcess: true, Imported: true, Lendable: true}},
+		"add --lend":               declaring{knn, ml.Properties{InProcess: true, Imported: true, Lendable: true}},
 		"support vectors":          declaring{knn, ml.Properties{InProcess: true, Imported: true}},
 		"belong to others":         declaring{knn, ml.Properties{InProcess: true, Packed: true}},
 		"this kind of model":       declaring{knn, ml.Properties{InProcess: true}},
