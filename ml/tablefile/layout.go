@@ -133,7 +133,9 @@ func (t *Reader) openText(in *bufio.Reader) error {
 	if jsonStart.Match(start) {
 		return t.openJSON(rows, bytes.ContainsRune(start, '\n'))
 	}
-	if first, _, _ := bytes.Cut(start, []byte("\n")); t.layout.Clean && !bytes.ContainsAny(first, string(rows.separator)+`"`) {
+	first, _, _ := bytes.Cut(start, []byte("\n"))
+	isHeader := t.layout.Clean || slices.Equal(t.layout.Names, []string{string(bytes.TrimSpace(first))})
+	if isHeader && !bytes.ContainsAny(first, string(rows.separator)+`"`) {
 		rows.separator = ',' // the table has one column, so what looked like a separator is part of its cells
 	}
 	names, err := rows.wekaNames()

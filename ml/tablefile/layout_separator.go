@@ -19,6 +19,9 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 	if n := max(consistentLines(all, tabs), consistentLines(lines, tabs)); n > 0 && n >= consistent {
 		separator, consistent = '\t', n // tabs inside quotes count too, since TSV files often have stray quotes
 	}
+	if separator != ',' && isPunctuation(separator, lines) {
+		consistent = 0
+	}
 	switch {
 	case (consistent == 0 || separator == '\t') && areSpaceSeparated(lines, consistent):
 		return ' ', false
@@ -33,6 +36,23 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 		return separator, true
 	}
 	return ',', false
+}
+
+// isPunctuation reports whether a separator occurs only here and there, as in one column of texts. A table has it in most
+// of its text, or, below a long preamble, in all of the last lines.
+func isPunctuation(separator rune, lines []string) bool {
+	var linesWith, bytesWith, allBytes, finalRun int
+	for _, line := range lines {
+		allBytes += len(line)
+		if !strings.ContainsRune(line, separator) {
+			finalRun = 0
+			continue
+		}
+		linesWith++
+		bytesWith += len(line)
+		finalRun++
+	}
+	return 2*linesWith < len(lines) && 2*bytesWith < allBytes && finalRun < 3
 }
 
 // areSpaceSeparated reports whether spaces separate the cells: nearly all lines have the same number
