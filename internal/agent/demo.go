@@ -39,7 +39,7 @@ type Demo struct {
 	settings.Settings
 	Nodes int // 0 means the default
 
-	common node.Config // all nodes get its fixed weights and trusted members
+	common node.Config // all nodes get its fixed weights, trusted members and allowed origins
 }
 
 // planSharedTable plans nodes that are all trained on one table.
@@ -173,6 +173,7 @@ func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port
 		StateRoot: filepath.Join(root, "up"),
 		Weights:   demo.common.Weights,
 		Trust:     demo.common.Trust,
+		Origins:   demo.common.Origins,
 		IsDemo:    true,
 	}
 	if demo.Nodes != 0 && demo.Nodes != defaultDemoNodes { // or a smaller demo would miss the members of a larger one

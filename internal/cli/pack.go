@@ -14,7 +14,8 @@ import (
 )
 
 func packCommand(a *asker) *cobra.Command {
-	return &cobra.Command{
+	var save string
+	cmd := &cobra.Command{
 		Use:   "pack FILE",
 		Short: "Save the whole team as one model file",
 		Long: `Save the whole team as one model file, which predicts offline.
@@ -23,6 +24,9 @@ The file has your model and those that teammates lend (--lend). Your node must b
 		Example: `  caucus pack titanic.caucus
   caucus serve --model-file titanic.caucus`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if save != "" {
+				args = append(args, save)
+			}
 			if len(args) != 1 {
 				return usageError("give one file to write, for example: caucus pack team.caucus")
 			}
@@ -48,6 +52,8 @@ The file has your model and those that teammates lend (--lend). Your node must b
 			}, show)
 		},
 	}
+	cmd.Flags().StringVar(&save, "save", "", "The `FILE` to write, in place of the argument")
+	return cmd
 }
 
 // showPack lists the content of a packed team, so that the user can decide whether to share the file.

@@ -14,21 +14,26 @@ import (
 )
 
 func stopCommand() *cobra.Command {
-	return &cobra.Command{
+	var node string
+	cmd := &cobra.Command{
 		Use:   "stop NAME",
 		Short: "Stop one of your nodes on this machine gracefully",
 		Long: `Stop one of your nodes, as Ctrl-C does. NAME is a name or address from
 "caucus ps". The nodes of "caucus up" stop together.`,
 		Example:    `  caucus stop ana-tree`,
 		SuggestFor: []string{"down", "kill"},
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return fmt.Errorf(`name one node to stop. "%s ps" lists them`, programName())
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if node != "" {
+				args = append(args, node)
 			}
-			return nil
+			if len(args) != 1 {
+				return usageError(`name one node to stop. "%s ps" lists them`, programName())
+			}
+			return stop(cmd.Context(), args[0])
 		},
-		RunE: func(cmd *cobra.Command, args []string) error { return stop(cmd.Context(), args[0]) },
 	}
+	cmd.Flags().StringVar(&node, "node", "", "The node's `NAME`, in place of the argument")
+	return cmd
 }
 
 func stop(ctx context.Context, name string) error {

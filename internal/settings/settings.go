@@ -69,7 +69,7 @@ type Settings struct {
 	LabelsFrom  []string `flag:"labels-from" in:"set" traits:"weighting" description:"Also learn vote weights from the labelled rows of these members: <NAMES>, or \"members\" for all"`
 	Weights     []string `flag:"weights" in:"set,up" traits:"weighting" description:"Fix the vote weights as <NAME=WEIGHT> pairs, such as knn=2,svm=1; unnamed members get 1, 0 excludes one, and --weights= learns them again"`
 	Trust       []string `flag:"trust" in:"set,up" traits:"weighting" description:"Take the out-of-fold predictions of these members at face value, and never mute them for disagreeing with the team: <NAMES>, or \"members\" for all"`
-	AllowOrigin []string `flag:"allow-origin" description:"Allow cross-origin (CORS) requests from <ORIGINS>, such as https://ana.github.io; * allows all"`
+	AllowOrigin []string `flag:"allow-origin" in:"up" description:"Allow cross-origin (CORS) requests from <ORIGINS>, such as https://ana.github.io; * allows all"`
 	Config      string   `flag:"config" traits:"selects,path" description:"Read settings from the YAML <FILE>"`
 	TokenFile   string   `flag:"token-file" traits:"path" description:"Read the team's token from <FILE>, for nodes that start together; the first one creates it"`
 
