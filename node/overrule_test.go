@@ -39,7 +39,7 @@ func testFixedWeights(t *simulation.T) {
 		{"somebody must vote", `{` + row + `, "weights": {"ana": 0, "bo": 0, "cy": 0}}`, "every member has the weight 0"},
 		{"a weight is not negative", `{` + row + `, "weights": {"bo": -1}}`, `the weight of \"bo\" is -1`},
 		{"null is not 0", `{` + row + `, "weights": {"bo": null}}`, "weights needs a number"},
-		{"a list has no names", `{` + row + `, "weights": [1, 2, 3]}`, "weights needs a number"},
+		{"a list has no names", `{` + row + `, "weights": [1, 2, 3]}`, `\"weights\" was ignored`},
 	} {
 		if got := post(ana, "/consensus", c.body); !strings.Contains(got, c.want) {
 			t.Errorf("%s: want %s in %s", c.rule, c.want, got)

@@ -58,6 +58,8 @@ type Question struct {
 	Instances []Features `json:"instances,omitempty" description:"many input rows, instead of features"`
 	Originals *Features  `json:"originals,omitempty" description:"the text that each value of features was parsed from, for external models (since 0.8.0)"`
 	Options
+
+	Notes []string `json:"-"` // about the parts of the request that were ignored
 }
 
 // Options control how /consensus collects and combines the votes. In a GET they are query parameters.
@@ -105,8 +107,8 @@ type Prediction struct {
 
 // Predictions is the output of one model for many rows.
 type Predictions struct {
-	Predictions   []*float64  `json:"predictions" description:"per row: index into classes, or the predicted value; null if the model abstains"`
-	Labels        []string    `json:"labels" description:"per row: the predicted class, or the rounded value as text; empty if the model abstains"`
+	Predictions   []*float64  `json:"predictions" nullable:"false" description:"per row: index into classes, or the predicted value; null if the model abstains"`
+	Labels        []string    `json:"labels" nullable:"false" description:"per row: the predicted class, or the rounded value as text; empty if the model abstains"`
 	Classes       []string    `json:"classes" description:"the classes; none in regression"`
 	Probabilities [][]float64 `json:"probabilities,omitempty" description:"per row: probabilities in the order of classes; null if the model abstains"`
 	Model         string      `json:"model" description:"model type, such as randforest"`
@@ -132,9 +134,9 @@ type Consensus struct {
 	Invited    int                `json:"invited" description:"number of members that were eligible to vote, this node included: the length of votes"`
 	Counted    int                `json:"counted" description:"number of members that voted, and did not abstain or fail"`
 	Unanimous  bool               `json:"unanimous" description:"all counted votes are for the same class; in regression, within the error margin of the prediction"`
-	Shares     map[string]float64 `json:"shares" description:"the ensemble's probability by class (with method majority: its share of the votes); empty in regression"`
+	Shares     map[string]float64 `json:"shares" nullable:"false" description:"the ensemble's probability by class (with method majority: its share of the votes); empty in regression"`
 	Agreement  float64            `json:"agreement" description:"weighted share of the votes for the predicted class; in regression 1 for equal votes, down to 0"`
-	Votes      []Vote             `json:"votes" description:"each invited member's vote, or why it gave none"`
+	Votes      []Vote             `json:"votes" nullable:"false" description:"each invited member's vote, or why it gave none"`
 	Missing    []string           `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
 	Expert     string             `json:"expert,omitempty" description:"name of an offline member that has most of the training rows similar to this one"`
 	Because    string             `json:"because,omitempty" description:"with the option why: the explanation as a sentence"`
@@ -173,7 +175,7 @@ type Vote struct {
 
 // Batch is the ensemble prediction for many rows.
 type Batch struct {
-	Results   []Result    `json:"results" description:"the ensemble prediction for each row, in the order of the input"`
+	Results   []Result    `json:"results" nullable:"false" description:"the ensemble prediction for each row, in the order of the input"`
 	Classes   []string    `json:"classes" description:"the classes of all members; none in regression"`
 	Status    string      `json:"status" enum:"ok,partial,minority,single,unsure" description:"as for one row, but never tie; unsure if any row got no vote"`
 	Summary   string      `json:"summary" description:"the result as a sentence"`
@@ -182,7 +184,7 @@ type Batch struct {
 	Invited   int         `json:"invited" description:"number of members that were eligible to vote, this node included: the length of votes"`
 	Trained   int         `json:"trained,omitempty" description:"number of rows that are, or may be, in a voter's training data; needs the password"`
 	NotJoined bool        `json:"not_joined,omitempty" description:"the node has failed to join its team; the first note says so (since 0.7.0)"`
-	Votes     []BatchVote `json:"votes" description:"each invited member's predictions, or why it gave none"`
+	Votes     []BatchVote `json:"votes" nullable:"false" description:"each invited member's predictions, or why it gave none"`
 	Missing   []string    `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
 	Notes     []string    `json:"notes,omitempty" description:"warnings about the input or the team"`
 	Round     string      `json:"round" description:"id of this request"`

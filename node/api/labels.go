@@ -32,7 +32,7 @@ type Weights struct {
 	Reason  string         `json:"reason" description:"how the weights came about, as a sentence"`
 	Power   float64        `json:"power" description:"calibration exponent: above 1 sharpens the ensemble's probabilities, below 1 flattens them"`
 	Off     float64        `json:"off,omitempty" description:"regression: 90th percentile of the ensemble's absolute error"`
-	Members []MemberWeight `json:"members" description:"the weight and score of each voting member"`
+	Members []MemberWeight `json:"members" nullable:"false" description:"the weight and score of each voting member"`
 	Worth   Worth          `json:"worth,omitzero" description:"whether the ensemble beats this node's own model on this node's rows"`
 
 	Notes []string `json:"notes,omitempty" description:"warnings about the team and the settings, such as who is muted, with the evidence (since 0.9.0)"`

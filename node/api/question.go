@@ -17,6 +17,21 @@ func ParseQuestion(body []byte) (q Question, bare bool, err error) {
 	if bytes.HasPrefix(body, []byte(`"`)) && json.Unmarshal(body, &text) == nil && strings.IndexAny(text, "[{") == 0 {
 		body = []byte(text)
 	}
+	if q, bare, err = parseQuestion(body); bare {
+		return q, true, err
+	}
+	cleaned, notes := IgnoreStray[struct {
+		Question
+		Data any `json:"data"`
+	}](body)
+	if cleaned != nil {
+		q, bare, err = parseQuestion(cleaned)
+	}
+	q.Notes = notes
+	return q, bare, err
+}
+
+func parseQuestion(body []byte) (q Question, bare bool, err error) {
 	var row Features
 	if bytes.HasPrefix(bytes.TrimSpace(body), []byte("[")) {
 		err := ParseJSON(body, &q.Instances)

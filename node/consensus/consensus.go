@@ -156,7 +156,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
 	r.notes = slices.Concat(r.joinNote(), r.pendingNote(), r.awayNote(), r.notLentNotes(), r.onlyByIDNote(),
-		r.lostVotesNotes(), r.missingColumnsNotes(), r.findingNotes(), r.auditNotes(), r.notes)
+		r.lostVotesNotes(), r.missingColumnsNotes(), r.findingNotes(), r.auditNotes(), asked.Notes, r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Internal {
 		if r.Consensus = r.consensus(); o.Explain {

@@ -8,6 +8,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/train"
+	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"
 )
@@ -42,11 +43,20 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 		notes = append(notes, "no model receives these columns: "+question.ListNames(unused))
 	} else {
 		for _, name := range unused {
-			notes = append(notes, view.Self.Card.UnknownColumnNote(name))
+			notes = append(notes, unusedNote(view, name))
 		}
 	}
 	notes = slices.Concat(lackingColumnNotes(view, asked), markerNotes(view.Voters, asked), notes)
 	return notes[:min(len(notes), maxNotes)]
+}
+
+// unusedNote returns the note for a value of a single row that no model receives.
+func unusedNote(view *team.View, name string) string {
+	note := view.Self.Card.UnknownColumnNote(name)
+	if api.IsOption(name) {
+		note += ". " + api.IgnoredNote(name)
+	}
+	return note
 }
 
 // lackingColumnNotes warns if a file or a batch lacks columns that members' models need. A single row gets no warning: its

@@ -50,6 +50,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	if m.OtherTask != "" || !view.IsUsual(asked) {
 		given, notes = view.Similarity().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked)
 	}
+	notes = append(notes, asked.Notes...)
 	ballots, err := voteAlone(ctx, view, m, given)
 	if err != nil {
 		return nil, err

@@ -20,7 +20,8 @@ import (
 type Rows struct {
 	Names
 	Values   []ml.Row
-	FromFile bool // the rows come from a file, which may have more columns than the models need
+	FromFile bool     // the rows come from a file, which may have more columns than the models need
+	Notes    []string // about the parts of the request that were ignored
 
 	cells  []ml.Row     // the file's raw values; see table.Spell
 	forms  []table.Form // the format in which each column was parsed
@@ -53,7 +54,7 @@ func arrange(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	lists, ownNames := false, true
 	for i := range features {
 		f := &features[i]
-		if err := convertLegacyNames(f, own.Columns); err != nil {
+		if err := r.convertLegacyNames(f, own.Columns); err != nil {
 			return Rows{}, err
 		}
 		for name := range f.ByName {
@@ -140,7 +141,7 @@ func (r *Rows) fill(features []api.Features) {
 }
 
 // convertLegacyNames turns values named feature0, feature1 and so on, as legacy clients send them, into a list.
-func convertLegacyNames(f *api.Features, own []ml.Column) error {
+func (r *Rows) convertLegacyNames(f *api.Features, own []ml.Column) error {
 	const first = "feature0"
 	if _, ok := f.ByName[first]; !ok || slices.ContainsFunc(own, func(c ml.Column) bool { return c.Name == first }) {
 		return nil
@@ -152,6 +153,14 @@ func convertLegacyNames(f *api.Features, own []ml.Column) error {
 			return fmt.Errorf("feature%d (%s) is missing. To omit missing values, send the features by name", j, own[j].Name)
 		}
 		f.List[j] = value
+	}
+	if r.Notes == nil && len(f.ByName) > len(own) {
+		for _, name := range slices.Sorted(maps.Keys(f.ByName)) {
+			j, err := strconv.Atoi(strings.TrimPrefix(name, "feature"))
+			if isUsed := err == nil && j < len(own); !isUsed && len(r.Notes) < api.MaxIgnored {
+				r.Notes = append(r.Notes, api.IgnoredNote(name))
+			}
+		}
 	}
 	f.ByName = nil
 	return nil

@@ -128,7 +128,7 @@ func (s *Server) awaitEvaluation(c *gin.Context, o *consensus.Options, wait time
 
 // consensusTable predicts each row of a CSV file.
 func (s *Server) consensusTable(c *gin.Context) (any, error) {
-	table, err := decodeTable(c)
+	table, notes, err := decodeTable(c)
 	if err != nil {
 		return nil, err
 	}
@@ -151,9 +151,14 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v := s.AwaitWeights(c, &o)
-	return consensus.PredictTable(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
+	reply, err := consensus.PredictTable(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
 		return s.finishRound(c, r, table.Quorum)
 	})
+	if err != nil {
+		return nil, err
+	}
+	reply.Notes = slices.Concat(reply.Notes, notes, ignoredParameters(c.Request.URL.Query()))
+	return reply, nil
 }
 
 // finishRound records a round in the counters and the history. It returns an error if fewer than quorum members voted.

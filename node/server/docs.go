@@ -2,13 +2,11 @@ package server
 
 import (
 	"cmp"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
@@ -50,49 +48,91 @@ func (s *Server) addDocs() {
 
 var pathParameter = regexp.MustCompile(`:(\w+)`)
 
+// A Tag is a section of /docs.
+type Tag int
+
+// The tags, in their order.
+const (
+	TagConsensus Tag = iota
+	TagModel
+	TagTeam
+	TagScores
+	TagFiles
+	TagNode
+)
+
+var tags = []openapi31.Tag{
+	TagConsensus: {Name: "consensus", Description: new("Predictions of the ensemble")},
+	TagModel:     {Name: "model", Description: new("One member's model")},
+	TagTeam:      {Name: "team", Description: new("Members and their activity")},
+	TagScores:    {Name: "scores", Description: new("Evaluation, weights and labelled rows")},
+	TagFiles:     {Name: "files", Description: new("Tables and model files")},
+	TagNode:      {Name: "node", Description: new("Health, settings and credentials")},
+}
+
 func (s *Server) document(card ml.Card) ([]byte, error) {
 	r := openapi31.NewReflector()
 	r.Spec.Info.WithTitle("Caucus").WithVersion(cmp.Or(s.Version, "dev")).
 		WithDescription("A node of a peer-to-peer ensemble. /predict queries its own model, and /consensus combines the votes of all members. " +
 			"Not listed: /v2 (Open Inference Protocol), /metrics (Prometheus), the web UI's event streams, and routes between nodes.")
+	r.Spec.WithTags(tags...)
 	r.Spec.SetHTTPBearerTokenSecurity("password", "", "The node's password. To print it: caucus invite --password")
-	r.AddTypeMapping(ml.Value{}, cell{})
-	r.AddTypeMapping(api.Features{}, row{})
-	r.AddTypeMapping(api.Threshold{}, threshold{})
+	addSchemas(r, card)
 	for _, route := range s.routes {
 		if route.summary == "" {
 			continue
 		}
-		path := pathParameter.ReplaceAllString(route.path, "{$1}")
-		o, err := r.NewOperationContext(route.method, path)
-		if err != nil {
+		if err := route.describe(r, card); err != nil {
 			return nil, err
-		}
-		o.SetSummary(route.summary)
-		for _, match := range pathParameter.FindAllStringSubmatch(route.path, -1) { // the library reads parameters from struct tags
-			tag := fmt.Sprintf("path:%q description:%q", match[1], describePathParameter(path))
-			field := reflect.StructField{Name: "Value", Type: reflect.TypeFor[string](), Tag: reflect.StructTag(tag)}
-			o.AddReqStructure(reflect.New(reflect.StructOf([]reflect.StructField{field})).Interface())
-		}
-		describeRequest(o, route.in)
-		operation := o.(openapi31.OperationExposer).Operation()
-		if route.method == http.MethodGet && (path == "/consensus" || strings.HasSuffix(path, "/predict")) {
-			operation.Parameters = valueParameters(card)
-		}
-		describeReply(o, route.out)
-		if route.access >= Monitor {
-			o.AddSecurity("password")
-		}
-		if err := r.AddOperation(o); err != nil {
-			return nil, err
-		}
-		_, isFile := route.in.(File)
-		if body := operation.RequestBody; body != nil && body.RequestBody != nil && !isFile {
-			content := body.RequestBody.Content["application/json"]
-			body.RequestBody.Content["application/json"] = *content.WithExample(exampleBody(route.in, card))
 		}
 	}
 	return r.Spec.MarshalJSON()
+}
+
+// describe adds the route to a document.
+func (r *Route) describe(document *openapi31.Reflector, card ml.Card) error {
+	path := pathParameter.ReplaceAllString(r.path, "{$1}")
+	o, err := document.NewOperationContext(r.method, path)
+	if err != nil {
+		return err
+	}
+	o.SetID(r.operationID())
+	o.SetTags(tags[r.tag].Name)
+	o.SetSummary(r.summary)
+	for _, match := range pathParameter.FindAllStringSubmatch(r.path, -1) { // the library reads parameters from struct tags
+		tag := fmt.Sprintf("path:%q description:%q", match[1], describePathParameter(path))
+		field := reflect.StructField{Name: "Value", Type: reflect.TypeFor[string](), Tag: reflect.StructTag(tag)}
+		o.AddReqStructure(reflect.New(reflect.StructOf([]reflect.StructField{field})).Interface())
+	}
+	describeRequest(o, r.query)
+	describeRequest(o, r.in)
+	operation := o.(openapi31.OperationExposer).Operation()
+	if r.method == http.MethodGet && (path == "/consensus" || strings.HasSuffix(path, "/predict")) {
+		operation.Parameters = featureParameters(card)
+	}
+	describeReply(o, r.out)
+	if r.access >= Monitor {
+		o.AddSecurity("password")
+	}
+	if err := document.AddOperation(o); err != nil || r.in == nil {
+		return err
+	}
+	body := operation.RequestBody.RequestBody
+	_, isOptional := r.in.(api.RemoveOptions)
+	body.WithRequired(!isOptional)
+	if content, ok := body.Content["application/json"]; ok {
+		body.Content["application/json"] = *content.WithExample(exampleBody(r.in, card))
+	}
+	return nil
+}
+
+// operationID returns the name of the route's function in generated clients, such as getMarksByName.
+func (r *Route) operationID() string {
+	id := strings.ToLower(r.method)
+	for word := range strings.FieldsSeq(strings.NewReplacer("/", " ", ".", " ", ":", "by ").Replace(r.path)) {
+		id += strings.ToUpper(word[:1]) + word[1:]
+	}
+	return id
 }
 
 func describePathParameter(path string) string {
@@ -116,30 +156,6 @@ type anyOf []any
 
 // streamOf stands for a reply of server-sent events, each with JSON of one type as its data.
 type streamOf struct{ data any }
-
-// These types have the schemas that reflection cannot derive: those of null, ml.Value, api.Features and api.Threshold.
-type (
-	null      struct{}
-	cell      struct{}
-	row       struct{}
-	threshold struct{}
-)
-
-const cellSchema = `{"type": ["number", "string", "boolean", "null"]}`
-
-func (null) InlineJSONSchema() {}
-
-func (null) JSONSchemaBytes() ([]byte, error) { return []byte(`{"type": "null"}`), nil }
-
-func (cell) JSONSchemaBytes() ([]byte, error) { return []byte(cellSchema), nil }
-
-func (row) JSONSchemaBytes() ([]byte, error) {
-	return []byte(`{"type": ["array", "object"], "items": ` + cellSchema + `, "additionalProperties": ` + cellSchema + `}`), nil
-}
-
-func (threshold) JSONSchemaBytes() ([]byte, error) {
-	return []byte(`{"type": ["string", "object"], "pattern": "^balanced$", "additionalProperties": {"type": "number"}}`), nil
-}
 
 func describeRequest(o openapi.OperationContext, in any) {
 	switch in := in.(type) {
@@ -170,49 +186,4 @@ func describeReply(o openapi.OperationContext, out any) {
 		o.AddRespStructure(out)
 	}
 	o.AddRespStructure(api.Problem{}, openapi.WithContentType("application/problem+json"), func(cu *openapi.ContentUnit) { cu.IsDefault = true })
-}
-
-// valueParameters describes the features as query parameters.
-func valueParameters(card ml.Card) (parameters []openapi31.ParameterOrReference) {
-	for _, column := range card.Columns[:min(shownColumns, len(card.Columns))] {
-		if slices.Contains(optionNames, column.Name) {
-			continue // a column with the name of an option cannot be given in the URL
-		}
-		p := (&openapi31.Parameter{}).WithName(column.Name).WithIn(openapi31.ParameterInQuery).
-			WithDescription("a feature of this node's model").WithSchemaItem("type", "string").WithExample(column.Example())
-		parameters = append(parameters, openapi31.ParameterOrReference{Parameter: p})
-	}
-	return parameters
-}
-
-const shownColumns = 20 // limit of features in the examples of /docs
-
-// exampleBody returns an example request of the same type as kind, with values that suit this node's model.
-func exampleBody(kind any, card ml.Card) any {
-	row := api.Features{ByName: map[string]ml.Value{}}
-	names, cells := []string{card.Target}, []string{""}
-	if len(card.Labels) > 0 {
-		cells[0] = card.Labels[0]
-	} else if card.Number != nil {
-		cells[0] = ml.Number(card.Number.Typical).String()
-	}
-	for _, column := range card.Columns[:min(shownColumns, len(card.Columns))] {
-		row.ByName[column.Name] = ml.Parse(column.Example())
-		names, cells = append(names, column.Name), append(cells, column.Example())
-	}
-	var table strings.Builder
-	_ = csv.NewWriter(&table).WriteAll([][]string{names, cells}) // writing to a strings.Builder cannot fail
-	switch kind.(type) {
-	case api.Table:
-		return api.Table{CSV: table.String()}
-	case api.TestTable:
-		return api.TestTable{CSV: table.String()}
-	case api.RemoveOptions:
-		return kind
-	case api.Settings:
-		return api.Settings{Model: new("tree")}
-	case []api.Labelled:
-		return []api.Labelled{{Features: &row, Label: cells[0]}}
-	}
-	return api.Question{Features: &row}
 }

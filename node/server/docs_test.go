@@ -31,8 +31,13 @@ func TestDocsCanBeTried(t *testing.T) {
 	}
 	ctx, cancel = context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	for _, route := range []string{"get_predict", "post_predict", "get_consensus", "post_consensus", "post_consensus_table"} {
-		in := func(element string) chromedp.CSS { return chromedp.CSS("#operations-default-" + route + " " + element) }
+	if first, err := chromedp.Run(ctx, chromedp.Text(chromedp.CSS(".opblock-summary-path"))); err != nil || !strings.HasSuffix(first, "/consensus") {
+		t.Errorf("the page starts with %q, %v", first, err)
+	}
+	for _, route := range []string{
+		"model-getPredict", "model-postPredict", "consensus-getConsensus", "consensus-postConsensus", "consensus-postConsensusTable",
+	} {
+		in := func(element string) chromedp.CSS { return chromedp.CSS("#operations-" + route + " " + element) }
 		err := chromedp.Do(ctx, chromedp.Click(in(".opblock-summary-control")), chromedp.Click(in(".try-out__btn")), chromedp.Click(in(".execute")))
 		if err != nil {
 			t.Fatalf("%s: %v", route, err)

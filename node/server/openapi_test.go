@@ -21,6 +21,8 @@ func testOpenAPIDescribesEverything(t *simulation.T) {
 	type described struct{ Name, Description string }
 	var document struct {
 		Paths map[string]map[string]struct {
+			OperationID string
+			Tags        []string
 			Parameters  []described
 			RequestBody json.RawMessage
 		}
@@ -41,8 +43,13 @@ func testOpenAPIDescribesEverything(t *simulation.T) {
 			}
 		}
 	}
+	isTaken := map[string]bool{"": true}
 	for path, operations := range document.Paths {
 		for method, operation := range operations {
+			if isTaken[operation.OperationID] || len(operation.Tags) != 1 {
+				t.Errorf("%s %s has the id %q and the tags %q", method, path, operation.OperationID, operation.Tags)
+			}
+			isTaken[operation.OperationID] = true
 			for _, p := range operation.Parameters {
 				if p.Description == "" {
 					t.Errorf("%s %s: the parameter %s has no description", method, path, p.Name)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -125,6 +126,21 @@ func (s *Server) MergeOptions(o *api.Options, query url.Values) error {
 		}
 	}
 	return nil
+}
+
+// isURLOption reports whether MergeOptions reads a parameter of this name.
+func isURLOption(name string) bool {
+	return slices.Contains(optionNames, name) || slices.Contains(rowOptionNames, name)
+}
+
+// ignoredParameters returns a note for each parameter that MergeOptions does not read.
+func ignoredParameters(query url.Values) (notes []string) {
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		if !isURLOption(name) && len(notes) < api.MaxIgnored {
+			notes = append(notes, api.IgnoredNote(name))
+		}
+	}
+	return notes
 }
 
 // setOption parses the option "for" or "here" into o. For privacy, here=false never resets an o.Here that is already true.

@@ -64,6 +64,9 @@ func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 		q.Features, q.Instances = &q.Instances[0], nil
 	}
 	q.Show, q.Why = given.Get("show") == "true", given.Get("why") == "true"
+	given.Del("show")
+	given.Del("why")
+	q.Notes = ignoredParameters(given)
 	_, err = readBody(c) // the body is consumed, but this clears the read deadline
 	return q, cmp.Or(err, s.MergeOptions(&q.Options, given))
 }

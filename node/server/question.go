@@ -42,6 +42,7 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 		return q, asked, errors.New("the request has no feature values: " + example(v.Self.Card.Card))
 	}
 	asked, err = s.Rows(c, v, features)
+	asked.Notes = append(asked.Notes, q.Notes...)
 	if err == nil && q.Why && !asked.ArePictures() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {
 		err = fmt.Errorf("without the password, this row is too large to explain: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)
 	}
@@ -85,6 +86,7 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	if err != nil {
 		return q, err
 	}
+	q.Notes = append(q.Notes, ignoredParameters(given)...)
 	return q, s.MergeOptions(&q.Options, given)
 }
 
@@ -138,23 +140,45 @@ func readBody(c *gin.Context) ([]byte, error) {
 
 // DecodeJSON reads a JSON body.
 func DecodeJSON(c *gin.Context, into any) error {
-	body, err := readBody(c)
+	body, err := readJSON(c)
 	if err != nil {
 		return err
 	}
-	if err := checkJSONSize(body); err != nil {
-		return err
-	}
-	return api.ParseJSON(tablefile.StrictJSON(body), into)
+	return api.ParseJSON(body, into)
 }
 
-// fromQuery reads one row: ?Sex=female&Age=29, or ?features=5.1,3.5,1.4,0.2. It deletes named values from query.
+// DecodeRequest is DecodeJSON for a struct with options. It returns a note for each field that it ignores.
+func DecodeRequest[T any](c *gin.Context, into *T) (notes []string, err error) {
+	body, err := readJSON(c)
+	if err != nil {
+		return nil, err
+	}
+	cleaned, notes := api.IgnoreStray[T](body)
+	if cleaned != nil {
+		body = cleaned
+	}
+	return notes, api.ParseJSON(body, into)
+}
+
+func readJSON(c *gin.Context) ([]byte, error) {
+	body, err := readBody(c)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkJSONSize(body); err != nil {
+		return nil, err
+	}
+	return tablefile.StrictJSON(body), nil
+}
+
+// fromQuery reads one row: ?Sex=female&Age=29, or ?features=5.1,3.5,1.4,0.2. It deletes the values from query.
 func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 	if list := query["features"]; list != nil && card.Find("features") < 0 {
 		row := &api.Features{}
 		for value := range strings.SplitSeq(strings.Trim(strings.Join(list, ","), "[] "), ",") {
 			row.List = append(row.List, ml.ParseCell(value))
 		}
+		delete(query, "features")
 		return row, nil
 	}
 	row := &api.Features{ByName: map[string]ml.Value{}}

@@ -29,8 +29,10 @@ type Route struct {
 	sendError    func(*gin.Context, error)
 	maxUpload    int64 // size limit of a request body from the node's owner on localhost; 0 means the usual limit
 
+	tag     Tag
 	summary string // text for /docs; a route without one is not listed
 	in, out any    // values with the types of the request and reply bodies
+	query   any    // a struct whose fields with the tag "query" are the parameters, or nil
 }
 
 // Route adds a route with a pattern such as "GET /marks/:name". Call it before [Server.Handler].
@@ -43,7 +45,18 @@ func (s *Server) Route(pattern string, access Access, handle Handler) *Route {
 
 // Doc lists the route in /docs and /openapi.json. in and out have the types of the request and the reply; in may be nil.
 // Use [File] for a body that is not JSON, and a pointer for a reply that can be null.
-func (r *Route) Doc(in, out any, summary string) { r.in, r.out, r.summary = in, out, summary }
+func (r *Route) Doc(tag Tag, in, out any, summary string) {
+	r.tag = tag
+	r.in = in
+	r.out = out
+	r.summary = summary
+}
+
+// Query documents the parameters in the URL, which are the fields of a struct that have the tag "query".
+func (r *Route) Query(parameters any) *Route {
+	r.query = parameters
+	return r
+}
 
 // Upload raises the body limit to maxBytes for the node's owner on localhost. The handler must stream the body to disk.
 func (r *Route) Upload(maxBytes int64) *Route {
@@ -63,66 +76,65 @@ func (s *Server) mountRoutes(g *gin.Engine) {
 
 // addCoreRoutes adds the routes that every node has. Each add-on has its own in a routes.go.
 func (s *Server) addCoreRoutes() {
-	s.Route("GET /predict", Public, s.predict).Doc(nil, api.Prediction{},
+	s.Route("GET /predict", Public, s.predict).Doc(TagModel, nil, api.Prediction{},
 		"Predict one row with this node's own model. Pass features by name, or by position as feature0, feature1 and so on.")
-	s.Route("POST /predict", Public, s.predict).Doc(api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
+	s.Route("POST /predict", Public, s.predict).Doc(TagModel, api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
 		"Predict one row (features) or many (instances) with this node's own model.")
-	s.Route("GET /consensus", Public, s.consensus).Doc(api.Options{}, api.Consensus{},
+	s.Route("GET /consensus", Public, s.consensus).Query(api.Options{}).Doc(TagConsensus, nil, api.Consensus{},
 		"Get the ensemble prediction for one row, with every member's vote.")
-	s.Route("POST /consensus", Public, s.consensus).Doc(api.Question{}, anyOf{api.Consensus{}, api.Batch{}},
+	s.Route("POST /consensus", Public, s.consensus).Doc(TagConsensus, api.Question{}, anyOf{api.Consensus{}, api.Batch{}},
 		"Get the ensemble prediction for one row (features) or many (instances). Send an image as a file in a form. "+
 			"With Accept: text/event-stream, the votes on one row are streamed.")
-	s.Route("POST /consensus/table", Public, s.consensusTable).Doc(api.Table{}, api.ScoredTable{},
+	s.Route("POST /consensus/table", Public, s.consensusTable).Doc(TagConsensus, api.Table{}, api.ScoredTable{},
 		"Predict each row of a CSV file, and return the rows with new columns.")
-	s.Route("GET /card", Public, s.card).Doc(nil, api.Card{},
+	s.Route("GET /card", Public, s.card).Doc(TagModel, nil, api.Card{},
 		"Get the model card: features, target, classes and score.")
-	s.Route("GET /via/:id/predict", Public, s.predict).Doc(nil, api.Prediction{},
+	s.Route("GET /via/:id/predict", Public, s.predict).Doc(TagModel, nil, api.Prediction{},
 		"Predict one row with a member's model, relayed by this node.")
-	s.Route("POST /via/:id/predict", Public, s.predict).Doc(api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
+	s.Route("POST /via/:id/predict", Public, s.predict).Doc(TagModel, api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
 		"Predict one row (features) or many (instances) with a member's model, relayed by this node.")
-	s.Route("GET /healthz", AlwaysOpen, s.healthy).Doc(nil, api.Health{},
+	s.Route("GET /healthz", AlwaysOpen, s.healthy).Doc(TagNode, nil, api.Health{},
 		"Liveness check: the node is running.")
-	s.Route("GET /readyz", AlwaysOpen, s.ready).Doc(nil, api.Health{},
+	s.Route("GET /readyz", AlwaysOpen, s.ready).Doc(TagNode, nil, api.Health{},
 		"Readiness check: the node has joined its team, and can predict.")
 	s.Route("GET /gossip", AlwaysOpen, Wrap(s.Team.Cluster)) // the handshake checks the team's token
 
-	s.Route("GET /members", Owner, s.members).Doc(nil, api.Members{},
+	s.Route("GET /members", Owner, s.members).Doc(TagTeam, nil, api.Members{},
 		"List the members of the team.")
-	s.Route("GET /compare", Owner, s.compare).Doc(nil, api.Comparison{},
+	s.Route("GET /compare", Owner, s.compare).Doc(TagTeam, nil, api.Comparison{},
 		"Compare the members' tables, and list likely mismatches.")
-	s.Route("POST /members/:name/remove", Owner, s.remove).Doc(api.RemoveOptions{}, api.Removed{},
+	s.Route("POST /members/:name/remove", Owner, s.remove).Doc(TagTeam, api.RemoveOptions{}, api.Removed{},
 		"Remove a member permanently. The others get a new token.")
-	s.Route("POST /members/:name/retire", Owner, s.retire).Doc(nil, api.Removed{},
+	s.Route("POST /members/:name/retire", Owner, s.retire).Doc(TagTeam, nil, api.Removed{},
 		"Make the team forget an offline member. The token stays, so that member can rejoin.")
-	s.Route("POST /leave", Owner, s.leave).Doc(nil, api.Members{},
+	s.Route("POST /leave", Owner, s.leave).Doc(TagTeam, nil, api.Members{},
 		"Leave the team permanently. The others forget this node.")
-	s.Route("GET /rounds", Owner, s.rounds).Doc(nil, []api.Round{},
+	s.Route("GET /rounds", Owner, s.rounds).Doc(TagTeam, nil, []api.Round{},
 		"List the team's recent predictions, the newest first. Only this node's own requests have their features.")
-	s.Route("GET /weights", Owner, s.weights).Doc(nil, api.Weights{},
+	s.Route("GET /weights", Owner, s.weights).Doc(TagScores, nil, api.Weights{},
 		"Get each member's weight, and how the ensemble compares with this node's own model.")
-	s.Route("GET /phone", Owner, s.phone).Doc(nil, api.Phone{},
+	s.Route("GET /phone", Owner, s.phone).Doc(TagNode, nil, api.Phone{},
 		"Get the URL of the web UI for phones, also as a QR code.")
-	s.Route("GET /privacy", Owner, s.sheet).Doc(nil, api.Sheet{},
+	s.Route("GET /privacy", Owner, s.sheet).Doc(TagNode, nil, api.Sheet{},
 		"Get the privacy report: what this node shares with whom, and what it has sent.")
-	s.Route("GET /doctor", Owner, s.doctor).Doc(nil, []api.Finding{},
+	s.Route("GET /doctor", Owner, s.doctor).Doc(TagNode, nil, []api.Finding{},
 		"Run diagnostic checks, with a fix for each failure.")
-	s.Route("GET /settings", Owner, s.setup).Doc(nil, api.Setup{},
+	s.Route("GET /settings", Owner, s.setup).Doc(TagNode, nil, api.Setup{},
 		"Get this node's settings, or why they cannot be changed. They are shown only on the node's own machine.")
-	s.Route("PATCH /settings", LocalOwner, s.changeSetup).Doc(api.Settings{}, api.Setup{},
+	s.Route("PATCH /settings", LocalOwner, s.changeSetup).Query(settingsQuery{}).Doc(TagNode, api.Settings{}, api.Setup{},
 		"Restart this node with other settings; only from its own machine. "+
-			"Status 409 asks for confirmation, at most twice: repeat the request with ?confirm=true. "+
-			"With ?lasting=true, it refuses what a variable or the config file would undo at the next start.")
-	s.Route("GET /credentials", Owner, s.credentials).Doc(nil, api.Credentials{},
+			"Status 409 asks for confirmation, at most twice: repeat the request with ?confirm=true.")
+	s.Route("GET /credentials", Owner, s.credentials).Doc(TagNode, nil, api.Credentials{},
 		"Get the node's password, and its read-only token for /metrics.")
-	s.Route("POST /credentials/rotate", Owner, s.rotateCredentials).Doc(nil, api.Credentials{},
+	s.Route("POST /credentials/rotate", Owner, s.rotateCredentials).Doc(TagNode, nil, api.Credentials{},
 		"Replace the password and the token derived from it. The node keeps its identity and its team.")
 	s.Route("GET /events", Owner, s.events)
 	s.Route("POST /events", Owner, s.events) // Cloudflare's quick tunnels buffer an event stream in reply to a GET
-	s.Route("GET /monitor", Owner, s.monitor).Doc(monitorQuery{}, streamOf{api.Event{}},
+	s.Route("GET /monitor", Owner, s.monitor).Query(monitorQuery{}).Doc(TagTeam, nil, streamOf{api.Event{}},
 		"Stream this node's recent and new events, such as joins, votes and gossiped rounds, as server-sent events.")
-	s.Route("POST /monitor", Owner, s.monitor).Doc(monitorQuery{}, streamOf{api.Event{}},
+	s.Route("POST /monitor", Owner, s.monitor).Query(monitorQuery{}).Doc(TagTeam, nil, streamOf{api.Event{}},
 		"The same as GET /monitor, for proxies that buffer a GET.")
-	s.Route("POST /stop", Local, s.stop).Doc(nil, api.Stopping{},
+	s.Route("POST /stop", Local, s.stop).Doc(TagNode, nil, api.Stopping{},
 		"Stop this node gracefully; only from its own machine.")
 	s.Route("GET /metrics", Monitor, Wrap(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
 }

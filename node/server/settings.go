@@ -60,3 +60,8 @@ func (s *Server) changeSetup(c *gin.Context) (any, error) {
 	}
 	return s.Setup.Now(), nil
 }
+
+type settingsQuery struct {
+	Confirm bool `query:"confirm" description:"go ahead with a change that got status 409"`
+	Lasting bool `query:"lasting" description:"refuse what a variable or the config file would undo at the next start"`
+}

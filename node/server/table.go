@@ -7,18 +7,18 @@ import (
 )
 
 // decodeTable reads the body of POST /consensus/table, as JSON or in the columnar format.
-func decodeTable(c *gin.Context) (table api.Table, err error) {
+func decodeTable(c *gin.Context) (table api.Table, notes []string, err error) {
 	if !isColumnar(c) {
-		err = DecodeJSON(c, &table)
-		return table, err
+		notes, err = DecodeRequest(c, &table)
+		return table, notes, err
 	}
 	var meta api.TableMeta
 	rows, err := decodeColumnar(c, &meta)
 	if err != nil {
-		return table, err
+		return table, nil, err
 	}
 	table = meta.Table
 	table.Header = meta.Names
 	table.Raw = rows
-	return table, nil
+	return table, nil, nil
 }

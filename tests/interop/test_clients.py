@@ -1,6 +1,7 @@
-"""Our HTTP API against KServe's client, and against its own OpenAPI document."""
+"""Our HTTP API against KServe's client, a generated TypeScript client, and its own OpenAPI document."""
 import json
 import random
+import shutil
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
@@ -65,6 +66,25 @@ def write_houses(path: Path, seed: int) -> Path:
         lines.append(f"{area:.1f},{generator.choice(['Bern', 'Oslo'])},{generator.gauss(3 * area, 60):.1f}")
     path.write_text("\n".join(lines))
     return path
+
+
+def test_typescript_client(node: Callable[..., Node], tmp_path: Path) -> None:
+    server = node(write_houses(tmp_path / "houses.csv", 1), "--label", "price", "--model", "linear", "--name", "ana")
+    project = shutil.copytree(HERE / "typescript", tmp_path / "project")
+
+    def run(command: str) -> str:
+        result = subprocess.run(command.split(), cwd=project, capture_output=True, text=True, timeout=TIMEOUT)
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
+
+    run("npm install --ignore-scripts --no-audit --no-fund")
+    run(f"node_modules/.bin/openapi-typescript {server.url}/openapi.json -o caucus.ts")
+    run("node_modules/.bin/tsc --strict --noUnusedLocals --target es2022 --module nodenext client.ts")
+    got = json.loads(run(f"node client.js {server.url} {server.run('invite', '--password')}"))
+
+    wanted = [server.call(f"/predict?{row}")["prediction"] for row in 4 * ["area=100&town=Oslo"] + ["area=40"]]
+    assert got.pop("predictions") == pytest.approx(wanted)
+    assert got == {"counted": 1, "voters": ["ana"], "members": ["ana"], "refused": 401}
 
 
 @pytest.mark.parametrize("task", ["classification", "regression with a hidden test"])

@@ -28,9 +28,9 @@ type UploadReader struct {
 // Start serves /table, which converts an uploaded file to CSV rows. The web page then requests predictions for them.
 func Start(srv *server.Server, files Uploads) UploadReader {
 	s := UploadReader{srv, files}
-	srv.Route("POST /table", server.Owner, s.readFile).Doc(server.AnyFile, api.File{},
+	srv.Route("POST /table", server.Owner, s.readFile).Doc(server.TagFiles, server.AnyFile, api.File{},
 		"Convert a table (.csv, .xlsx and other formats) to clean CSV.")
-	srv.Route("POST /table/:name", server.Owner, s.readUpload).Upload(server.MaxUpload).Doc(server.AnyFile, api.File{},
+	srv.Route("POST /table/:name", server.Owner, s.readUpload).Upload(server.MaxUpload).Doc(server.TagFiles, server.AnyFile, api.File{},
 		"Convert an upload to clean CSV. From this machine, it also accepts Parquet, and folders as for PUT /files.")
 	return s
 }

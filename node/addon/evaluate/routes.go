@@ -48,16 +48,29 @@ type routes struct {
 // Start serves /evaluate and /report.
 func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, uploads TestReader) {
 	s := routes{srv, evaluator, board, uploads}
-	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
-		"Scores of each member and of the ensemble, on this node's table and labelled rows. Query parameter: threshold, as JSON.")
-	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
+	s.Route("GET /evaluate", server.Owner, s.scoreboard).Query(scoresQuery{}).Doc(server.TagScores, nil, api.Evaluation{},
+		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
+	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(server.TagScores, api.TestTable{}, api.Evaluation{},
 		"Scores on a labelled CSV file. Its features are sent to the members.")
-	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).Doc(server.AnyFile, api.Evaluation{},
-		"Scores on an uploaded file or folder of images. Query parameters: label, sheet.")
-	s.Route("GET /report", server.Owner, s.report).Doc(nil, server.File{"text/html"},
+	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Evaluation{},
+		"Scores on an uploaded file or folder of images.")
+	s.Route("GET /report", server.Owner, s.report).Doc(server.TagScores, nil, server.File{"text/html"},
 		"The leaderboard as a printable HTML report: that of the hidden test, if there is one.")
-	s.Route("GET /report.csv", server.Owner, s.report).Doc(nil, server.File{"text/csv"},
+	s.Route("GET /report.csv", server.Owner, s.report).Doc(server.TagScores, nil, server.File{"text/csv"},
 		"The leaderboard of the hidden test as CSV.")
+}
+
+type scoresQuery struct {
+	Method    string `query:"method" enum:"auto,majority,soft,learnt" description:"as for /consensus"`
+	For       string `query:"for" enum:"me,anyone" description:"as for /consensus"`
+	Threshold string `query:"threshold" description:"as for /consensus, in JSON"`
+}
+
+type uploadQuery struct {
+	scoresQuery
+	Here  bool   `query:"here" description:"never send the rows to peers"`
+	Label string `query:"label" description:"the target column"`
+	Sheet string `query:"sheet" description:"name of the worksheet"`
 }
 
 // scoreboard serves GET /evaluate: each member's score on this node's table and labelled rows.
@@ -111,10 +124,16 @@ func (s routes) report(c *gin.Context) (any, error) {
 // evaluate serves POST /evaluate: each member's score on a labelled CSV file.
 func (s routes) evaluate(c *gin.Context) (any, error) {
 	var table api.TestTable
-	if err := server.DecodeJSON(c, &table); err != nil {
+	notes, err := server.DecodeRequest(c, &table)
+	if err != nil {
 		return nil, err
 	}
-	return s.evaluateTable(c, table)
+	reply, err := s.evaluateTable(c, table)
+	if err != nil {
+		return nil, err
+	}
+	reply.Notes = append(reply.Notes, notes...)
+	return reply, nil
 }
 
 // evaluateUpload is like evaluate, but the request body is the raw file or folder.

@@ -39,12 +39,12 @@ func (s routes) add() {
 		}
 	}
 	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
-	s.Route("GET /board", server.Public, s.board).Doc(nil, &api.Board{},
+	s.Route("GET /board", server.Public, s.board).Doc(server.TagScores, nil, &api.Board{},
 		"The leaderboard of the team's hidden test, or null if there is none.")
 	s.Route("POST /board/events", server.Public, s.guestEvents) // POST, since Cloudflare's quick tunnels buffer a GET's events
-	s.Route("GET /marks", server.Owner, s.marks).Doc(nil, []api.Marks{},
+	s.Route("GET /marks", server.Owner, s.marks).Doc(server.TagScores, nil, []api.Marks{},
 		"The leaderboard of each hidden test that this node has run, oldest first, with exact scores.")
-	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(nil, server.File{"text/csv", "text/html"},
+	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(server.TagScores, nil, server.File{"text/csv", "text/html"},
 		"Download one of those leaderboards by its number: 1.csv or 1.html.")
 }
 

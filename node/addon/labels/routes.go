@@ -26,17 +26,17 @@ type routes struct {
 }
 
 func (s routes) add() {
-	s.Route("GET /labels", server.Owner, s.labels).Doc(nil, api.Labels{},
+	s.Route("GET /labels", server.Owner, s.labels).Doc(server.TagScores, nil, api.Labels{},
 		"How many labelled rows each member has, and whose rows this node fits its weights on.")
-	s.Route("POST /labels", server.Owner, s.addLabels).Doc([]api.Labelled{}, api.Labels{},
+	s.Route("POST /labels", server.Owner, s.addLabels).Doc(server.TagScores, []api.Labelled{}, api.Labels{},
 		"Add labelled rows, on which the node fits its voting weights.")
-	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(api.TestTable{}, api.Labels{},
+	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(server.TagScores, api.TestTable{}, api.Labels{},
 		"Add labelled rows from a CSV file with a target column.")
-	s.Route("POST /labels/undo", server.Owner, s.changeLabels(s.store.Undo)).Doc(nil, api.Labels{},
+	s.Route("POST /labels/undo", server.Owner, s.changeLabels(s.store.Undo)).Doc(server.TagScores, nil, api.Labels{},
 		"Undo the last addition of labelled rows.")
-	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(nil, api.Labels{},
+	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(server.TagScores, nil, api.Labels{},
 		"Delete all labelled rows of this node.")
-	s.Route("POST /labels/share", server.Owner, s.changeLabels(s.store.Share)).Doc(nil, api.Labels{},
+	s.Route("POST /labels/share", server.Owner, s.changeLabels(s.store.Share)).Doc(server.TagScores, nil, api.Labels{},
 		"Agree to send members the rows that were labelled while the node predicted locally.")
 }
 

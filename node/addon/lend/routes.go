@@ -21,10 +21,10 @@ import (
 const settleTimeout = 5 * time.Second
 
 func (e *exchange) addRoutes(s *server.Server) {
-	s.Route("GET /lending", server.Owner, func(c *gin.Context) (any, error) { return e.settle(c.Request.Context()), nil }).Doc(nil, api.Lending{},
+	s.Route("GET /lending", server.Owner, func(c *gin.Context) (any, error) { return e.settle(c.Request.Context()), nil }).Doc(server.TagTeam, nil, api.Lending{},
 		"Which online members have this node's lent model. Waits briefly for transfers in progress.")
-	s.Route("GET /export", server.Owner, e.export).Doc(nil, api.Export{},
-		"Export this node's lent model or predictions as a file for --with. ?name= sets the member's name.")
+	s.Route("GET /export", server.Owner, e.export).Query(exportQuery{}).Doc(server.TagFiles, nil, api.Export{},
+		"Export this node's lent model or predictions as a file for --with.")
 	s.OnRemove = append(s.OnRemove, func(string) bool {
 		e.show() // an exported model may take the removed member's place, and the reply must mention that
 		return false
@@ -112,4 +112,8 @@ func (e *exchange) export(c *gin.Context) (any, error) {
 	}
 	file, err := WriteFile(e.team.Folder.Key(), name, e.team.OwnCard(), e.own.File, e.own.HeldOut)
 	return api.Export{Name: name, File: file, Notes: e.own.Policy.Warnings()}, err
+}
+
+type exportQuery struct {
+	Name string `query:"name" description:"the member's name in the file; by default the node's"`
 }

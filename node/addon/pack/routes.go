@@ -30,6 +30,6 @@ func Start(s *server.Server, own Own, policy Policy) {
 		}
 		return packed, nil
 	}
-	s.Route("GET /pack", server.Owner, get).Doc(nil, api.Pack{},
+	s.Route("GET /pack", server.Owner, get).Doc(server.TagFiles, nil, api.Pack{},
 		"Pack this node's model and the lent models into one model file.")
 }

@@ -24,13 +24,13 @@ type routes struct {
 // Start serves /files.
 func Start(srv *server.Server, store *Store) {
 	s := routes{srv, store}
-	s.Route("GET /files", server.LocalOwner, s.listFiles).Doc(nil, []api.Upload{},
+	s.Route("GET /files", server.LocalOwner, s.listFiles).Doc(server.TagFiles, nil, []api.Upload{},
 		"List this node's uploads.")
-	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(server.MaxUpload).Doc(server.AnyFile, api.Upload{},
+	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(server.MaxUpload).Doc(server.TagFiles, server.AnyFile, api.Upload{},
 		"Upload a file as the body, or a folder as a form whose fields are named like cat/1.jpg.")
-	s.Route("GET /files/:name", server.LocalOwner, s.previewFile).Doc(nil, api.Preview{},
-		"Preview how Caucus parses an upload. Query parameters: label, as, sheet, drop.")
-	s.Route("DELETE /files/:name", server.LocalOwner, s.deleteFile).Doc(nil, []api.Upload{},
+	s.Route("GET /files/:name", server.LocalOwner, s.previewFile).Query(previewQuery{}).Doc(server.TagFiles, nil, api.Preview{},
+		"Preview how Caucus parses an upload.")
+	s.Route("DELETE /files/:name", server.LocalOwner, s.deleteFile).Doc(server.TagFiles, nil, []api.Upload{},
 		"Delete an upload that is not in use.")
 }
 
@@ -84,4 +84,11 @@ func (s *Store) StripDirs(notes []string) (short []string) {
 		short = append(short, s.StripDir(note))
 	}
 	return short
+}
+
+type previewQuery struct {
+	Label string `query:"label" description:"the target column"`
+	As    string `query:"as" enum:"number,labels" description:"regression or classification, for a numeric target"`
+	Sheet string `query:"sheet" description:"name of the worksheet"`
+	Drop  string `query:"drop" description:"columns to remove, as one line of CSV"`
 }

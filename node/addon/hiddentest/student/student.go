@@ -31,11 +31,11 @@ func Start(s *server.Server, c Config) {
 	if c.Table == nil {
 		c.Taken = nil
 	}
-	s.Route("GET /table", server.LocalOwner, c.firstRows).Doc(nil, api.TakenTable{},
+	s.Route("GET /table", server.LocalOwner, c.firstRows).Doc(server.TagFiles, nil, api.TakenTable{},
 		"The first rows of the table that was handed out to this node.")
-	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(nil, server.File{"text/csv"},
+	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(server.TagFiles, nil, server.File{"text/csv"},
 		"Download that table as CSV, with spreadsheet formulas escaped.")
-	s.Route("GET /tries", server.Owner, startSubmissions(s.Team, c).serve).Doc(nil, []api.Try{},
+	s.Route("GET /tries", server.Owner, startSubmissions(s.Team, c).serve).Doc(server.TagScores, nil, []api.Try{},
 		"This node's submissions: the models that it has trained on that table, oldest first, with their scores.")
 }
 
