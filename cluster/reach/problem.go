@@ -103,9 +103,13 @@ func Printable(s string, limit int) string {
 	return strings.ToValidUTF8(s[:min(len(s), limit)], "")
 }
 
-// IsRateLimit reports whether an error reply from ngrok itself says that the tunnel gets too many requests per minute.
+// IsRateLimit reports whether an error reply from ngrok itself says that the tunnel gets too many requests or connections.
 func IsRateLimit(header http.Header, body []byte) bool {
-	return ngrokError(header, body) == "err_ngrok_734"
+	switch ngrokError(header, body) {
+	case "err_ngrok_702", "err_ngrok_703", "err_ngrok_715", "err_ngrok_734":
+		return true
+	}
+	return false
 }
 
 // ngrokError returns the code in an error reply from ngrok, in lower case, or "".

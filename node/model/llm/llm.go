@@ -153,7 +153,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	if err := m.reserve(len(rows)); err != nil {
 		return nil, err
 	}
-	ctx, stop := m.server.WhileResponsive(ctx)
+	ctx, stop := m.server.WhileResponsive(wire.PatientIfTimeAllows(ctx, len(rows)))
 	defer stop()
 	answers := make([]ml.Prediction, len(rows))
 	err := contract.InBatches(answers, 1, func(i, _ int) error {

@@ -9,6 +9,14 @@ import (
 	"caucus/node/model/upstream/wire"
 )
 
+// WaitOutRateLimits returns a context in which all requests wait for a minute if a server replies with 429, and say so.
+// Without it, only Predict waits that long, and only if its deadline is far away.
+func WaitOutRateLimits(ctx context.Context, say func(format string, args ...any)) context.Context {
+	return wire.Patiently(ctx, func(host string) {
+		say("%s is busy or over its rate limit. Waiting for up to a minute ...", host)
+	})
+}
+
 // Predict asks the server about each row.
 func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.Prediction, err error) {
 	if err := ctx.Err(); err != nil {
@@ -21,7 +29,11 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	if len(rows) == 0 {
 		return nil, nil
 	}
+	ctx = wire.PatientIfTimeAllows(ctx, len(rows))
 	f, err := s.detectFormat(ctx, rows[0])
+	if no := wire.AsRefusal(err); no != nil && no.Busy && wire.IsPatient(ctx) {
+		f, err = s.detectFormat(ctx, rows[0]) // it may have joined the search of an impatient request
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -97,6 +97,9 @@ func Open(ctx context.Context, source string, o Options) (*Server, error) {
 		s.table, s.tableInputs = o.Table, sync.OnceValue(o.Table.Inputs)
 		timeout += verifyTimeout
 	}
+	if wire.IsPatient(ctx) {
+		timeout += wire.RateLimitWait
+	}
 	s.Probe(ctx, timeout)
 	if f := s.format.Load(); f != nil && f.betterOrder != nil && !isNumbered(f.columns) {
 		// Pairing inputs that have other names was a guess, so take the better one while nobody has seen the card.

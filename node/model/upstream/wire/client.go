@@ -27,15 +27,13 @@ const (
 	MaxCalls      = 32      // predictions at a time; a 50 ms model that answers in turn finishes them within 2 s
 )
 
-const (
-	skipNgrokWarning = "ngrok-skip-browser-warning" // without this header, ngrok returns an HTML warning page
-	ngrokRetries     = 6                            // ngrok counts requests per minute, which these outlast
-)
+const skipNgrokWarning = "ngrok-skip-browser-warning" // without this header, ngrok returns an HTML warning page
 
 // A Client sends HTTP requests to one model server.
 type Client struct {
 	http    *http.Client
 	health  *health
+	limit   *rateLimit
 	secrets Secrets // hidden in every reply
 }
 
@@ -57,7 +55,7 @@ func NewClient(m *machine.Machine, server *url.URL) Client {
 	}
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	h := &health{transport: transport, machine: m}
-	return Client{&http.Client{Transport: h, CheckRedirect: stay}, h, SecretsIn(server)}
+	return Client{&http.Client{Transport: h, CheckRedirect: stay}, h, &rateLimit{host: server.Host}, SecretsIn(server)}
 }
 
 // An Endpoint is a model server's URL together with the client that calls it.
@@ -80,7 +78,11 @@ func (c Client) Call(ctx context.Context, address, key string, question, answer 
 func (c Client) Send(ctx context.Context, address, key string, question any) (reply []byte, err error) {
 	ctx, cancel := withDeadline(ctx)
 	defer cancel()
-	err = retryWhileBusy(ctx, func() error {
+	route, _, _ := strings.Cut(address, "?")
+	if question != nil {
+		route = "POST " + route
+	}
+	err = c.limit.retry(ctx, route, func() error {
 		req, err := request(ctx, address, key, question)
 		if err == nil {
 			reply, err = c.sendOnce(req, key)
@@ -151,6 +153,9 @@ func withDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
 	if _, limited := ctx.Deadline(); limited {
 		return ctx, func() {}
 	}
+	if IsPatient(ctx) {
+		return context.WithTimeout(ctx, time.Minute+RateLimitWait)
+	}
 	return context.WithTimeout(ctx, time.Minute)
 }
 
@@ -174,7 +179,7 @@ func (c Client) do(req *http.Request) (*http.Response, []byte, error) {
 		return nil, nil, Refuse("the response of %s is larger than 1 MiB", host)
 	case resp.StatusCode < 400:
 	case reach.IsRateLimit(resp.Header, body):
-		no := &Refusal{Status: http.StatusTooManyRequests, Kind: Explained, Busy: true, retries: ngrokRetries}
+		no := &Refusal{Status: http.StatusTooManyRequests, Kind: Explained, Busy: true}
 		no.Reason = host + " is over the rate limit of its ngrok tunnel"
 		no.wait = retryAfter(resp.Header)
 		return nil, nil, no

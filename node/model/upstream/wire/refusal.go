@@ -11,8 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"caucus/node/queue"
 )
 
 // ErrorIn returns the "error" field of an answer as an error, or nil. A third of small servers send errors with status 200.
@@ -28,14 +26,13 @@ func ErrorIn(value any) error {
 
 // A Refusal is the error for a server that is reachable, but whose reply has no usable prediction.
 type Refusal struct {
-	Status  int
-	Reason  string
-	Kind    refusalKind
-	Busy    bool          // the server is overloaded or rate-limited, so a retry may succeed
-	Denied  bool          // the credentials of a stated request were refused, so every row will be
-	wait    time.Duration // the server's Retry-After delay, or 0
-	retries int           // how often a busy server is asked again
-	Body    []byte        // of a reply with an error status
+	Status int
+	Reason string
+	Kind   refusalKind
+	Busy   bool          // the server is overloaded or rate-limited, so a retry may succeed
+	Denied bool          // the credentials of a stated request were refused, so every row will be
+	wait   time.Duration // the server's Retry-After delay, or 0
+	Body   []byte        // of a reply with an error status
 }
 
 // refusalKind classifies a refusal. Higher values tell the user more about what is wrong.
@@ -53,6 +50,17 @@ const (
 )
 
 func (r *Refusal) Error() string { return r.Reason }
+
+// advise appends a sentence to the reason.
+func (r *Refusal) advise(sentence string) { r.Reason += ". " + sentence }
+
+// retries returns how often a busy server is asked again, unless the request is patient.
+func (r *Refusal) retries() int {
+	if r.wait > 0 {
+		return 4
+	}
+	return 3
+}
 
 // IsBusy returns Busy, for packages that do not know this type.
 func (r *Refusal) IsBusy() bool { return r.Busy }
@@ -97,10 +105,6 @@ func parseRefusal(resp *http.Response, text []byte) *Refusal {
 		no.Kind = NoRoute
 	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
 		no.wait = retryAfter(resp.Header)
-		no.retries = 3
-		if no.wait > 0 {
-			no.retries++
-		}
 		noCredit := strings.Contains(string(text), "insufficient_quota") // OpenAI's code; waiting does not help
 		no.Busy = no.wait > 0 || no.Status == http.StatusTooManyRequests && !noCredit
 	}
@@ -150,20 +154,13 @@ func errorMessage(reply []byte) string {
 
 // retryWhileBusy calls ask, and retries a busy server after Retry-After, or 1, 2, 4 s and so on. ctx must have a deadline.
 func retryWhileBusy(ctx context.Context, ask func() error) error {
-	end := queue.Deadline(ctx)
 	for attempt := 0; ; attempt++ {
 		err := ask()
 		no := AsRefusal(err)
-		if no == nil || !no.Busy || attempt >= no.retries {
+		if no == nil || !no.Busy || attempt >= no.retries() {
 			return err
 		}
-		wait := cmp.Or(no.wait, time.Second<<attempt)
-		if wait >= time.Until(end) {
-			return err
-		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if !sleep(ctx, cmp.Or(no.wait, time.Second<<attempt)) {
 			return err
 		}
 	}

@@ -55,7 +55,7 @@ func (s *Stated) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, erro
 		defer s.turn.Release(1)
 	}
 	var reply Reply
-	err = retryWhileBusy(ctx, func() (err error) {
+	err = base.limit.retry(ctx, "", func() (err error) {
 		reply, err = base.follow(ctx, request)
 		return err
 	})
