@@ -30,6 +30,15 @@ const placeholderAdvice = "Write a placeholder as the value of every field that 
 // bind finds the columns for a template. If that has no placeholders, its fields are paired with them by name.
 func bind(t *curl.Template, o Options) (*binding, error) {
 	b := &binding{template: t}
+	switch isTable := len(o.Columns) > 0 && !o.Columns[0].Picture; {
+	case t.Images() > 0 && isTable:
+		return nil, errors.New("the curl command uploads a file, which only an image model can get. " +
+			"Put the file's content into the command, or name a folder of images with --data")
+	case t.Images() > 1:
+		return nil, fmt.Errorf("the curl command uploads %d files, but a model gets one image. Remove the others", t.Images())
+	case t.Images() == 1:
+		o.Columns = []ml.Column{ml.PictureColumn()}
+	}
 	isPasted := len(t.Features()) == 0
 	if isPasted {
 		b.bindFields(o)
@@ -50,6 +59,8 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	b.unsent = slices.DeleteFunc(ml.Names(o.Columns), func(name string) bool { return slices.Contains(sent, name) })
 	constants := slices.DeleteFunc(b.constants(), isTokenName)
 	switch {
+	case b.columns == nil && len(o.Columns) == 1 && o.Columns[0].Picture:
+		return nil, errors.New("the curl command sends no image. Add -F file=@photo.jpg, or --data-binary @photo.jpg")
 	case isPasted && len(constants) > 0 && len(b.unsent) > 0:
 		const text = "the curl command's fields %.500s match no column, and the columns %.500s match no field. " +
 			"%s. That includes the fields that do match"

@@ -134,7 +134,7 @@ func (s *Server) findStated(ctx context.Context, question ml.Row) (*candidate, e
 	if err != nil {
 		return nil, err
 	}
-	if s.stated.reply.Prediction.IsZero() {
+	if s.stated.reply.Prediction.IsZero() || s.Card().TakesFile() {
 		s.verify(ctx, f)
 	}
 	return f, nil

@@ -3,10 +3,7 @@ package curl
 import (
 	"crypto/rand"
 	"encoding/json"
-	"errors"
-	"io"
 	"mime"
-	"mime/multipart"
 	"regexp"
 	"strings"
 )
@@ -22,6 +19,12 @@ func (p *parser) body(c *command) []part {
 		c.header.Set("Content-Type", "application/json")
 	default:
 		c.header.Set("Content-Type", formType)
+	}
+	if c.isJSON && c.header.Values("Accept") == nil {
+		c.header.Set("Accept", "application/json")
+	}
+	if c.isImage {
+		return []part{imagePart(imageContent)}
 	}
 	mediaType, parameters, _ := mime.ParseMediaType(c.header.Get("Content-Type")) // an invalid type counts as text
 	if mediaType == "multipart/form-data" && c.form == nil {
@@ -102,40 +105,4 @@ func (p *parser) json(text string) (parts []part) {
 		p.fail("its body is not valid JSON. Check its quotes, or put the command into a file, and pass @FILE")
 	}
 	return parts
-}
-
-// multipartFields parses the body that a browser sends for a FormData object.
-func (p *parser) multipartFields(body, boundary string) (fields []Field) {
-	reader := multipart.NewReader(strings.NewReader(body), boundary)
-	for {
-		field, err := reader.NextRawPart()
-		if errors.Is(err, io.EOF) && fields != nil {
-			return fields
-		}
-		var value []byte
-		if err == nil {
-			value, err = io.ReadAll(field)
-		}
-		if err != nil {
-			p.fail("its multipart body is invalid. Write each field as -F NAME=VALUE")
-			return nil
-		}
-		if field.FileName() != "" {
-			p.fail("it uploads a file. For an image model, pass only the URL")
-		}
-		fields = append(fields, Field{Name: field.FormName(), Value: string(value)})
-	}
-}
-
-var fieldNameEscaper = strings.NewReplacer(`"`, "%22", "\r", "%0D", "\n", "%0A")
-
-// multipart returns a body with the fields. Their values need no escaping, since teammates never learn the boundary.
-func (p *parser) multipart(fields []Field, boundary string) (parts []part) {
-	for _, f := range fields {
-		disposition := `Content-Disposition: form-data; name="` + fieldNameEscaper.Replace(f.Name) + `"`
-		parts = append(parts, part{text: "--" + boundary + "\r\n" + disposition + "\r\n\r\n"})
-		parts = append(parts, p.value(f, f.Value, verbatim)...)
-		parts = append(parts, part{text: "\r\n"})
-	}
-	return append(parts, part{text: "--" + boundary + "--\r\n"})
 }

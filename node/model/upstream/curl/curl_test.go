@@ -79,7 +79,7 @@ var refused = map[string]string{
 	`curl ftp://h/`:                    "http://",
 	`curl -k https://h/`:               "--insecure",
 	`curl h -d @SECRET`:                "--data: files are not read",
-	`curl h -F a=@SECRET`:              "files are not read",
+	`curl h -F a=@SECRET.csv`:          "files are not read",
 	`curl h -b SECRET`:                 "files are not read",
 	`curl h -H @SECRET`:                "files are not read",
 	`curl h --data-urlencode a@SECRET`: "files are not read",

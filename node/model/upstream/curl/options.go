@@ -19,9 +19,10 @@ type command struct {
 	method     string
 	header     http.Header
 	user       string
-	data       []string // joined by &
-	form       []Field  // a multipart body
+	data       []string    // joined by &
+	form       []formField // a multipart body
 	isJSON     bool
+	isImage    bool // the body is a file
 	isGet      bool // the data go into the URL
 	isInsecure bool
 }
@@ -37,7 +38,7 @@ var ignoredHeaders = []string{
 	"Accept-Encoding", "Connection", "Content-Length", "If-Modified-Since", "If-None-Match", "Te", "Transfer-Encoding",
 }
 
-var errFile = errors.New("files are not read. Put the content into the command")
+var errFile = errors.New("files are not read. Put the content into the command. For an image, write -F file=@photo.jpg")
 
 func parseOptions(args []string) (*command, error) {
 	c := &command{header: http.Header{}}
@@ -51,6 +52,8 @@ func parseOptions(args []string) (*command, error) {
 		return nil, fmt.Errorf("it must have one URL, not %d. Check its quotes", len(c.urls))
 	case c.form != nil && c.data != nil:
 		return nil, errors.New("it has both --form and --data. Remove one")
+	case c.isImage && len(c.data) > 1:
+		return nil, errors.New("its body is a file, so it cannot have other data. Write each field with -F")
 	case c.method != "" && !httpguts.ValidHeaderFieldName(c.method):
 		return nil, errors.New("--request: write a method such as POST")
 	}
@@ -77,7 +80,7 @@ func (c *command) flags() *pflag.FlagSet {
 	flags.FuncP("cookie", "b", "", c.addCookie)
 	flags.FuncP("data", "d", "", c.addData)
 	flags.Func("data-ascii", "", c.addData)
-	flags.Func("data-binary", "", c.addData)
+	flags.Func("data-binary", "", c.addBinaryData)
 	flags.Func("data-raw", "", c.addRawData)
 	flags.Func("data-urlencode", "", c.addEncodedData)
 	flags.Func("json", "", c.addJSON)
@@ -138,6 +141,14 @@ func (c *command) addData(data string) error {
 	return c.addRawData(data)
 }
 
+func (c *command) addBinaryData(data string) error {
+	if !namesImage(data) {
+		return c.addData(data)
+	}
+	c.isImage = true
+	return c.addRawData("")
+}
+
 func (c *command) addJSON(data string) error {
 	c.isJSON = true
 	return c.addData(data)
@@ -154,26 +165,6 @@ func (c *command) addEncodedData(data string) error {
 	}
 	content = literalRun.ReplaceAllStringFunc(content, url.QueryEscape)
 	return c.addRawData(strings.TrimPrefix(name+"="+content, "="))
-}
-
-func (c *command) addFormString(pair string) error {
-	name, value, hasValue := strings.Cut(pair, "=")
-	if !hasValue {
-		return errors.New("write it as NAME=VALUE")
-	}
-	c.form = append(c.form, Field{Name: name, Value: value})
-	return nil
-}
-
-func (c *command) addFormField(pair string) error {
-	name, value, _ := strings.Cut(pair, "=")
-	if strings.IndexAny(value, "@<") == 0 {
-		return errFile
-	}
-	if len(value) > 1 && strings.HasPrefix(value, `"`) && strings.HasSuffix(value, `"`) {
-		pair = name + "=" + strings.NewReplacer(`\"`, `"`, `\\`, `\`).Replace(value[1:len(value)-1])
-	}
-	return c.addFormString(pair)
 }
 
 func basicAuth(userAndPassword string) string {

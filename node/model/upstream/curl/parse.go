@@ -41,7 +41,11 @@ func (p *parser) fail(reason string) {
 
 // Parse returns the template for a curl command, or for a URL with placeholders.
 func Parse(text string) (*Template, error) {
-	t, err := parse(strings.TrimSpace(text))
+	text = strings.TrimSpace(text)
+	t, err := parse(text)
+	if hasLostLetters(text) {
+		err = errLostLetters
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the curl command cannot be used: %w", err)
 	}

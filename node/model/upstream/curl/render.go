@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+
+	"caucus/ml/picture"
 )
 
 // A Request is a template with values in its placeholders.
@@ -34,7 +36,11 @@ func (t *Template) Render(values map[string]string) (Request, error) {
 	if query != "" {
 		address += "?" + query
 	}
-	return Request{Method: t.method, URL: address, Header: t.header.Clone(), Body: body}, nil
+	header := t.header.Clone()
+	if t.Images() > 0 && strings.HasPrefix(header.Get("Content-Type"), "image/") { // that of the pasted example
+		header.Set("Content-Type", http.DetectContentType([]byte(body)))
+	}
+	return Request{Method: t.method, URL: address, Header: header, Body: body}, nil
 }
 
 // hasDotSegment also matches "..;x", which some servers read as "..".
@@ -60,12 +66,14 @@ func render(parts []part, values map[string]string) (string, error) {
 type position int
 
 const (
-	inForm   position = iota // a value in a query or a URL-encoded form
-	inPath                   // part of a segment of the URL's path
-	inString                 // part of a JSON string
-	inJSON                   // a JSON value without quotes
-	inText                   // part of a body whose syntax is unknown, such as CSV or XML
-	verbatim                 // a whole body, or a field of a multipart form
+	inForm       position = iota // a value in a query or a URL-encoded form
+	inPath                       // part of a segment of the URL's path
+	inString                     // part of a JSON string
+	inJSON                       // a JSON value without quotes
+	inText                       // part of a body whose syntax is unknown, such as CSV or XML
+	verbatim                     // a whole body, or a field of a multipart form
+	imageHeaders                 // the file name and the type of an uploaded image
+	imageContent                 // its bytes
 )
 
 var (
@@ -92,6 +100,15 @@ func (p position) escape(value string) (string, error) {
 			return "", errors.New("must be a number or a Boolean, since its placeholder has no quotes around it")
 		}
 		return literal, nil
+	case imageHeaders, imageContent:
+		file, err := picture.Content(value)
+		if err != nil {
+			return "", errors.New("must be an image")
+		}
+		if p == imageHeaders {
+			return fmt.Sprintf("; filename=%q\r\nContent-Type: %s", ImageName(file), http.DetectContentType(file)), nil
+		}
+		return string(file), nil
 	case inText:
 		if !isPlainWord(value) {
 			return "", errors.New("must be a number or a single word, since the request is neither JSON nor a form")

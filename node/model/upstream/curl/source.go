@@ -58,7 +58,7 @@ func Identity(source string) string {
 	if !IsTemplate(text) {
 		return withoutCredentials(text)
 	}
-	t, err := Parse(text)
+	t, err := parse(text) // lost letters do not change the app
 	if err != nil {
 		return "curl"
 	}

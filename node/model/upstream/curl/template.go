@@ -57,6 +57,16 @@ func (t *Template) Features() (names []string) {
 	return names
 }
 
+// Images counts the files that the command uploads. A row's image takes the place of each.
+func (t *Template) Images() (n int) {
+	for _, p := range t.body {
+		if p.position == imageContent {
+			n++
+		}
+	}
+	return n
+}
+
 // Unquoted returns the set of features that have a placeholder in JSON outside of a string.
 func (t *Template) Unquoted() map[string]bool {
 	features := map[string]bool{}

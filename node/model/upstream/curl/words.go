@@ -1,10 +1,12 @@
 package curl
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
@@ -12,7 +14,9 @@ import (
 
 var (
 	errNotOneCommand = errors.New("it must be a single command, without |, ; or >. Put a URL with & between quotes")
-	errExpansion     = errors.New("variables and $(...) are not expanded. Write the value itself, between single quotes")
+	errLostLetters   = errors.New(`the browser has replaced non-ASCII letters by "^ ". ` +
+		`Use "Copy as cURL (bash)", also on Windows: save it in a file, and pass @FILE`)
+	errExpansion = errors.New("variables and $(...) are not expanded. Write the value itself, between single quotes")
 )
 
 // maxBrackets bounds the recursion of the shell parser.
@@ -59,6 +63,9 @@ func unquote(parts []syntax.WordPart, escaped *regexp.Regexp) (string, error) {
 		case *syntax.Lit:
 			text = escaped.ReplaceAllString(part.Value, "$1")
 		case *syntax.SglQuoted: // also $'a\r\n'
+			if part.Dollar {
+				part.Value = joinSurrogates(part.Value)
+			}
 			text, err = expand.Literal(&expand.Config{}, &syntax.Word{Parts: []syntax.WordPart{part}})
 		case *syntax.DblQuoted:
 			text, err = unquote(part.Parts, escapedInQuotes)
@@ -70,13 +77,45 @@ func unquote(parts []syntax.WordPart, escaped *regexp.Regexp) (string, error) {
 		}
 		word.WriteString(text)
 	}
-	return word.String(), nil
+	return fromLatin1(word.String()), nil
+}
+
+// fromLatin1 decodes the bytes that are invalid in UTF-8. Firefox writes â as \xe2, though it has sent UTF-8.
+func fromLatin1(text string) string {
+	var decoded strings.Builder
+	for text != "" {
+		r, size := utf8.DecodeRuneInString(text)
+		if size == 1 {
+			r = rune(text[0])
+		}
+		decoded.WriteRune(r)
+		text = text[size:]
+	}
+	return decoded.String()
+}
+
+var surrogatePair = regexp.MustCompile(`\\ud[89ab][[:xdigit:]]{2}\\ud[c-f][[:xdigit:]]{2}`)
+
+// joinSurrogates decodes the two UTF-16 escapes that Firefox writes for an emoji.
+func joinSurrogates(text string) string {
+	return surrogatePair.ReplaceAllStringFunc(text, func(pair string) (emoji string) {
+		_ = json.Unmarshal([]byte(`"`+pair+`"`), &emoji) // the pattern allows only valid JSON
+		return emoji
+	})
 }
 
 var (
 	isForCmdExe = regexp.MustCompile(`^curl(\.exe)?( --url)? \^"| \^\n`).MatchString
 	caretEscape = regexp.MustCompile(`(?s)\^\n?(.)`)
+	quotedText  = regexp.MustCompile(`(?s)"(?:[^"\\]|\\.)*"`)
 )
+
+// hasLostLetters reports whether a command for cmd.exe has "^ " in quotes, as Chromium writes for any non-ASCII letter.
+func hasLostLetters(command string) bool {
+	const lost = "\x00"
+	marked := strings.NewReplacer("^^", "", "^ ", lost, "^", "").Replace(command)
+	return isForCmdExe(command) && strings.Contains(strings.Join(quotedText.FindAllString(marked, -1), ""), lost)
+}
 
 // fromCmdExe rewrites a command that a browser has quoted for cmd.exe, with carets, as one for bash.
 func fromCmdExe(command string) string {

@@ -200,10 +200,25 @@ func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 	if resp.StatusCode >= 400 {
 		return nil, parseRefusal(resp, redactKey(body, key))
 	}
-	if to, _ := resp.Location(); to != nil {
+	if to, _ := location(resp); to != nil {
 		return nil, redirectRefusal(resp, *to)
 	}
 	return body, nil
+}
+
+// location returns the target of a redirect. An app behind an HTTPS proxy takes its own scheme for http, which is undone.
+func location(resp *http.Response) (*url.URL, error) {
+	to, err := resp.Location()
+	if err != nil {
+		return nil, err
+	}
+	from := resp.Request.URL
+	isSameHost := strings.EqualFold(to.Host, from.Host) || strings.EqualFold(to.Host, from.Hostname())
+	if from.Scheme == "https" && to.Scheme == "http" && isSameHost {
+		to.Scheme = from.Scheme
+		to.Host = from.Host
+	}
+	return to, nil
 }
 
 // originOf returns the scheme, host and port of u in a form that can be compared.

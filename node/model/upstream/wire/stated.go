@@ -45,6 +45,7 @@ func (s *Stated) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, erro
 	}
 	if trace := traceOf(ctx); trace != nil {
 		trace.Request, _ = s.template.Masked().Render(values) // it has the same placeholders
+		trace.hideImage(b)
 	}
 	ctx, cancel := withDeadline(ctx)
 	defer cancel()
@@ -88,7 +89,7 @@ func (e Endpoint) follow(ctx context.Context, r curl.Request) (Reply, error) {
 			reply.Redirect = redirect
 			return reply, nil
 		}
-		to, err := resp.Location()
+		to, err := location(resp)
 		if resp.StatusCode >= 400 || err != nil {
 			return Reply{}, statusRefusal(resp, body)
 		}

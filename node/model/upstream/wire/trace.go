@@ -2,9 +2,12 @@ package wire
 
 import (
 	"context"
+	"encoding/base64"
 	"io"
 	"net/http"
+	"strings"
 
+	"caucus/ml/picture"
 	"caucus/node/model/upstream/curl"
 )
 
@@ -41,5 +44,17 @@ func (t *Trace) record(req *http.Request, status int, reply []byte) {
 	if body, err := req.GetBody(); err == nil {
 		text, _ := io.ReadAll(body) // it is in memory
 		t.Request.Body = string(text)
+	}
+}
+
+// hideImage replaces the image of b, if it has one, by a word. t may be nil.
+func (t *Trace) hideImage(b Batch) {
+	cell, _ := b.Rows[0][0].(string)
+	if t == nil || !strings.HasPrefix(cell, "data:") {
+		return
+	}
+	if file, err := picture.Content(cell); err == nil {
+		inWords := strings.NewReplacer(string(file), "(image)", base64.StdEncoding.EncodeToString(file), "(image in base64)")
+		t.Request.Body = inWords.Replace(t.Request.Body)
 	}
 }

@@ -2,20 +2,20 @@ package wire
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"crypto/rand"
 	"mime/multipart"
 	"net/http"
 	"net/textproto"
-	"path"
-	"strings"
 
 	"caucus/ml/picture"
+	"caucus/node/model/upstream/curl"
 )
 
 // Upload is the format that POSTs a picture as a multipart form or inside JSON.
 type Upload struct {
 	flask
+	Path   string // if the URL has none; "" is /predict
 	Field  string
 	InJSON func(file []byte) string // encodes the file as a JSON string; nil sends a multipart form
 }
@@ -26,19 +26,18 @@ func (u Upload) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error
 	if err != nil {
 		return nil, Refuse("%v", err)
 	}
+	defer traceOf(ctx).hideImage(b)
+	address := withDefaultPath(base.URL, cmp.Or(u.Path, "/predict"))
 	if u.InJSON != nil {
-		answer, err := base.fetch(ctx, withDefaultPath(base.URL, "/predict"), map[string]string{u.Field: u.InJSON(file)})
+		answer, err := base.fetch(ctx, address, map[string]string{u.Field: u.InJSON(file)})
 		return []Reply{answer}, err
 	}
-	// The file name needs the right extension, because apps check it. It is random because many apps save an upload under its
-	// name, so concurrent requests with one name would overwrite each other.
-	kind := http.DetectContentType(file)
-	name := rand.Text()[:12] + "." + strings.Replace(path.Base(kind), "jpeg", "jpg", 1)
+	kind, name := http.DetectContentType(file), curl.ImageName(file)
 	var body bytes.Buffer // writes to a Buffer cannot fail, so errors are ignored below
 	form := multipart.NewWriter(&body)
 	part, _ := form.CreatePart(textproto.MIMEHeader{"Content-Type": {kind}, "Content-Disposition": {multipart.FileContentDisposition(u.Field, name)}})
 	_, _ = part.Write(file)
 	_ = form.Close()
-	answer, err := base.fetch(ctx, withDefaultPath(base.URL, "/predict"), rawBody{form.FormDataContentType(), body.Bytes()})
+	answer, err := base.fetch(ctx, address, rawBody{form.FormDataContentType(), body.Bytes()})
 	return []Reply{answer}, err
 }
