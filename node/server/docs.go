@@ -114,8 +114,14 @@ func (r *Route) describe(document *openapi31.Reflector, card ml.Card) error {
 	if r.access >= Monitor {
 		o.AddSecurity("password")
 	}
-	if err := document.AddOperation(o); err != nil || r.in == nil {
+	if err := document.AddOperation(o); err != nil {
 		return err
+	}
+	if _, isStream := r.out.(streamOf); isStream {
+		wrapInEvent(operation.Responses.MapOfResponseOrReferenceValues["200"].Response)
+	}
+	if r.in == nil {
+		return nil
 	}
 	body := operation.RequestBody.RequestBody
 	_, isOptional := r.in.(api.RemoveOptions)
@@ -186,4 +192,12 @@ func describeReply(o openapi.OperationContext, out any) {
 		o.AddRespStructure(out)
 	}
 	o.AddRespStructure(api.Problem{}, openapi.WithContentType("application/problem+json"), func(cu *openapi.ContentUnit) { cu.IsDefault = true })
+}
+
+// wrapInEvent turns the schema of a stream's data into that of a server-sent event, in which the data are a text.
+func wrapInEvent(reply *openapi31.Response) {
+	content := reply.Content["text/event-stream"]
+	data := map[string]any{"type": "string", "contentMediaType": "application/json", "contentSchema": content.Schema}
+	content.Schema = map[string]any{"type": "object", "properties": map[string]any{"data": data}}
+	reply.Content["text/event-stream"] = content
 }
