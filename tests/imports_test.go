@@ -30,7 +30,7 @@ var layers = [][]string{
 	{"node/export"},
 	{"node"},
 	{"internal/settings", "internal/terminal"},
-	{"internal/agent"},
+	{"internal/agent", "internal/aggregate"},
 	{"internal/cli"},
 	{"cmd/caucus"},
 	{"bench", "tests"},

@@ -13,9 +13,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/cluster/state"
 	"caucus/internal/agent/loader"
+	"caucus/internal/aggregate"
 	"caucus/internal/cli/flags"
 	"caucus/ml"
+	"caucus/node/addon/batch"
 	"caucus/node/model/upstream/curl"
 )
 
@@ -23,77 +26,126 @@ const irisFeatures = 4
 
 const howToAggregate = "Write the URLs and the numbers like this: localhost:5001 localhost:5002 5.1 3.5 1.4 0.2"
 
+// An aggregation is the command line of "caucus aggregate".
+type aggregation struct {
+	given   flags.Set
+	weights []string
+	save    string
+	json    bool
+
+	names, urls []string
+	row         ml.Row   // the input, as four numbers,
+	pairs       []string // as NAME=VALUE,
+	file        string   // or as a table
+}
+
 func aggregateCommand() *cobra.Command {
-	var given flags.Set
+	var a aggregation
 	cmd := &cobra.Command{
-		Use:   "aggregate [URL...] [NUMBER... | NAME=VALUE...]",
+		Use:   "aggregate [URL...] [NUMBER... | NAME=VALUE... | FILE]",
 		Short: "Take a majority vote of model servers, without a node",
 		Long: `Send one row to model servers, such as Flask apps, and print the majority vote,
 or the median in regression. Each URL may also be a curl command or @FILE. The
 flags apply to all of them. Each server first gets some test rows.
 
+For a file, every row is predicted. If it has the target, this prints the score
+of each server and of the vote, and --save writes the predictions.
+
 Four numbers are an Iris flower. Without arguments, it prompts for three URLs
 and those numbers. To enter the numbers first, type one at the first prompt.`,
 		Example: `  caucus aggregate localhost:5001 localhost:5002 localhost:5003 5.1 3.5 1.4 0.2
-  caucus aggregate localhost:5001 localhost:5002 Sex=female Age=29`,
+  caucus aggregate localhost:5001 localhost:5002 Sex=female Age=29
+  caucus aggregate localhost:5001 localhost:5002 test.csv --weights 2,1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			defer exitOnInterrupt(cmd.Context())()
-			return aggregate(cmd.Context(), loader.Spec{Settings: given.Typed}, args, bufio.NewReader(os.Stdin))
+			if err := a.parse(args); err != nil {
+				return err
+			}
+			return a.run(cmd.Context(), bufio.NewReader(os.Stdin))
 		},
 	}
-	declareProbeFlags(cmd, &given)
+	cmd.Flags().StringSliceVar(&a.weights, "weights", nil, "Vote `WEIGHTS` in the order of the URLs, such as 2,1,0.5, or as URL=WEIGHT pairs (default: 1 each)")
+	cmd.Flags().StringVar(&a.save, "save", "", "`OUT.csv`, OUT.parquet or OUT.xlsx: write the predictions for a file there")
+	cmd.Flags().BoolVar(&a.json, "json", false, "Print the predictions, each vote and any scores as JSON")
+	declareProbeFlags(cmd, &a.given)
+	cmd.Flags().Lookup("label").Usage = "Target `COLUMN` (default: one with a name such as target, label or species)"
 	return cmd
 }
 
 // isNamedValue matches NAME=VALUE, but not a URL with a query.
 var isNamedValue = regexp.MustCompile(`^[^=?:@]+=`).MatchString
 
-// aggregate prompts for the URLs and numbers that args lack, and prints the majority vote. The prompts match, word for word,
-// those of the script that this command replaces.
-func aggregate(ctx context.Context, wanted loader.Spec, args []string, in *bufio.Reader) error {
-	var urls, names, pairs []string
-	var row ml.Row
+// isInputTable is isTableFile for an argument that may also be an app, such as localhost:5001/predict.csv.
+func isInputTable(arg string) bool {
+	return isTableFile(arg) && (state.Exists(arg) || !strings.ContainsAny(arg, ":@"))
+}
+
+func (a *aggregation) parse(args []string) error {
 	for _, arg := range args {
 		x, err := strconv.ParseFloat(strings.TrimSpace(arg), 64) // normalizeArgs has turned "-1" into " -1"
 		switch isRequest := curl.IsTemplate(arg); {
 		case err == nil:
-			row = append(row, ml.Number(x))
+			a.row = append(a.row, ml.Number(x))
+		case isInputTable(arg) && a.file != "":
+			return usageError("%s is a second table. Name the output with --save, or the training table with --data", arg)
+		case isInputTable(arg):
+			a.file = arg
+		case arg == batch.Stdin, strings.ContainsAny(arg, `./\`) && state.Exists(arg):
+			return usageError("%s is not a table file, such as test.csv. For a file with a request, write @FILE", arg)
 		case !isRequest && isNamedValue(arg):
-			pairs = append(pairs, arg)
+			a.pairs = append(a.pairs, arg)
 		case !isRequest && strings.ContainsAny(arg, ",=") && !strings.Contains(arg, "/"):
 			return fmt.Errorf("%q is no URL and no number. %s", curl.Identity(arg), howToAggregate)
 		default:
-			urls = append(urls, arg)
-			names = append(names, curl.Identity(arg))
+			a.urls = append(a.urls, arg)
+			a.names = append(a.names, curl.Identity(arg))
 		}
 	}
 	switch {
-	case pairs != nil && (row != nil || urls == nil):
+	case a.file != "" && len(a.row)+len(a.pairs) > 0:
+		return usageError("give either %s or the values of one row. Weights need commas: --weights 2,1,1", a.file)
+	case a.file == "" && a.save != "":
+		return usageError("--save writes the predictions for a file: name one after the URLs")
+	case a.pairs != nil && (a.row != nil || a.urls == nil):
 		return usageError("give the URLs, and then all values as NAME=VALUE")
-	case len(row) != 0 && len(row) != irisFeatures:
-		return fmt.Errorf("an Iris flower has 4 numbers, not %d. For other data, write NAME=VALUE. %s", len(row), howToAggregate)
+	case len(a.row) != 0 && len(a.row) != irisFeatures:
+		return fmt.Errorf("an Iris flower has 4 numbers, not %d. For other data, write NAME=VALUE. %s", len(a.row), howToAggregate)
 	}
-	options, err := appOptions(wanted)
+	return nil
+}
+
+// run prompts for the URLs and numbers that are missing, and prints the vote. The prompts match, word for word, those of
+// the script that this command replaces.
+func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
+	wanted := loader.Spec{Settings: a.given.Typed}
+	task, err := appOptions(wanted)
 	if err != nil {
 		return err
 	}
-	if pairs != nil {
-		p, err := namedPoll(options, wanted, pairs)
+	if a.urls == nil {
+		a.names = []string{"KNN", "RandForest", "SVM"}
+		if a.urls, a.row, err = promptURLs(in, a.names, a.row); err != nil {
+			return err
+		}
+	}
+	p := &aggregate.Poll{Task: task}
+	if p.Apps, err = aggregate.NewApps(a.names, a.urls, a.weights); err != nil {
+		return usageError("--weights: %v", err)
+	}
+	switch {
+	case a.file != "":
+		return a.voteOnFile(ctx, p)
+	case a.pairs != nil:
+		row, err := namedRow(p, wanted, a.pairs)
 		if err != nil {
 			return err
 		}
-		return p.run(ctx, names, urls)
+		return a.voteOnRow(ctx, p, row)
 	}
-	if urls == nil {
-		names = []string{"KNN", "RandForest", "SVM"}
-		if urls, row, err = promptURLs(in, names, row); err != nil {
-			return err
-		}
-	}
-	if row, err = promptFeatures(in, row); err != nil {
+	if a.row, err = promptFeatures(in, a.row); err != nil {
 		return err
 	}
-	return classicPoll(options, row).run(ctx, names, urls)
+	return a.voteOnRow(ctx, p, classicRow(p, a.row))
 }
 
 // promptURLs reads the URL of each named model. If row is empty and the first input is a number, the user is giving the

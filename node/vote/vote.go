@@ -86,6 +86,16 @@ func Majority(ballots []Ballot, labels int) Result {
 	return result(ballots, slices.Repeat([]float64{1 / float64(len(ballots))}, len(ballots)), votes, best)
 }
 
+// WeightedMajority is scikit-learn's VotingClassifier(voting="hard"): each ballot gives its whole weight to its label.
+func WeightedMajority(ballots []Ballot, labels int) Result {
+	weights, _ := Weights(ballots)
+	shares := make([]float64, labels)
+	for i, b := range ballots {
+		shares[b.Label] += weights[i]
+	}
+	return MostProbable(ballots, weights, shares)
+}
+
 // Soft is soft voting: it takes the weighted mean of the probabilities. A tie goes to the first label.
 func Soft(ballots []Ballot, labels int) Result {
 	scores := make([]float64, labels)

@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import runpy
 import shlex
 import shutil
 import socket
@@ -17,6 +18,7 @@ import time
 import urllib.request
 from collections.abc import Callable, Iterator
 
+import numpy as np
 import pandas as pd
 import pytest
 
@@ -88,7 +90,7 @@ def follow_readme(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> It
     monkeypatch.setenv("no_proxy", "*")
 
     def follow(example: str) -> Outputs:
-        leftovers = shutil.ignore_patterns("*.csv", "*.caucus")
+        leftovers = shutil.ignore_patterns("*.csv", "*.caucus", "balances.json")
         monkeypatch.chdir(shutil.copytree(EXAMPLES / example, tmp_path / example, ignore=leftovers))
         outputs: Outputs = {}
         for command in commands_of(with_free_ports(pathlib.Path("README.md").read_text("utf-8"))):
@@ -124,6 +126,21 @@ def test_flask_apps(follow_readme: Callable[[str], Outputs]) -> None:
     assert (ensemble["prediction"], ensemble["label"]) == (1, "versicolor")
     assert votes == {"knn": "virginica", "forest": "versicolor", "svm": "versicolor"}
     assert outputs["consensus"] == ["versicolor\n"]
+
+
+def test_staking(follow_readme: Callable[[str], Outputs]) -> None:
+    outputs = follow_readme("staking")
+    models = runpy.run_path("apps.py")["models"]
+    test, saved = pd.read_csv("test.csv"), pd.read_csv("votes.csv")
+    votes = {name: model.predict(test.drop(columns="target").to_numpy()) for name, model in models.items()}
+    wrong = {name: (predicted != test["target"]).sum() for name, predicted in votes.items()}
+    for name, count in wrong.items():
+        assert re.search(rf"/{name} +{1 - count / len(test):.0%}", outputs["aggregate"][0])
+    assert list(saved["prediction"]) == [np.bincount(row, [98, 98, 48]).argmax() for row in zip(*votes.values())]
+
+    balances = json.loads(pathlib.Path("balances.json").read_text())
+    assert balances == pytest.approx({name: 1000 * 0.9**count for name, count in wrong.items()})
+    assert re.search(r"^bad .* weight +\d%$", outputs["python"][0], re.MULTILINE)
 
 
 def test_competition(follow_readme: Callable[[str], Outputs]) -> None:

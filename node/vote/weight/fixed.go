@@ -29,16 +29,6 @@ func (f Formula) fixedMean(ballots []vote.Ballot) vote.Result {
 	return f.number(ballots, weights, weights, 0)
 }
 
-// fixedMajority is scikit-learn's VotingClassifier(voting="hard"): each ballot gives its whole weight to its label.
-func (f Formula) fixedMajority(ballots []vote.Ballot) vote.Result {
-	weights, _ := vote.Weights(ballots)
-	shares := make([]float64, f.Labels)
-	for i, b := range ballots {
-		shares[b.Label] += weights[i]
-	}
-	return vote.MostProbable(ballots, weights, shares)
-}
-
 // isWeightless reports whether no ballot has any weight.
 func isWeightless(ballots []vote.Ballot) bool {
 	return !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Weight > 0 })

@@ -75,7 +75,7 @@ func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
 	case c.IsFixed && isWeightless(ballots): // only an evaluation has votes of excluded members
 		return vote.Result{Label: -1, Shares: make([]float64, c.Labels), Weights: make([]float64, len(ballots))}
 	case c.IsFixed && c.Labels > 0 && c.Method == api.Majority:
-		return c.fixedMajority(ballots)
+		return vote.WeightedMajority(ballots, c.Labels)
 	case c.Labels == 0 || c.Method == api.Auto || c.IsFixed:
 		return c.Ensemble(ballots)
 	case c.Method == api.Majority:

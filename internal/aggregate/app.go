@@ -1,0 +1,139 @@
+package aggregate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/question"
+)
+
+// An App is a model server in a poll.
+type App struct {
+	Name   string
+	Source string // its URL, curl command or @FILE
+	Weight float64
+
+	Voted, Failed int   // rows so far
+	Err           error // why it first failed
+
+	server  *upstream.Server // nil until it is asked
+	missing []string         // the features that the rows lack
+}
+
+// An answer is an app's reply to one row.
+type answer struct {
+	ml.Prediction
+	text string // replaces Prediction if the poll has no task
+	err  error
+}
+
+// IsLocalNode reports whether the app is a Caucus node with a model on this machine.
+func (a *App) IsLocalNode() bool {
+	return a.server != nil && a.server.IsCaucus() && a.server.Card().Asks == ""
+}
+
+// Reads names the part of the replies that is the prediction, or returns "". The app must have voted.
+func (a *App) Reads() string { return a.server.Reads() }
+
+// Warnings returns the doubts about the votes that an app has given.
+func (p *Poll) Warnings(a *App) (warnings []string) {
+	if a.Voted > 0 {
+		warnings = a.server.Notes()
+	}
+	if a.Voted > 0 && p.IsOrderGuessed && a.server.IsPositional() {
+		warnings = append(warnings, "it gets the values by position, as you typed them. "+
+			"Confirm or change that order with --feature-names")
+	}
+	if a.missing != nil {
+		warnings = append(warnings, "it gets no value for "+question.ListNames(a.missing))
+	}
+	return warnings
+}
+
+// ask returns an answer for each row.
+func (a *App) ask(ctx context.Context, p *Poll, given question.Rows) []answer {
+	answers, err := a.predict(ctx, p, given)
+	if err != nil {
+		return slices.Repeat([]answer{{err: err}}, given.Len())
+	}
+	return answers
+}
+
+func (a *App) predict(ctx context.Context, p *Poll, given question.Rows) (answers []answer, err error) {
+	if a.server == nil {
+		if a.server, err = upstream.Open(ctx, a.Source, p.Task); err != nil {
+			return nil, err
+		}
+	}
+	rows := a.arrange(p, given)
+	if !p.hasTask() {
+		for _, row := range rows {
+			answers = append(answers, a.unnamedClass(ctx, row))
+		}
+		return answers, nil
+	}
+	predictions, err := a.server.Predict(ctx, rows)
+	card := a.server.Card()
+	for _, prediction := range predictions {
+		answers = append(answers, inTask(prediction, card, p.Task))
+	}
+	return answers, err
+}
+
+// arrange returns the rows in the order of the app's features, and sets a.missing.
+func (a *App) arrange(p *Poll, given question.Rows) []ml.Row {
+	card := a.server.Card()
+	a.missing = nil
+	for _, c := range card.Columns {
+		if !given.Has(c.Name) {
+			a.missing = append(a.missing, c.Name)
+		}
+	}
+	if p.Unnamed != nil && a.missing != nil {
+		card = ml.Card{Columns: p.Unnamed}
+		a.missing = nil
+	}
+	return given.For(card, question.NamesOf(card.Columns))
+}
+
+// inTask returns a prediction in the classes of the task. A Caucus node has its own, perhaps in another order.
+func inTask(p ml.Prediction, card ml.Card, task upstream.Options) answer {
+	switch {
+	case p.Abstain != "":
+		return answer{err: errors.New(p.Abstain)}
+	case (card.Number == nil) != (task.Number == nil):
+		return answer{err: errors.New("its task differs from yours: regression against classification. Check --as")}
+	case card.Number != nil, slices.Equal(card.Labels, task.Labels):
+		return answer{Prediction: p}
+	}
+	own := card.Labels[p.Label]
+	index := contract.LabelIndex(task.Labels, own)
+	if index < 0 {
+		return answer{err: fmt.Errorf("it predicts %.100s, but the classes are %.200s", own, strings.Join(task.Labels, ", "))}
+	}
+	if index != p.Label || len(p.Probabilities) != len(task.Labels) {
+		p = ml.Prediction{Label: index}
+	}
+	return answer{Prediction: p}
+}
+
+// unnamedClass returns the app's prediction as it is written, if that can be a class.
+func (a *App) unnamedClass(ctx context.Context, row ml.Row) answer {
+	reply, err := a.server.Answer(ctx, row)
+	if err != nil {
+		return answer{err: err}
+	}
+	x, err := contract.Plain.Parse(reply.Label)
+	if isFraction := err == nil && x != math.Trunc(x); isFraction || reply.Label == "" {
+		return answer{err: fmt.Errorf("it returns %s, %w. %s", cmp.Or(reply.Label, "probabilities"), errNoTask, NameTheTask)}
+	}
+	return answer{text: reply.Label}
+}

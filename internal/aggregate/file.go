@@ -1,0 +1,220 @@
+package aggregate
+
+import (
+	"cmp"
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/ml/tablefile"
+	"caucus/node/api"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/question"
+	"caucus/node/scoring/metrics"
+)
+
+// A File is a poll on all rows of a table.
+type File struct {
+	*Poll
+	Outline  dataset.Outline
+	Progress func(part float64)
+	OnResult func(Result)
+
+	guessesClasses bool           // they are those in the table, which may lack some
+	scores         *metrics.Board // nil without a target
+	done, ties     int
+}
+
+// OpenFile completes the task of the poll from the table at path.
+func (p *Poll) OpenFile(path string, o dataset.Options) (*File, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	known := ml.Card{Target: p.Task.Target, Labels: p.Task.Labels, Number: p.Task.Number, Columns: p.Task.Columns}
+	if known.IsPictures() {
+		return nil, errors.New(`aggregate takes tables. For images, start a node with "caucus serve --upstream URL"`)
+	}
+	o.Layout.Names = ml.Names(known.Columns)
+	o.Layout.Partitioned = true
+	f := &File{Poll: p}
+	rows, err := tablefile.Open(file, o.Layout)
+	if err == nil {
+		f.Outline, err = dataset.ReadOutline(rows, known, o)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	f.setTask(known)
+	if f.Outline.Target != "" {
+		f.scores = newScores(p)
+	}
+	return f, nil
+}
+
+var numberedName = regexp.MustCompile(`^(feature|column)?\d+$`)
+
+// setTask takes from the outline what the user has not stated.
+func (f *File) setTask(known ml.Card) {
+	card := &f.Outline.Card
+	if numberedName.MatchString(card.Columns[0].Name) {
+		f.Unnamed = card.Columns
+	}
+	f.Task.Columns = ml.AsStored(card.Columns)
+	f.Task.Labels = card.Labels
+	f.Task.Number = card.Number
+	f.guessesClasses = !known.Predicts() && card.Labels != nil
+	f.completeIris(known)
+}
+
+// completeIris gives a table of Iris flowers the usual order of the features, and all three species.
+func (f *File) completeIris(known ml.Card) {
+	card, iris := &f.Outline.Card, dataset.Iris()
+	var flower []ml.Column
+	for _, c := range iris.Columns {
+		if i := card.Find(c.Name); i >= 0 {
+			flower = append(flower, card.Columns[i])
+		}
+	}
+	isFlower := len(flower) == len(iris.Columns)
+	species := ml.Card{Columns: card.Columns, Labels: card.Labels}.Canonical()
+	hasSpecies := species.Target != ""
+	mayHaveSpecies := isFlower && (known.Labels != nil || !card.Predicts())
+	if !hasSpecies && !mayHaveSpecies {
+		return
+	}
+	switch {
+	case known.Columns != nil:
+	case isFlower:
+		card.Columns = flower
+		f.Task.Columns = flower
+	case len(f.Unnamed) == len(iris.Columns):
+		f.Task.Columns = iris.Columns
+	}
+	if known.Predicts() {
+		return
+	}
+	f.guessesClasses = false
+	f.Task.Labels = iris.Labels
+	f.classes = slices.Clone(iris.Labels)
+	if card.Labels != nil && ml.AreNumbers(card.Labels) {
+		f.classes = []string{"0", "1", "2"}
+	}
+	for i, name := range species.Labels {
+		f.classes[slices.Index(iris.Labels, name)] = card.Labels[i]
+	}
+}
+
+// Predict replies to a chunk of the table as a node would.
+func (f *File) Predict(ctx context.Context, chunk api.Table) (reply api.ScoredTable, _ error) {
+	card := f.Outline.Card
+	if !card.Predicts() {
+		card.Number = &ml.NumberCard{} // the reader wants a task, but needs it only for a target
+	}
+	rows, err := question.OpenTable(card, chunk)
+	if err != nil {
+		return reply, err
+	}
+	reply.Number = f.Task.Number != nil
+	for _, app := range f.Apps {
+		reply.Members = append(reply.Members, table.EscapeFormula(app.Name))
+	}
+	var text strings.Builder
+	w := csv.NewWriter(&text)
+	w.Comma = rows.Separator()
+	w.WriteAll([][]string{slices.Concat(rows.Header(), []string{"prediction", "agreement"}, reply.Members)})
+	reply.Header = text.String()
+
+	step := max(minStep, f.Outline.Rows/100)
+	for part, err := rows.Take(step); err != io.EOF; part, err = rows.Take(step) {
+		if err != nil {
+			return reply, err
+		}
+		for i, r := range f.Ask(ctx, part.Rows) {
+			f.add(r, f.truth(part, i))
+			w.Write(append(table.SpellAll(nil, part.Cells[i]), f.cells(r, rows.DecimalComma())...))
+		}
+		f.Progress(min(1, float64(f.done)/float64(f.Outline.Rows)))
+		if ctx.Err() != nil || f.isTaskUnclear() {
+			break
+		}
+	}
+	w.Flush()
+	reply.Rows = strings.TrimPrefix(text.String(), reply.Header)
+	reply.Notes = rows.Notes
+	return reply, cmp.Or(ctx.Err(), f.Err())
+}
+
+// minStep is the least number of rows between two reports of progress. It keeps a server with several workers busy.
+const minStep = 16
+
+// truth returns the true target of a row as the votes spell it, or "". The table may have class indexes.
+func (f *File) truth(part *question.Chunk, row int) string {
+	if part.Truth[row] == "" || f.scores == nil {
+		return ""
+	}
+	for _, text := range []string{part.Truth[row], table.Spell(part.Cells[row][part.Find(f.Outline.Target)])} {
+		if i := contract.LabelIndex(f.Task.Labels, text); i >= 0 {
+			return f.Classes()[i]
+		}
+	}
+	return part.Truth[row]
+}
+
+func (f *File) add(r Result, truth string) {
+	f.done++
+	if r.Tie {
+		f.ties++
+	}
+	r.Truth = truth
+	if truth != "" && r.Label != "" {
+		f.scores.Add(truth, r.ballots())
+	}
+	f.OnResult(r)
+}
+
+// cells returns the columns that a result adds to its row.
+func (f *File) cells(r Result, hasDecimalComma bool) []string {
+	number := func(text string) string {
+		if hasDecimalComma {
+			return strings.Replace(text, ".", ",", 1)
+		}
+		return text
+	}
+	prediction := table.EscapeFormula
+	if f.Task.Number != nil {
+		prediction = number
+	}
+	cells := []string{prediction(r.Label), ""}
+	if r.Agreement > 0 {
+		cells[1] = number(ml.Number(r.Agreement).String())
+	}
+	for _, v := range r.Votes {
+		cells = append(cells, prediction(v.Label))
+	}
+	return cells
+}
+
+// Notes returns the caveats about the predictions so far.
+func (f *File) Notes() (notes []string) {
+	if f.ties > 0 {
+		notes = append(notes, "the vote is a tie on "+ml.CountRows(f.ties))
+	}
+	needsClasses := func(a *App) bool { return a.server != nil && (a.Failed > 0 || a.server.ClassNote() != "") }
+	if f.guessesClasses && slices.ContainsFunc(f.Apps, needsClasses) {
+		const text = "the classes are those in the file, in this order: %s. " +
+			"If the apps have more, or number them differently, list them with --label-names"
+		notes = append(notes, fmt.Sprintf(text, question.ListNames(f.Task.Labels)))
+	}
+	return notes
+}

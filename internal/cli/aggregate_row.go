@@ -1,0 +1,123 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/internal/agent/loader"
+	"caucus/internal/aggregate"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/wire"
+	"caucus/node/question"
+)
+
+// classicRow returns the row of four numbers. They are an Iris flower, unless the poll's task says otherwise.
+func classicRow(p *aggregate.Poll, row ml.Row) question.Rows {
+	iris := dataset.Iris()
+	if p.Task.Columns == nil {
+		p.Task.Columns = iris.Columns
+	}
+	if p.Task.Labels == nil && p.Task.Number == nil {
+		p.Task.Target = iris.Target
+		p.Task.Labels = iris.Labels
+	}
+	width := min(len(row), len(p.Task.Columns))
+	if len(p.Task.Columns) == len(row) {
+		p.Unnamed = p.Task.Columns
+	}
+	return question.Rows{Names: question.NamesOf(p.Task.Columns[:width]), Values: []ml.Row{row[:width]}}
+}
+
+// namedRow returns the row of NAME=VALUE pairs, which are the features unless the poll's task has some.
+func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (question.Rows, error) {
+	features := ml.Names(p.Task.Columns)
+	p.IsOrderGuessed = p.Task.Columns == nil
+	var names []string
+	var row ml.Row
+	for _, pair := range pairs {
+		name, value, _ := strings.Cut(pair, "=")
+		_, isUnused := p.Task.Table.FindUnused(name)
+		switch {
+		case slices.Contains(names, name):
+			return question.Rows{}, usageError("%s is given twice", name)
+		case p.IsOrderGuessed:
+			p.Task.Columns = append(p.Task.Columns, upstream.ExampleColumn(name, value))
+		case ml.FindName(features, name) < 0 && !isUnused:
+			return question.Rows{}, usageError("%s is not a feature. The features are %s", name, strings.Join(features, ", "))
+		}
+		names = append(names, name)
+		row = append(row, ml.ParseCell(value))
+	}
+	task := loader.DefaultTask(wanted)
+	fitsTask := task.Columns == nil || task.Find(names[0]) >= 0
+	if p.Task.Labels == nil && p.Task.Number == nil && fitsTask {
+		p.Task.Labels = task.Labels
+	}
+	return question.Rows{Names: question.NewNames(names), Values: []ml.Row{row}}, nil
+}
+
+// voteOnRow prints each vote. Only the result goes to standard output, where scripts read it.
+func (a *aggregation) voteOnRow(ctx context.Context, p *aggregate.Poll, row question.Rows) error {
+	printsIndex := a.pairs == nil && p.Task.Number == nil // as the original script does
+	result := p.Ask(ctx, row)[0]
+	for i, v := range result.Votes {
+		switch {
+		case v.Reason != "":
+			say("%s does not vote: %s", v.Name, v.Reason)
+		case printsIndex:
+			say("%s says %v (%s)", v.Name, *v.Prediction, v.Label)
+		case p.Apps[i].Reads() != "":
+			say("%s says %s, reading %s", v.Name, v.Label, p.Apps[i].Reads())
+		default:
+			say("%s says %s", v.Name, v.Label)
+		}
+	}
+	printWarnings(p)
+	if err := p.Err(); err != nil {
+		return err
+	}
+	if a.json {
+		return printJSON(result)
+	}
+	winner := clean(result.Label)
+	if printsIndex {
+		winner = fmt.Sprint(*result.Prediction)
+	}
+	fmt.Println("Consensus Prediction:", winner)
+	if result.Tie {
+		say("This is a tie: another label has as many votes as %s.", winner)
+	}
+	return nil
+}
+
+const nameTheTask = aggregate.NameTheTask
+
+func printWarnings(p *aggregate.Poll) {
+	var nodes []string
+	needsProbe := false
+	for _, app := range p.Apps {
+		warnings := p.Warnings(app)
+		for _, warning := range warnings {
+			say("Note: %s: %s", app.Name, warning)
+		}
+		needsProbe = needsProbe || wire.AsRefusal(app.Err) != nil || warnings != nil
+		if app.IsLocalNode() {
+			nodes = append(nodes, curl.Identity(app.Source))
+		}
+	}
+	if needsProbe {
+		say("Note: to see a server's request and reply, run: %s probe URL", programName())
+	}
+	// The user may have reached these nodes by mistake: "caucus up" listens on the ports that Flask apps often use.
+	if nodes != nil {
+		say(`Note: Caucus itself answers at %s. If you meant your own apps, stop it with Ctrl-C, and start them.`, strings.Join(nodes, ", "))
+	}
+	if p.Task.Labels == nil && len(p.Classes()) > 1 && p.Err() == nil {
+		say("Note: each distinct reply counts as a class. %s", nameTheTask)
+	}
+}

@@ -1,0 +1,59 @@
+package batch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"caucus/internal/output"
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// PredictWith is Predict without a node: predict replies to each chunk in turn, as POST /consensus/table would for a
+// model with this card. It prints no summary, and cannot resume.
+func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Table) (api.ScoredTable, error)) error {
+	in, err := openPath(f.Data)
+	if err != nil {
+		return err
+	}
+	defer in.close()
+	f.Layout.Streamed = true
+	j := &job{File: f, input: in, format: f.chooseFormat(), card: api.Card{Card: card}}
+	j.summary = summary{File: &j.File, reasons: map[string]string{}, silent: map[string]int{}}
+	if err := j.openInput(ctx); err != nil {
+		return fmt.Errorf("%s: %w", j.Data, err)
+	}
+	for _, path := range []string{j.Save, j.csvPath()} {
+		if err := j.outputAt(path, output.Predictions).Check(); err != nil {
+			return err
+		}
+	}
+	err = j.predictInTurn(predict)
+	if j.Save != "" && j.out != nil {
+		err = errors.Join(err, output.Close(j.out))
+	}
+	for _, note := range j.summary.notes {
+		j.Say("Note: %s", note)
+	}
+	if err != nil || j.format == csvFormat {
+		return err
+	}
+	return j.convert(ctx)
+}
+
+func (j *job) predictInTurn(predict func(api.Table) (api.ScoredTable, error)) error {
+	chunks := newChunker(j.in, j.card, j.forms)
+	for {
+		chunk, err := chunks.next()
+		if err != nil || chunk.rows == 0 {
+			return err
+		}
+		request := api.Table{Forms: j.forms}
+		chunks.fill(&request, chunk)
+		result, err := predict(request)
+		if err := j.writeReply(reply{ScoredTable: result, raw: chunk.raw, err: err}); err != nil {
+			return err
+		}
+	}
+}
