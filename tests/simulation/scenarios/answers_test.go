@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -27,6 +28,18 @@ func (s *scenario) ask(p *person, words []string) {
 	s.consensus(p, value, here)
 	if p.hasTable() && s.planted%3 == 0 {
 		s.explain(p, value, here)
+	}
+	if p.hasTable() && s.planted%3 == 1 {
+		s.askWithStrays(p, value, here)
+	}
+}
+
+// askWithStrays repeats a request with options that have no effect. Each must get a note, and here must still hold.
+func (s *scenario) askWithStrays(p *person, colour string, here bool) {
+	body := map[string]any{"features": question(colour), "here": here, "unlisted": true, "live": 1, "quorom": 9}
+	answer, err := laptop.Call[api.Consensus](p.Laptop, "POST /consensus?weights=0", body)
+	if p.Runs() && strings.Count(strings.Join(answer.Notes, ""), `" was ignored`) != 3 {
+		s.broken("an ignored option gets no note", "%s: %q, %v", p.Name, answer.Notes, err)
 	}
 }
 
