@@ -60,7 +60,15 @@ func (s Settings) StatesContract() bool {
 }
 
 // HasSecrets reports whether a setting may hold credentials, and so must not be printed.
-func (s Settings) HasSecrets(k Key) bool { return k == Upstream && curl.MayHaveSecrets(s.Upstream) }
+func (s Settings) HasSecrets(k Key) bool {
+	switch k {
+	case Upstream:
+		return curl.MayHaveSecrets(s.Upstream)
+	case LLM:
+		return curl.MayHaveSecrets(s.LLM)
+	}
+	return false
+}
 
 // An app is what a value of --upstream leads to. Parse looks it up, so that Apply reads no file.
 type app struct {
@@ -73,7 +81,7 @@ func findApp(upstream string) app {
 	return app{url: curl.Identity(upstream), isLost: isFile && !state.Exists(path)}
 }
 
-// ServerURL returns the URL of an external model without credentials, or "".
+// ServerURL returns the URL of an external model, or "". It is not for printing.
 func (s Settings) ServerURL() string { return cmp.Or(s.LLM, s.app.url) }
 
 // meaning returns a text that is equal for values with the same effect.

@@ -116,12 +116,15 @@ func csvLine(values []string) string {
 	return strings.TrimSuffix(line.String(), "\n")
 }
 
-// Printable is like Text, but refers to a file in place of credentials.
+// Printable is like Text, but has a placeholder in place of credentials.
 func (s Settings) Printable(k Key) string {
-	if s.HasSecrets(k) {
-		return "@FILE"
+	switch {
+	case !s.HasSecrets(k):
+		return s.Text(k)
+	case k == LLM:
+		return "URL"
 	}
-	return s.Text(k)
+	return "@FILE"
 }
 
 // Flags formats the stated settings for a command line, each after a space: " --data iris.csv --lend".

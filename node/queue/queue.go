@@ -28,6 +28,16 @@ func AsGuest(ctx context.Context) context.Context { return context.WithValue(ctx
 // IsGuest reports whether ctx comes from AsGuest.
 func IsGuest(ctx context.Context) bool { return ctx.Value(guestKey{}) != nil }
 
+type teammateKey struct{}
+
+// AsTeammate marks the requests that are made with ctx as coming from another node.
+func AsTeammate(ctx context.Context) context.Context {
+	return context.WithValue(ctx, teammateKey{}, true)
+}
+
+// IsOwner reports whether ctx comes neither from AsGuest nor from AsTeammate.
+func IsOwner(ctx context.Context) bool { return !IsGuest(ctx) && ctx.Value(teammateKey{}) == nil }
+
 type patientKey struct{}
 
 // AsPatientGuest is like AsGuest, but the requests are shed only if the queue is full.

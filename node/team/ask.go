@@ -290,6 +290,7 @@ var errExpired = errors.New("its model did not respond in time")
 // predictFor asks this node's model on behalf of a teammate. Releases before 0.9.0 know no busy outcome, and do not
 // say who their client is, so their requests are never shed.
 func (t *Team) predictFor(ctx context.Context, q voteRequest, model ml.Model) ([]ml.Prediction, error) {
+	ctx = queue.AsTeammate(ctx)
 	if q.isGuest && len(q.rows) > 1 { // a released client would not send its batch again
 		ctx = queue.AsPatientGuest(ctx)
 	} else if q.isGuest {

@@ -17,9 +17,10 @@ func (m *Member) IsDown() bool {
 // HasExternalVoter reports whether some votes come from a model server or a language model.
 func (v *View) HasExternalVoter() bool { return slices.ContainsFunc(v.Voters, (*Member).IsExternal) }
 
-// MayBeBusy reports whether some member's model is not built in, and so may shed guests.
+// MayBeBusy reports whether some member's model is not built in, and so may shed guests or hide its errors.
 func (v *View) MayBeBusy() bool {
-	return slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Profile != nil && !m.builtIn })
+	_, isExternal := v.Self.Model.(ml.External) // a node behind --upstream gives it the card of a built-in model
+	return isExternal || slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Profile != nil && !m.builtIn })
 }
 
 // IsExternal reports whether a model server or language model votes for m.

@@ -52,6 +52,9 @@ func (j *job) showWaiting(waited time.Duration) {
 	if j.waitShown.IsZero() && j.options.Timeout == "" {
 		advice = " To skip slow members, use --timeout."
 	}
+	if j.waitShown.IsZero() && j.card.External {
+		advice += " An app that is over its rate limit gets a minute to recover."
+	}
 	j.Say("%s done; waiting for votes for %v.%s", ml.CountRows(j.summary.resumed+j.summary.rows), waited.Round(time.Second), advice)
 	j.waitShown = time.Now()
 }
@@ -66,6 +69,9 @@ func checkVotes(votes []api.BatchVote) error {
 	var reasons []string
 	for _, v := range votes {
 		reasons = append(reasons, fmt.Sprintf("%s (%s)", v.Name, v.Reason))
+	}
+	if !slices.ContainsFunc(votes, func(v api.BatchVote) bool { return v.Outcome != api.Busy }) {
+		return fmt.Errorf("%w: %s", ErrNoVotes, strings.Join(reasons, ", "))
 	}
 	return fmt.Errorf("%w: %s. Check \"caucus members\", or allow a longer --timeout", ErrNoVotes, strings.Join(reasons, ", "))
 }

@@ -24,6 +24,7 @@ import (
 	"caucus/ml"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/curl"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
@@ -44,6 +45,7 @@ type Example struct {
 // such as Ollama, llama.cpp or OpenAI itself.
 type Model struct {
 	server   wire.Endpoint
+	secrets  wire.Secrets
 	chatURL  string
 	loadURL  string // Ollama's route for loading a model
 	model    string
@@ -86,6 +88,7 @@ func Open(address, model, key string, o upstream.Options, examples []Example) (*
 	}
 	m := &Model{
 		server:  wire.Endpoint{URL: base, Client: wire.NewClient(o.Machine, base)},
+		secrets: wire.NewSecrets(curl.SecretsIn(base)),
 		chatURL: wire.WithPathSuffix(*base, "/chat/completions"),
 		loadURL: (&url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: "/api/generate"}).String(),
 		model:   model,
@@ -156,7 +159,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	ctx, stop := m.server.WhileResponsive(wire.PatientIfTimeAllows(ctx, len(rows)))
 	defer stop()
 	answers := make([]ml.Prediction, len(rows))
-	err := contract.InBatches(answers, 1, func(i, _ int) error {
+	err := contract.InBatches(ctx, answers, 1, func(i, _ int) error {
 		question := m.encode(rows[i])
 		if len(question) > maxRowBytes {
 			answers[i].Abstain = fmt.Sprintf("the row is too long for a language model: %d bytes", len(question))
@@ -173,15 +176,20 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 		}
 		if m.card.Number != nil {
 			answers[i] = numberIn(text)
-			return nil
+		} else if label := findLabel(m.card.Labels, text); label >= 0 {
+			answers[i].Label = label
+		} else {
+			answers[i].Abstain = fmt.Sprintf("the language model returned %.100q, which is not a known class", text)
 		}
-		label := findLabel(m.card.Labels, text)
-		if answers[i].Label = label; label < 0 {
-			answers[i] = ml.Prediction{Abstain: fmt.Sprintf("the language model returned %.100q, which is not a known class", text)}
+		if answers[i].Abstain != "" {
+			answers[i].Abstain = wire.ErrorFor(ctx, wire.Refuse("%s", answers[i].Abstain)).Error()
 		}
 		return nil
 	})
-	return answers, err
+	for i := range answers {
+		answers[i].Abstain = m.secrets.RedactMessage(answers[i].Abstain)
+	}
+	return answers, m.secrets.RedactError(wire.ErrorFor(ctx, err))
 }
 
 // reserve counts rows against the per-minute rate limit, or returns an error if they would exceed it.

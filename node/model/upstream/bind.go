@@ -6,8 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"caucus/ml"
 	"caucus/ml/table"
@@ -87,29 +85,9 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	return b, nil
 }
 
-// isTokenName matches the names of fields with credentials. Unlike curl.IsSecretName, it must not match a feature such
+// isTokenName matches the names of fields with credentials. It must not match a feature such
 // as "author" or "signal", whose pasted value would then be sent for every row.
 var isTokenName = regexp.MustCompile(`(?i)(token|secret|password|(^|api|[^a-z])key)$|csrf`).MatchString
-
-// secrets returns the values to hide in replies. A constant that is a plain word, as in submit=Predict, is none.
-func (b *binding) secrets() []string {
-	isWord := func(value string) bool {
-		return slices.ContainsFunc(b.template.Constants(), func(f curl.Field) bool {
-			return f.Value == value && !curl.IsSecretName(f.Name) && isPlainWords(value)
-		})
-	}
-	return slices.DeleteFunc(b.template.Secrets(), isWord)
-}
-
-// isPlainWords reports whether a text has only short words of letters, with one space between them.
-func isPlainWords(text string) bool {
-	for word := range strings.SplitSeq(text, " ") {
-		if word == "" || utf8.RuneCountInString(word) > 15 || strings.TrimFunc(word, unicode.IsLetter) != "" {
-			return false
-		}
-	}
-	return true
-}
 
 // constants returns the names of the fields that no column fills.
 func (b *binding) constants() (names []string) {
@@ -142,7 +120,7 @@ func (b *binding) bindFields(o Options) {
 			misfits = append(misfits, column.Name)
 		}
 	}
-	b.template = b.template.Bind(features)
+	b.template = b.template.Bind(features, o.Table == nil)
 	if misfits != nil {
 		const text = "the pasted values of %s are unlike those in your table, so the app may misread yours. " +
 			"Encode the table as the app expects, or confirm it with placeholders"

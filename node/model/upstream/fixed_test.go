@@ -115,7 +115,7 @@ func TestAnAppThatQuotesItsQuestionGivesNoKeyAway(t *testing.T) {
 		o := Options{Labels: []string{"a", "b"}, Columns: []ml.Column{{Name: "length"}, {Name: "width"}}}
 		got := answerOf(t, server.URL+"/predict?api_key=opensesame&model=smallest", o, ml.Row{ml.Number(999), ml.Number(3)})
 		server.Close()
-		if strings.Contains(got, "opensesame") || !strings.Contains(got, "model:smallest") {
+		if strings.Contains(got, "opensesame") || !strings.Contains(got, "model:[key]") {
 			t.Errorf("with status %d: %s", status, got)
 		}
 	}

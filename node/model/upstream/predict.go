@@ -23,8 +23,8 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 		return nil, err
 	}
 	defer func() {
-		err = s.redactError(err)
 		s.recordError(ctx, err)
+		err = s.redactError(wire.ErrorFor(ctx, err))
 	}()
 	if len(rows) == 0 {
 		return nil, nil
@@ -38,7 +38,7 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 		return nil, err
 	}
 	if len(rows[0]) != f.width {
-		return nil, wire.Refuse("%s takes %d features, not %d", s.base.Host, f.width, len(rows[0]))
+		return nil, wire.RefusePublicly("%s takes %d features, not %d", s.base.Host, f.width, len(rows[0]))
 	}
 	executor := contract.Executor{
 		Contract:  s.contract(f),
@@ -49,9 +49,12 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	}
 	predictions, err = executor.Predict(ctx, rows)
 	problem := s.detected(f).Reply.Problem // one of these replies may have disproved the contract
+	if problem != "" {
+		problem = wire.ErrorFor(ctx, wire.Refuse("%s", problem)).Error()
+	}
 	for i, p := range predictions {
 		if reason := cmp.Or(problem, p.Abstain); reason != "" {
-			predictions[i] = ml.Prediction{Abstain: s.redact(reason), IsBusy: p.IsBusy}
+			predictions[i] = ml.Prediction{Abstain: s.redactMessage(reason), IsBusy: p.IsBusy}
 		}
 	}
 	return predictions, err
@@ -75,6 +78,8 @@ func (s *Server) Answer(ctx context.Context, row ml.Row) (contract.Answer, error
 		return contract.Answer{}, s.redactError(err)
 	}
 	a, err := s.answer(f, reply)
-	a.Label = s.redact(a.Label)
+	if s.stated.secrets.AreIn(a.Label) { // a class may equal a pasted word
+		a.Label = s.redact(a.Label)
+	}
 	return a, s.redactError(err)
 }

@@ -22,10 +22,11 @@ type statement struct {
 	settings contract.Settings
 	reply    contract.Shape // the parsed settings
 	secrets  wire.Secrets   // hidden in errors, notes and reports
+	notes    []string
 }
 
-// parseStatement parses a value of --upstream, and the settings for replies. It also returns the server's URL.
-func parseStatement(source string, o Options) (st statement, base *url.URL, err error) {
+// parseStatement parses a URL or a curl command, and the settings for replies. It also returns the server's URL.
+func parseStatement(text string, o Options) (st statement, base *url.URL, err error) {
 	st.settings = o.Reply
 	if st.reply, err = o.Reply.Parse(); err != nil {
 		return st, nil, err
@@ -33,23 +34,23 @@ func parseStatement(source string, o Options) (st statement, base *url.URL, err 
 	if err := st.reply.Check(ml.Card{Target: o.Target, Labels: o.Labels, Number: o.Number}); err != nil {
 		return st, nil, err
 	}
-	text, err := curl.Load(source)
-	if err != nil {
-		return st, nil, err
-	}
-	if !curl.IsTemplate(text) {
-		if base, err = wire.ParseURL(text); err == nil {
-			password, _ := base.User.Password()
-			st.secrets = append(wire.SecretsIn(base), wire.NewSecrets([]string{password})...)
+	if !curl.IsTemplate(text) || o.hasLiteralBraces(text) {
+		if base, err = wire.ParseURL(text); err != nil {
+			return st, nil, err
 		}
-		return st, base, err
+		removeExampleRow(base, o.Columns)
+		st.secrets = wire.NewSecrets(curl.SecretsIn(base))
+		if curl.IsTemplate(text) {
+			st.notes = []string{literalBracesNote}
+		}
+		return st, base, nil
 	}
 	template, err := curl.Parse(text)
 	if err != nil {
 		return st, nil, err
 	}
 	if st.request, err = bind(template, o); err == nil {
-		st.secrets = wire.NewSecrets(st.request.secrets())
+		st.secrets = wire.NewSecrets(st.request.template.Secrets())
 	}
 	return st, template.Origin(), err
 }
@@ -114,7 +115,7 @@ func (s *Server) tryStated(ctx context.Context, question ml.Row) (*candidate, er
 		return f, firstErr
 	}
 	if err := s.detected(f).err; err != nil {
-		return f, wire.Refuse("%v", contract.WithoutQuote(err, f.samples()[0].Reply))
+		return f, wire.RefusePublicly("%v", contract.WithoutQuote(err, f.samples()[0].Reply))
 	}
 	return f, nil
 }
@@ -148,17 +149,15 @@ func (s *Server) tryRealRow(ctx context.Context, row ml.Row) error {
 	}
 	f.addSample(sniff.Sample{Row: row, Reply: reply})
 	if err := s.detected(f).err; err != nil {
-		return wire.Refuse("%v", contract.WithoutQuote(err, reply))
+		return wire.RefusePublicly("%v", contract.WithoutQuote(err, reply))
 	}
 	return nil
 }
 
-// redact hides the credentials that an app has quoted.
-func (s *Server) redact(text string) string { return string(s.stated.secrets.Redact([]byte(text))) }
+// redact hides the pasted values in a text from the app.
+func (s *Server) redact(text string) string { return s.stated.secrets.Redact(text) }
 
-func (s *Server) redactError(err error) error {
-	if err == nil || s.redact(err.Error()) == err.Error() {
-		return err
-	}
-	return wire.Refuse("%s", s.redact(err.Error()))
-}
+// redactMessage hides them in a message of ours, which may quote the app.
+func (s *Server) redactMessage(text string) string { return s.stated.secrets.RedactMessage(text) }
+
+func (s *Server) redactError(err error) error { return s.stated.secrets.RedactError(err) }

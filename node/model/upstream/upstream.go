@@ -27,6 +27,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/picture"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/curl"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -42,6 +43,8 @@ type Options struct {
 	Reply    contract.Settings // what the owner has stated about replies
 
 	Machine *machine.Machine // provides the network connections; nil means this computer
+
+	isLiteral bool // no braces in the URL are a placeholder
 }
 
 // Server is an ml.Model that sends its rows to an external model server over HTTP.
@@ -77,7 +80,19 @@ const probeTimeout = 20 * time.Second
 // Open returns the model behind a URL, a curl command or @FILE. It fails only if what was stated is invalid. An
 // unreachable server is reported by Notes, and votes as soon as it is up.
 func Open(ctx context.Context, source string, o Options) (*Server, error) {
-	stated, base, err := parseStatement(source, o)
+	text, err := curl.Load(source)
+	if err != nil {
+		return nil, err
+	}
+	s, err := connect(ctx, text, o)
+	if err != nil {
+		return nil, err
+	}
+	return s.orWithLiteralBraces(ctx, text, o), nil
+}
+
+func connect(ctx context.Context, text string, o Options) (*Server, error) {
+	stated, base, err := parseStatement(text, o)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +100,6 @@ func Open(ctx context.Context, source string, o Options) (*Server, error) {
 		o.Columns = stated.request.columns
 		o.Ordered = true
 	}
-	removeExampleRow(base, o.Columns)
 	s := &Server{base: wire.Endpoint{URL: base, Client: wire.NewClient(o.Machine, base)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
 	s.stated = stated
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: wire.RemoteHost(base)}
@@ -170,7 +184,9 @@ func sameOrder(a, b []ml.Column) bool {
 }
 
 // Notes returns the server's current error, or else the warnings about its setup.
-func (s *Server) Notes() []string {
+func (s *Server) Notes() []string { return append(s.findings(), s.stated.notes...) }
+
+func (s *Server) findings() []string {
 	if problem, _ := s.problem.Load().(string); problem != "" {
 		return []string{problem}
 	}
@@ -183,7 +199,7 @@ func (s *Server) Notes() []string {
 	}
 	notes := s.warnings(f)
 	for i := range notes {
-		notes[i] = s.redact(notes[i])
+		notes[i] = s.redactMessage(notes[i])
 	}
 	return notes
 }
@@ -193,7 +209,7 @@ func (s *Server) recordError(ctx context.Context, err error) {
 	case err == nil:
 		s.problem.Store("")
 	case !errors.Is(ctx.Err(), context.Canceled): // a cancelled request does not count as a server failure
-		s.problem.Store(s.redact(err.Error()))
+		s.problem.Store(s.redactMessage(err.Error()))
 	}
 }
 
@@ -209,7 +225,7 @@ func (s *Server) WithNames(team ml.Card) *Server {
 	named.names = WithNames(named.names, team)
 	if s.format.Load() == nil && s.stated.request == nil {
 		named.state = &state{} // restart format detection with the new columns
-		named.problem.Store(strings.Join(s.Notes(), ""))
+		named.problem.Store(strings.Join(s.findings(), ""))
 	}
 	return &named
 }

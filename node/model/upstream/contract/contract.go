@@ -56,5 +56,9 @@ func (r Reply) Read(reply wire.Reply, card ml.Card) (ml.Prediction, error) {
 	case reply.IsPage():
 		return ml.Prediction{}, fmt.Errorf("%w in its web page", err)
 	}
-	return ml.Prediction{}, fmt.Errorf("%w: %.100s", err, strings.Join(strings.Fields(reply.Text()), " "))
+	text := strings.Join(strings.Fields(reply.Text()), " ")
+	if reply.IsJSON() {
+		return ml.Prediction{}, fmt.Errorf("%w: %.100s", err, text)
+	}
+	return ml.Prediction{}, fmt.Errorf("%w: %.100q", err, text)
 }

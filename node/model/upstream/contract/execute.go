@@ -33,7 +33,7 @@ func (e *Executor) Predict(ctx context.Context, rows []ml.Row) (predictions []ml
 		values[i], err = e.Values(row)
 		switch {
 		case e.Reply.Problem != "":
-			predictions[i].Abstain = e.Reply.Problem
+			predictions[i].Abstain = wire.ErrorFor(ctx, wire.Refuse("%s", e.Reply.Problem)).Error()
 		case err != nil:
 			predictions[i].Abstain = err.Error()
 		case slices.Contains(values[i], nil):
@@ -48,7 +48,7 @@ func (e *Executor) Predict(ctx context.Context, rows []ml.Row) (predictions []ml
 	answers := make([]ml.Prediction, len(order))
 	ctx, stop := e.Server.WhileResponsive(ctx)
 	defer stop()
-	err = InBatches(answers, e.Request.BatchSize(), func(start, end int) error {
+	err = InBatches(ctx, answers, e.Request.BatchSize(), func(start, end int) error {
 		budget := bisectBudget
 		return e.ask(ctx, sorted.Slice(start, end), answers[start:end], &budget)
 	})
@@ -68,21 +68,21 @@ func (e *Executor) ask(ctx context.Context, b wire.Batch, answers []ml.Predictio
 	switch no := wire.AsRefusal(err); {
 	case err == nil:
 		for i, reply := range replies {
-			answers[i] = e.vote(reply)
+			answers[i] = e.vote(ctx, reply)
 		}
 	case no == nil, no.Denied:
 		return err
 	case no.Busy:
-		abstain(answers, err)
+		abstain(ctx, answers, err)
 		return nil
 	case no.Kind == wire.NoRoute:
 		e.OnNoRoute()
-		abstain(answers, err)
+		abstain(ctx, answers, err)
 	case len(b.Rows) > 1 && *budget > 1:
 		*budget -= 2
 		return e.bisect(ctx, b, answers, budget)
 	default:
-		abstain(answers, err)
+		abstain(ctx, answers, err)
 	}
 	if len(b.Rows) == 1 && answers[0].Abstain != "" {
 		if again, ok := withoutMarkers(b, e.Card.Columns); ok {
@@ -100,14 +100,14 @@ func (e *Executor) bisect(ctx context.Context, b wire.Batch, answers []ml.Predic
 	case first != nil && second != nil:
 		return first
 	case first != nil:
-		abstain(answers[:half], first)
+		abstain(ctx, answers[:half], first)
 	case second != nil:
-		abstain(answers[half:], second)
+		abstain(ctx, answers[half:], second)
 	}
 	return nil
 }
 
-func (e *Executor) vote(reply wire.Reply) ml.Prediction {
+func (e *Executor) vote(ctx context.Context, reply wire.Reply) ml.Prediction {
 	p, err := e.Reply.Read(reply, e.Card)
 	if err != nil {
 		p, err = e.OnNoVote(reply).Read(reply, e.Card)
@@ -115,10 +115,10 @@ func (e *Executor) vote(reply wire.Reply) ml.Prediction {
 	if err == nil {
 		return p
 	}
-	if _, isStated := e.Request.(*wire.Stated); isStated {
-		err = WithoutQuote(err, reply)
+	if _, isStated := e.Request.(*wire.Stated); isStated || errors.Is(err, ErrNoClasses) {
+		return ml.Prediction{Abstain: WithoutQuote(err, reply).Error()}
 	}
-	return ml.Prediction{Abstain: err.Error()}
+	return ml.Prediction{Abstain: wire.ErrorFor(ctx, wire.Refuse("%v", err)).Error()}
 }
 
 // WithoutQuote rewords an error of reading a reply, so that it has no text from that reply.
@@ -137,7 +137,7 @@ func WithoutQuote(err error, reply wire.Reply) error {
 
 // InBatches splits the rows into batches of at most batchSize, and calls ask concurrently to fill answers[start:end]. The
 // rows of a failed batch become abstentions. It returns an error only if no row got an answer.
-func InBatches(answers []ml.Prediction, batchSize int, ask func(start, end int) error) error {
+func InBatches(ctx context.Context, answers []ml.Prediction, batchSize int, ask func(start, end int) error) error {
 	var group errgroup.Group
 	group.SetLimit(wire.MaxConcurrent)
 	for start := 0; start < len(answers); start += batchSize {
@@ -145,7 +145,7 @@ func InBatches(answers []ml.Prediction, batchSize int, ask func(start, end int) 
 		group.Go(func() error {
 			err := ask(start, end)
 			if err != nil {
-				abstain(answers[start:end], err)
+				abstain(ctx, answers[start:end], err)
 			}
 			return err
 		})
@@ -157,7 +157,8 @@ func InBatches(answers []ml.Prediction, batchSize int, ask func(start, end int) 
 	return err
 }
 
-func abstain(answers []ml.Prediction, err error) {
+func abstain(ctx context.Context, answers []ml.Prediction, err error) {
+	err = wire.ErrorFor(ctx, err)
 	no := wire.AsRefusal(err)
 	for i := range answers {
 		answers[i] = ml.Prediction{Abstain: err.Error(), IsBusy: no != nil && no.Busy}

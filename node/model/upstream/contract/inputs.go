@@ -34,13 +34,13 @@ type Input struct {
 // Values converts a row.
 func (c Contract) Values(row ml.Row) ([]any, error) {
 	if len(row) != len(c.Inputs) {
-		return nil, wire.Refuse("the model has %d features, not %d", len(c.Inputs), len(row))
+		return nil, wire.RefusePublicly("the model has %d features, not %d", len(c.Inputs), len(row))
 	}
 	values := make([]any, len(row))
 	for j, v := range row {
 		var err error
 		if values[j], err = c.Inputs[j].Convert(v, c.Request); err != nil {
-			return nil, wire.Refuse("%.100s %v", c.Inputs[j].Column.Name, err)
+			return nil, wire.RefusePublicly("%.100s %v", c.Inputs[j].Column.Name, err)
 		}
 	}
 	return values, nil

@@ -45,10 +45,14 @@ func (p *parser) body(c *command) []part {
 	case p.features[data] != "":
 		return p.split(data, verbatim)
 	}
-	parts := p.split(data, inText)
+	return markPasted(p.split(data, inText))
+}
+
+// markPasted marks the texts around placeholders as pasted values, except for separators.
+func markPasted(parts []part) []part {
 	for i, part := range parts {
-		if strings.Trim(part.text, ",; \t\r\n") != "" { // it may hold a token
-			parts[i].constant = &Field{Value: part.text}
+		if strings.Trim(part.text, ",;:/|[]()+- \t\r\n") != "" { // it may hold a token
+			parts[i].pasted = &Field{Value: part.text}
 		}
 	}
 	return parts

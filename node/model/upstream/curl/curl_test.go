@@ -117,13 +117,15 @@ func TestAnIdentityHasNoCredentials(t *testing.T) {
 		identity string
 		isSecret bool
 	}{
-		"localhost:5000/p?model=a":     {"localhost:5000/p?model=a", false},
+		"localhost:5000/p?model=a":     {"localhost:5000/p?model=a", true},
 		"http://u:p@h/p":               {"http://h/p", true},
 		"h/p?api_key=1&model=a":        {"h/p?model=a", true},
 		"h/p?jwt=1&pass=2&bypass=3":    {"h/p?bypass=3", true},
 		"curl h/p -d a={{x}}":          {"http://h/p", false},
 		"curl h/p -d 'a={{x}}&n=1'":    {"http://h/p", true},
 		"curl h/p/{{x}} -H 'X-Key: 1'": {"http://h/p/{{x}}", true},
+		"curl h/p -d a=k1:{{x}}":       {"http://h/p", true},
+		"h/p?appid=1":                  {"h/p?appid=1", true},
 		"@" + file:                     {"http://h/p", false},
 	} {
 		if Identity(source) != c.identity || MayHaveSecrets(source) != c.isSecret {

@@ -136,7 +136,7 @@ func (p *parser) setOrigin(t *Template, origin string, c *command) {
 	if c.user != "" && t.header.Get("Authorization") == "" {
 		t.header.Set("Authorization", basicAuth(c.user))
 	}
-	_, t.password, _ = strings.Cut(c.user, ":")
+	t.user = c.user
 }
 
 // split returns the literal texts and the placeholders in text.
@@ -160,7 +160,7 @@ func (p *parser) value(f Field, text string, at position) []part {
 		p.fail("a placeholder cannot be in the name of a field. Write it like age={{Age}}")
 	}
 	if hasMarker(text) {
-		return p.split(text, at)
+		return markPasted(p.split(text, at))
 	}
-	return []part{{text: text, constant: &f, position: at}}
+	return []part{{text: text, pasted: &f, position: at}}
 }

@@ -46,10 +46,22 @@ var startsWithCurl = regexp.MustCompile(`^(\s*#.*\n)*\s*curl(\.exe)?\s`).MatchSt
 // IsTemplate reports whether text is a curl command or a URL with placeholders, and not a plain URL.
 func IsTemplate(text string) bool { return startsWithCurl(text) || placeholder.MatchString(text) }
 
-// IsSecretName reports whether a field with this name usually holds a credential.
-var IsSecretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|jwt|^(code|pass)$`).MatchString
+// PlaceholdersInURL returns the names between double braces if text is a URL, and nil for a curl command.
+func PlaceholdersInURL(text string) (names []string) {
+	if startsWithCurl(text) {
+		return nil
+	}
+	for _, found := range placeholder.FindAllStringSubmatch(text, -1) {
+		names = append(names, strings.TrimSpace(found[1]))
+	}
+	return names
+}
 
-// Identity returns the URL that identifies the app behind a value of --upstream. It has no credentials.
+// isCredentialName reports whether a new value of this query parameter leaves the app the same. It hides nothing.
+var isCredentialName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|jwt|^(code|pass)$`).MatchString
+
+// Identity returns the URL that identifies the app behind a value of --upstream. It may have a key, so print
+// [Display] instead.
 func Identity(source string) string {
 	text, err := Load(source)
 	if err != nil {
@@ -65,18 +77,6 @@ func Identity(source string) string {
 	return t.Address()
 }
 
-// MayHaveSecrets reports whether a value of --upstream must not be printed.
-func MayHaveSecrets(source string) bool {
-	if strings.HasPrefix(source, "@") {
-		return false
-	}
-	if !IsTemplate(source) {
-		return withoutCredentials(source) != source
-	}
-	t, err := Parse(source)
-	return err != nil || len(t.Secrets()) > 0
-}
-
 var userInfo = regexp.MustCompile(`^(\s*\w+://)?(?:[^/]*|[^/:]*:\d*[^\d/].*)@`) // a password may have a slash
 
 // withoutCredentials removes user:password@ and query parameters such as api_key. The rest keeps its spelling.
@@ -88,7 +88,7 @@ func withoutCredentials(address string) string {
 	path, query, hasQuery := strings.Cut(address, "?")
 	kept := slices.DeleteFunc(strings.Split(query, "&"), func(pair string) bool {
 		name, _, _ := strings.Cut(pair, "=")
-		return IsSecretName(unescape(name))
+		return isCredentialName(unescape(name))
 	})
 	if !hasQuery || len(kept) == 0 {
 		return path

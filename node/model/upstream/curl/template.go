@@ -1,11 +1,9 @@
 package curl
 
 import (
-	"maps"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 )
 
 // A Template is an HTTP request with placeholders for features. It is immutable.
@@ -13,7 +11,7 @@ type Template struct {
 	method            string
 	origin            url.URL
 	header            http.Header
-	password          string
+	user              string // with its password
 	path, query, body []part
 }
 
@@ -21,7 +19,7 @@ type Template struct {
 type part struct {
 	feature  string // the name in a placeholder
 	text     string
-	constant *Field // set if text is the value of a field
+	pasted   *Field // set if text is the value of a field, or test rows take this feature from one
 	position position
 }
 
@@ -81,65 +79,38 @@ func (t *Template) Unquoted() map[string]bool {
 // Constants returns the named fields that have the same value in every request. Each item of a list is one.
 func (t *Template) Constants() (fields []Field) {
 	for _, p := range t.parts() {
-		if p.constant != nil && p.constant.Name != "" {
-			fields = append(fields, *p.constant)
+		if p.feature == "" && p.pasted != nil && p.pasted.Name != "" {
+			fields = append(fields, *p.pasted)
 		}
 	}
 	return fields
 }
 
 // Bind returns a template in which constant fields have become placeholders. features has the feature for each of them.
-func (t *Template) Bind(features map[string]string) *Template {
-	return t.withConstants(func(p part) part {
-		if feature, ok := features[p.constant.Name]; ok {
-			return part{feature: feature, position: p.position}
+// If their values serve as examples for test rows, they stay masked.
+func (t *Template) Bind(features map[string]string, areExamples bool) *Template {
+	return t.withPasted(func(p part) part {
+		feature, ok := features[p.pasted.Name]
+		switch {
+		case !ok:
+			return p
+		case areExamples:
+			return part{feature: feature, position: p.position, pasted: p.pasted}
 		}
-		return p
+		return part{feature: feature, position: p.position}
 	})
 }
 
-// Mask stands for a value that is not shown.
-const Mask = "***"
-
-// Masked returns a template for display. It has no headers but the Content-Type, and no values of constant fields.
-func (t *Template) Masked() *Template {
-	masked := t.withConstants(func(part) part { return part{text: Mask} })
-	masked.header = maps.Clone(t.header)
-	maps.DeleteFunc(masked.header, func(name string, _ []string) bool { return name != "Content-Type" })
-	return masked
-}
-
-func (t *Template) withConstants(replace func(part) part) *Template {
+func (t *Template) withPasted(replace func(part) part) *Template {
 	changed := *t
 	changed.query = slices.Clone(t.query)
 	changed.body = slices.Clone(t.body)
 	for _, parts := range [][]part{changed.query, changed.body} {
 		for i, p := range parts {
-			if p.constant != nil {
+			if p.pasted != nil {
 				parts[i] = replace(p)
 			}
 		}
 	}
 	return &changed
-}
-
-// Secrets returns the values that may be credentials: those of headers, cookies and constant fields, and a password.
-func (t *Template) Secrets() (secrets []string) {
-	for name, values := range t.header {
-		if name != "Content-Type" && name != "Accept" {
-			secrets = append(secrets, values...)
-		}
-	}
-	for cookie := range strings.SplitSeq(t.header.Get("Cookie"), ";") {
-		_, value, _ := strings.Cut(cookie, "=")
-		secrets = append(secrets, value)
-	}
-	_, token, _ := strings.Cut(t.header.Get("Authorization"), " ")
-	secrets = append(secrets, token, t.password)
-	for _, p := range t.parts() {
-		if p.constant != nil {
-			secrets = append(secrets, p.constant.Value)
-		}
-	}
-	return slices.DeleteFunc(secrets, func(secret string) bool { return secret == "" })
 }

@@ -31,10 +31,9 @@ const skipNgrokWarning = "ngrok-skip-browser-warning" // without this header, ng
 
 // A Client sends HTTP requests to one model server.
 type Client struct {
-	http    *http.Client
-	health  *health
-	limit   *rateLimit
-	secrets Secrets // hidden in every reply
+	http   *http.Client
+	health *health
+	limit  *rateLimit
 }
 
 // NewClient returns a client that does not follow redirects, which could send rows to a host that the user did not choose.
@@ -55,7 +54,7 @@ func NewClient(m *machine.Machine, server *url.URL) Client {
 	}
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	h := &health{transport: transport, machine: m}
-	return Client{&http.Client{Transport: h, CheckRedirect: stay}, h, &rateLimit{host: server.Host}, SecretsIn(server)}
+	return Client{&http.Client{Transport: h, CheckRedirect: stay}, h, &rateLimit{host: server.Host}}
 }
 
 // An Endpoint is a model server's URL together with the client that calls it.
@@ -176,10 +175,10 @@ func (c Client) do(req *http.Request) (*http.Response, []byte, error) {
 	}
 	switch {
 	case resp.StatusCode < 300 && len(body) > MaxReply:
-		return nil, nil, Refuse("the response of %s is larger than 1 MiB", host)
+		return nil, nil, RefusePublicly("the response of %s is larger than 1 MiB", host)
 	case resp.StatusCode < 400:
 	case reach.IsRateLimit(resp.Header, body):
-		no := &Refusal{Status: http.StatusTooManyRequests, Kind: Explained, Busy: true}
+		no := &Refusal{Status: http.StatusTooManyRequests, Kind: Explained, Busy: true, isPublic: true}
 		no.Reason = host + " is over the rate limit of its ngrok tunnel"
 		no.wait = retryAfter(resp.Header)
 		return nil, nil, no
@@ -196,7 +195,6 @@ func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	body = c.secrets.Redact(body)
 	if resp.StatusCode >= 400 {
 		return nil, parseRefusal(resp, redactKey(body, key))
 	}

@@ -63,7 +63,7 @@ func (p GradioComponent) value(v any) (any, error) {
 	if p.Props.TakesOthers {
 		return v, nil
 	}
-	return nil, Refuse("%.100s takes %.200s, not %.100q", p.Props.Label, strings.Join(names, ", "), TextOf(v))
+	return nil, RefusePublicly("%.100s takes %.200s, not %.100q", p.Props.Label, strings.Join(names, ", "), TextOf(v))
 }
 
 // Kind implements Format.
@@ -75,7 +75,7 @@ func (Gradio) BatchSize() int { return 1 }
 // Ask implements Format.
 func (g Gradio) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	if len(b.Rows[0]) != len(g.Inputs) {
-		return nil, Refuse("the Gradio app has %d inputs, not %d", len(g.Inputs), len(b.Rows[0]))
+		return nil, RefusePublicly("the Gradio app has %d inputs, not %d", len(g.Inputs), len(b.Rows[0]))
 	}
 	values := make([]any, len(b.Rows[0]))
 	for i, v := range b.Rows[0] {
@@ -94,7 +94,7 @@ func (g Gradio) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error
 	}
 	data, _ := Decode(reply.Data).([]any)
 	if err != nil || len(data) == 0 {
-		return nil, cmp.Or(err, Refuse("the Gradio app returned no prediction"))
+		return nil, cmp.Or(err, RefusePublicly("the Gradio app returned no prediction"))
 	}
 	outputs := make([]Output, min(len(data), 100))
 	for i := range outputs {

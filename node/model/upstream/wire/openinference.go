@@ -73,7 +73,7 @@ func (OpenInference) BatchSize() int { return 1000 }
 // Ask implements Format.
 func (m OpenInference) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	if len(m.Inputs) > 1 && len(m.Inputs) != len(b.Inputs) {
-		return nil, Refuse("the model has %d features, not %d", len(m.Inputs), len(b.Inputs))
+		return nil, RefusePublicly("the model has %d features, not %d", len(m.Inputs), len(b.Inputs))
 	}
 	tensors := m.tensors(b)
 	request := map[string]any{"inputs": tensors}

@@ -33,6 +33,9 @@ type Refusal struct {
 	Denied bool          // the credentials of a stated request were refused, so every row will be
 	wait   time.Duration // the server's Retry-After delay, or 0
 	Body   []byte        // of a reply with an error status
+
+	isPublic bool   // Reason quotes no reply
+	advice   string // the end of Reason, which anybody may read
 }
 
 // refusalKind classifies a refusal. Higher values tell the user more about what is wrong.
@@ -52,7 +55,10 @@ const (
 func (r *Refusal) Error() string { return r.Reason }
 
 // advise appends a sentence to the reason.
-func (r *Refusal) advise(sentence string) { r.Reason += ". " + sentence }
+func (r *Refusal) advise(sentence string) {
+	r.Reason += ". " + sentence
+	r.advice = sentence
+}
 
 // retries returns how often a busy server is asked again, unless the request is patient.
 func (r *Refusal) retries() int {

@@ -41,7 +41,7 @@ func (s *Stated) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, erro
 	}
 	request, err := s.template.Render(values)
 	if err != nil {
-		return nil, Refuse("%v", err)
+		return nil, RefusePublicly("%v", err)
 	}
 	if trace := traceOf(ctx); trace != nil {
 		trace.Request, _ = s.template.Masked().Render(values) // it has the same placeholders
@@ -76,7 +76,7 @@ func (e Endpoint) follow(ctx context.Context, r curl.Request) (Reply, error) {
 	for range 1 + maxRedirects {
 		req, err := http.NewRequestWithContext(ctx, r.Method, r.URL, strings.NewReader(r.Body))
 		if err != nil {
-			return Reply{}, Refuse("the URL of the request is invalid") // err would quote it
+			return Reply{}, RefusePublicly("the URL of the request is invalid") // err would quote it
 		}
 		req.Header = r.Header.Clone()
 		req.Host = r.Header.Get("Host")
@@ -94,7 +94,7 @@ func (e Endpoint) follow(ctx context.Context, r curl.Request) (Reply, error) {
 			return Reply{}, statusRefusal(resp, body)
 		}
 		if originOf(to) != originOf(e.URL) {
-			return Reply{}, Refuse("%s redirects to another origin, where the request is not sent. Check its URL and login", e.Host)
+			return Reply{}, RefusePublicly("%s redirects to another origin, where the request is not sent. Check its URL and login", e.Host)
 		}
 		r.URL = to.String()
 		if resp.StatusCode < http.StatusTemporaryRedirect {
@@ -105,7 +105,7 @@ func (e Endpoint) follow(ctx context.Context, r curl.Request) (Reply, error) {
 		}
 		updateCookies(r.Header, resp.Header)
 	}
-	return Reply{}, Refuse("%s redirects more than %d times", e.Host, maxRedirects)
+	return Reply{}, RefusePublicly("%s redirects more than %d times", e.Host, maxRedirects)
 }
 
 // updateCookies puts the cookies that a response sets into the header of the next request. It does not use
@@ -124,6 +124,7 @@ func updateCookies(request, response http.Header) {
 // statusRefusal is parseRefusal without any text from the server.
 func statusRefusal(resp *http.Response, body []byte) *Refusal {
 	no := parseRefusal(resp, body)
+	no.isPublic = true
 	no.Kind = StatusOnly // a 404 may be due to a value in the path
 	no.Reason = fmt.Sprintf("%s rejects the request: %d %s", resp.Request.URL.Host, no.Status, http.StatusText(no.Status))
 	if no.Status == http.StatusUnauthorized || no.Status == http.StatusForbidden {

@@ -24,7 +24,7 @@ type Upload struct {
 func (u Upload) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	file, err := picture.Content(TextOf(b.Rows[0][0]))
 	if err != nil {
-		return nil, Refuse("%v", err)
+		return nil, RefusePublicly("%v", err)
 	}
 	defer traceOf(ctx).hideImage(b)
 	address := withDefaultPath(base.URL, cmp.Or(u.Path, "/predict"))
