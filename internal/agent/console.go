@@ -52,7 +52,7 @@ func (h *console) await(ctx context.Context) (*change, error) {
 func (h *console) announce(context.Context) error {
 	n, card, config := h.node, h.node.Card(), h.plan.config
 	if app := h.plan.Settings.Upstream; app != "" && h.plan.Settings.ModelFile+h.plan.Settings.LLM == "" {
-		card.Kind += " at " + curl.Identity(app)
+		card.Kind += " at " + curl.Display(app)
 	}
 	h.Terminal.Printf("%s runs until you press Ctrl-C.\n", terminal.Clean(n.Name()))
 	h.Terminal.Println(strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))

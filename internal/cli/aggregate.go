@@ -95,10 +95,10 @@ func (a *aggregation) parse(args []string) error {
 		case !isRequest && isNamedValue(arg):
 			a.pairs = append(a.pairs, arg)
 		case !isRequest && strings.ContainsAny(arg, ",=") && !strings.Contains(arg, "/"):
-			return fmt.Errorf("%q is no URL and no number. %s", curl.Identity(arg), howToAggregate)
+			return fmt.Errorf("%q is no URL and no number. %s", curl.Display(arg), howToAggregate)
 		default:
 			a.urls = append(a.urls, arg)
-			a.names = append(a.names, curl.Identity(arg))
+			a.names = append(a.names, curl.Display(arg))
 		}
 	}
 	switch {

@@ -107,7 +107,7 @@ func printWarnings(p *aggregate.Poll) {
 		}
 		needsProbe = needsProbe || wire.AsRefusal(app.Err) != nil || warnings != nil
 		if app.IsLocalNode() {
-			nodes = append(nodes, curl.Identity(app.Source))
+			nodes = append(nodes, curl.Display(app.Source))
 		}
 	}
 	if needsProbe {

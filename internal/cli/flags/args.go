@@ -46,7 +46,7 @@ func (s *Set) ParseArgs(words []string, joins bool) error {
 			// The shell expands "--with *.caucus" so that all files but the first are positional arguments.
 			s.Typed.With = append(s.Typed.With, word)
 		case strings.Contains(word, "://"):
-			return fmt.Errorf("%s is a URL, not a local file. Download it first", curl.Identity(word))
+			return fmt.Errorf("%s is a URL, not a local file. Download it first", curl.Display(word))
 		case !slices.Contains(s.keys, name):
 			return fmt.Errorf("this command takes a table, and %s is not one. Try: caucus serve --%s %[1]q", word, name)
 		case name == settings.Data && state.Exists(s.Typed.Data) && state.Exists(word):
@@ -84,7 +84,7 @@ const twoTables = `%s is a second table, but a model is trained on one. Combine 
 If the second is a test set, run: caucus serve FIRST --test SECOND`
 
 func unexpectedArgument(word string) error {
-	return fmt.Errorf(`unexpected argument %s. Quote names with spaces, as in "my data.csv" or --name "Ana Lee". Name the target column with --label`, curl.Identity(word))
+	return fmt.Errorf(`unexpected argument %s. Quote names with spaces, as in "my data.csv" or --name "Ana Lee". Name the target column with --label`, curl.Display(word))
 }
 
 // settingFor returns the flag that a positional argument stands for, such as "data" for iris.csv, or "". If the word is

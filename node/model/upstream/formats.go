@@ -21,7 +21,8 @@ func findServing(ctx context.Context, base wire.Endpoint) wire.Serving {
 	var list struct{ Models []string }
 	err := base.Call(ctx, base.JoinPath("/v1/models").String(), "", nil, &list)
 	if no := wire.AsRefusal(err); no != nil && no.Status == http.StatusBadRequest {
-		s.Hint = fmt.Sprintf("TensorFlow Serving does not list its models; write the URL like %s/v1/models/NAME", base)
+		s.Hint = fmt.Sprintf("TensorFlow Serving does not list its models; write the URL like %s://%s/v1/models/NAME",
+			base.Scheme, base.Host)
 	}
 	if len(list.Models) > 0 {
 		s.Model = list.Models[0]

@@ -115,7 +115,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 			row = sample.Row
 			answers = append(answers, a)
 		} else {
-			report.Unread = append(report.Unread, s.redact(err.Error()))
+			report.Unread = append(report.Unread, s.redactMessage(err.Error()))
 		}
 	}
 	report.IsConstant = len(answers) > 1 && allEqual(answers) || report.Tried > 1 && !more.repliesDiffer()
@@ -150,17 +150,17 @@ func (s *Server) tableTrial(card ml.Card) trial {
 func (s *Server) explain(err error) string {
 	no := wire.AsRefusal(err)
 	if no == nil || len(no.Body) == 0 || s.stated.request == nil {
-		return s.redact(err.Error())
+		return s.redactMessage(err.Error())
 	}
 	words := strings.Fields(s.redact(content(wire.NewReply(no.Body))))
-	return fmt.Sprintf("%s (%.200s)", s.redact(no.Reason), strings.Join(words, " "))
+	return fmt.Sprintf("%s (%.200s)", s.redactMessage(no.Reason), strings.Join(words, " "))
 }
 
 // suggestions returns other ways to read the samples. If some are votes already, only a map of values can do better.
 func (s *Server) suggestions(f *candidate, hasVotes bool) []sniff.Suggestion {
 	return slices.DeleteFunc(sniff.Suggest(s.evidence(f), s.stated.settings), func(x sniff.Suggestion) bool {
 		text := x.Settings.Flags() + strings.Join(x.Examples, " ")
-		hasSecret := s.redact(text) != text
+		hasSecret := s.stated.secrets.AreIn(text)
 		isNoBetter := hasVotes && x.Settings.Values == ""
 		return x.Settings == s.stated.settings || isNoBetter || hasSecret
 	})
@@ -187,7 +187,7 @@ func (s *Server) exchange(ctx context.Context, f *candidate, row ml.Row, others 
 	r.Err = s.redactError(err)
 	r.Request = trace.Request
 	if s.stated.request == nil {
-		r.Request.URL = s.redact(strings.Replace(r.Request.URL, s.base.RawQuery, maskQuery(s.base.RawQuery), 1))
+		r.Request.URL = strings.Replace(r.Request.URL, "?"+s.base.RawQuery, "?"+curl.MaskQuery(s.base.RawQuery), 1)
 		r.Request.Body = s.redact(r.Request.Body)
 	}
 	r.Status = trace.Status
@@ -208,15 +208,4 @@ func (s *Server) exchange(ctx context.Context, f *candidate, row ml.Row, others 
 	if len(common) < len(r.Reply) {
 		r.Reply = slices.DeleteFunc(r.Reply, func(line string) bool { return slices.Contains(common, line) })
 	}
-}
-
-// maskQuery hides the values of the keys and passwords in a query, however short they are.
-func maskQuery(query string) string {
-	pairs := strings.Split(query, "&")
-	for i, pair := range pairs {
-		if name, _, _ := strings.Cut(pair, "="); curl.IsSecretName(name) {
-			pairs[i] = name + "=" + curl.Mask
-		}
-	}
-	return strings.Join(pairs, "&")
 }
