@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/node/model/upstream/curl"
+
 	"caucus/node/api"
 )
 
@@ -28,7 +30,10 @@ func NewApps(names, sources, weights []string) ([]*App, error) {
 	for _, name := range fixed.Names() {
 		i := slices.Index(names, name)
 		if i < 0 {
-			return nil, fmt.Errorf("no server is named %.40q: use %s, or a number for each", name, strings.Join(names, ", "))
+			i = slices.Index(sources, name) // a name lacks the query
+		}
+		if i < 0 {
+			return nil, fmt.Errorf("no server is named %.40q: use %s, or a number for each", curl.Display(name), strings.Join(names, ", "))
 		}
 		apps[i].Weight = fixed[name]
 	}
