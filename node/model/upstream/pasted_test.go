@@ -50,3 +50,13 @@ func TestBracesThatNameNoFeatureAreLiteralInAURL(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplyThatIsNoClassShowsNeitherBytesNorAPassword(t *testing.T) {
+	for _, reply := range []string{"wrong password opensesame", "\x89PNG\x00\xff"} {
+		m := mustOpen(t, serve(t, replyWith(reply)).URL+"/p?pwd=opensesame", Options{Labels: []string{"a", "b"}})
+		shown := fmt.Sprint(m.Inspect(t.Context()), m.Notes())
+		if strings.Contains(shown, "opensesame") || strings.Contains(shown, "PNG") {
+			t.Errorf("%q", shown)
+		}
+	}
+}

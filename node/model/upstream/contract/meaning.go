@@ -109,11 +109,15 @@ func (m Meaning) class(a Answer, classes []string) (ml.Prediction, error) {
 		return p, nil
 	}
 	names := strings.Join(classes, ", ")
+	label := fmt.Sprintf("%.100s", a.Label)
+	if strings.ContainsAny(label, " :") { // it may be an error message; see wire.Secrets.RedactMessage
+		label = fmt.Sprintf("%q", label)
+	}
 	switch {
 	case a.Label != "" && m.Values != nil:
-		return p, fmt.Errorf("the server returned %.100s, which --reply-values does not map to any of %.200s", a.Label, names)
+		return p, fmt.Errorf("the server returned %s, which --reply-values does not map to any of %.200s", label, names)
 	case a.Label != "":
-		return p, fmt.Errorf("the server returned %.100s, but the classes are %.200s", a.Label, names)
+		return p, fmt.Errorf("the server returned %s, but the classes are %.200s", label, names)
 	case a.Named != nil:
 		return p, fmt.Errorf("the server returned numbers for %.100s, but the classes are %.200s", namesOf(a), names)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"unicode/utf8"
 )
 
 // A Reply is what a server returned for one row.
@@ -22,7 +23,17 @@ type Output struct {
 }
 
 // NewReply decodes the body of a response.
-func NewReply(body []byte) Reply { return Reply{Value: Decode(body), body: body} }
+func NewReply(body []byte) Reply {
+	if isBinary(body) {
+		return Reply{Value: binaryData, body: body}
+	}
+	return Reply{Value: Decode(body), body: body}
+}
+
+// binaryData stands for a reply such as an image, which must not be printed.
+const binaryData = "(binary data)"
+
+func isBinary(body []byte) bool { return bytes.IndexByte(body, 0) >= 0 && !utf8.Valid(body) }
 
 // Text returns the reply as the server wrote it.
 func (r Reply) Text() string {

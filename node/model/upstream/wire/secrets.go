@@ -69,8 +69,8 @@ func NewSecrets(pasted []curl.Field) (s Secrets) {
 
 // Redact hides the secrets in a text from the app.
 func (s Secrets) Redact(text string) string {
-	if strings.Contains(text, "\x00") && !utf8.ValidString(text) {
-		return "(binary data)"
+	if isBinary([]byte(text)) {
+		return binaryData
 	}
 	return s.hide(s.hidePairs(s.hide(text, false)), true)
 }
