@@ -64,6 +64,7 @@ func appOptions(m loader.Spec) (upstream.Options, error) {
 	if m.Data == "" {
 		return thisHost.Loader().ServerOptions(m, nil), nil
 	}
+	m.ForApp = true
 	m.IsQuiet = m.Label != "" // apart from the choice of the target, the notes are about training
 	t, err := thisHost.Loader().OpenTable(m)
 	if err != nil {

@@ -40,7 +40,7 @@ type Dataset struct {
 	PersonColumn  string  // the column of Options.Person
 
 	NotDropped []string       // the optional names in Options.Drop that the table lacks
-	Unused     []UnusedColumn // the named columns that were left out without the user's asking
+	Unused     []UnusedColumn // the named columns that were left out without the user's asking; needs Options.ForApp
 
 	LegacyNames map[string]string // see the function LegacyNames
 
@@ -181,8 +181,9 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 		return nil, err
 	}
 	for _, c := range f.Columns {
-		if c != label && !c.Unnamed && !ignored[c] && !slices.Contains(t.cells, c) {
-			t.Unused = append(t.Unused, unusedColumn(c))
+		isUnused := c != label && !ignored[c] && !slices.Contains(t.cells, c)
+		if o.ForApp && isUnused && !c.Unnamed {
+			t.Unused = append(t.Unused, UnusedColumn{Name: c.Name, Text: c.Form.Text, cells: c})
 		}
 	}
 	t.LeftOut = t.leftOut(slices.DeleteFunc(all, func(c *table.Column) bool { return c == label }))

@@ -58,6 +58,9 @@ func (f *file) selectFeatures(t *Dataset) {
 			f.note("%s looks like row numbers. It is kept, because no other feature is left.", c.Name)
 		}
 	}
+	if len(t.cells) == 0 && f.options.ForApp {
+		f.keepUniqueTexts(t, out)
+	}
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	for _, why := range slices.Sorted(maps.Keys(out)) {
 		reason := strings.Replace(why, exampleMark, fmt.Sprintf("%.40q", examples[why]), 1)
@@ -71,6 +74,22 @@ func (f *file) selectFeatures(t *Dataset) {
 		noteCodes(&notes, c.Name, c.Numbers, t.Columns[j].Min, t.Columns[j].Max)
 	}
 	f.Notes = append(f.Notes, notes.Texts()...)
+}
+
+// keepUniqueTexts makes features of short texts such as host names, and removes them from the omitted columns. As free
+// text, none of their values is on the model card.
+func (f *file) keepUniqueTexts(t *Dataset, omitted map[string][]string) {
+	for _, c := range f.Columns {
+		isID := c == f.id || c == f.person || c.Unnamed
+		if isID || c.Texts == nil || !isVaried(c) {
+			continue
+		}
+		t.cells = append(t.cells, c)
+		t.Columns = append(t.Columns, describe(c, true))
+		for why, names := range omitted {
+			omitted[why] = slices.DeleteFunc(names, func(name string) bool { return name == c.Name })
+		}
+	}
 }
 
 // IDName matches the names of columns that number the rows.

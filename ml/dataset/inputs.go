@@ -71,18 +71,13 @@ func impliedType(c *table.Column, categories []string) ml.Type {
 
 // An UnusedColumn is of no use to built-in models, like a name, an id or a constant. An external model may still read it.
 type UnusedColumn struct {
-	Name    string
-	Text    bool
-	Example ml.Value // its first value
+	Name  string
+	Text  bool
+	cells *table.Column
 }
 
-func unusedColumn(c *table.Column) UnusedColumn {
-	u := UnusedColumn{Name: c.Name, Text: c.Form.Text}
-	for i := 0; i < c.Len() && u.Example.IsUnknown(); i++ {
-		u.Example = c.Cell(i)
-	}
-	return u
-}
+// Cell returns the column's value in a row of the dataset, with its original text.
+func (u UnusedColumn) Cell(row int) ml.Value { return u.cells.Cell(row) }
 
 // FindUnused returns the entry of Unused with that name, in any spelling. t may be nil.
 func (t *Dataset) FindUnused(name string) (UnusedColumn, bool) {

@@ -22,6 +22,7 @@ type Options struct {
 	Person string           // the column that identifies persons, even if it is dropped; by default a guess
 	Layout tablefile.Layout // where the table is in its file
 	InTeam bool             // teammates have tables too, so don't warn if this one has a single label
+	ForApp bool             // the model is external, and may read columns that built-in ones cannot use
 
 	Optional   []string // the names in Drop and Person that the table may lack
 	IsForeign  bool     // the file came from a teammate, so never open local images that its cells name

@@ -37,6 +37,7 @@ type Spec struct {
 
 	// These are passed on to dataset.Options.
 	Optional   []string
+	ForApp     bool // implied if the settings name an external model
 	InTeam     bool
 	IsForeign  bool
 	TeamLabels []string

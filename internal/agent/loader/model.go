@@ -138,6 +138,7 @@ func (l Loader) OpenTable(d Spec, printed ...string) (*dataset.Dataset, error) {
 	defer l.LowerGCTarget()()
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: tablefile.Layout{Sheet: d.Sheet, Progress: l.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
+	o.ForApp = d.ForApp || d.IsExternal()
 	o.Person = d.Person
 	o.Optional = d.Optional
 	t, err := dataset.Open(d.Data, o)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 )
 
@@ -84,7 +85,7 @@ func commonOrders(columns []ml.Column, movable []int) [][]int {
 }
 
 // trainingTrial returns up to n training rows with the card's columns, and their targets. It has no rows if the server is on
-// another host, or the table lacks a column. A column that the table leaves out has one value in all rows.
+// another host, or the table lacks a column.
 func (s *Server) trainingTrial(card ml.Card, n int) trial {
 	t := trial{card: card.Canonical()}
 	t.card.Columns = card.Columns
@@ -92,7 +93,7 @@ func (s *Server) trainingTrial(card ml.Card, n int) trial {
 		return t
 	}
 	var columns []int
-	var examples ml.Row
+	var others []dataset.UnusedColumn
 	for _, c := range card.Columns {
 		j := s.tableIndex(c)
 		if j < 0 {
@@ -100,12 +101,17 @@ func (s *Server) trainingTrial(card ml.Card, n int) trial {
 			if !ok {
 				return t
 			}
-			j, examples = len(s.table.Columns)+len(examples), append(examples, unused.Example)
+			j = len(s.table.Columns) + len(others)
+			others = append(others, unused)
 		}
 		columns = append(columns, j)
 	}
 	for _, i := range s.balancedSample(n) {
-		t.rows = append(t.rows, table.Pick(append(s.table.Cells(i), examples...), columns))
+		row := s.table.Cells(i)
+		for _, c := range others {
+			row = append(row, c.Cell(i))
+		}
+		t.rows = append(t.rows, table.Pick(row, columns))
 		if s.table.Numbers != nil {
 			t.answers = append(t.answers, ml.Prediction{Number: s.table.Numbers[i]})
 		} else {

@@ -21,7 +21,7 @@ import (
 
 func optionsFor(t testing.TB, csv string) Options {
 	t.Helper()
-	data, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "target"})
+	data, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "target", ForApp: true})
 	if err != nil {
 		t.Fatal(err)
 	}
