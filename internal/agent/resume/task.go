@@ -39,6 +39,7 @@ func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string,
 	}
 	if info, err := os.Stat(s.Data); err == nil && picture.IsFile(info) { // skip pipes: reading one would leave nothing for the node
 		o := dataset.Options{Label: s.Label, As: s.As, TeamLabels: teamLabels, Layout: tablefile.Layout{Sheet: s.Sheet, Progress: term.Progress("reading")}}
+		o.ForApp = s.IsExternal()
 		o.Drop = s.Drop
 		o.Optional = s.Drop
 		if t, err := dataset.Open(s.Data, o); err == nil {
