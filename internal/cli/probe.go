@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,8 +16,10 @@ import (
 	"caucus/internal/agent/resume"
 	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
+	"caucus/ml"
 	"caucus/node/api/shell"
 	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/sniff"
 )
 
 func probeCommand() *cobra.Command {
@@ -92,11 +95,15 @@ func probe(ctx context.Context, m loader.Spec) error {
 		return err
 	}
 	say("Sending test rows ...")
+	ctx = upstream.ForInspection(upstream.WaitOutRateLimits(ctx, say))
 	server, report, err := inspect(ctx, m, options)
 	if err != nil {
 		return err
 	}
 	proposals, toDo := report.Suggestions, ""
+	if server.Card().Predicts() && slices.ContainsFunc(proposals, func(p sniff.Suggestion) bool { return p.IsRival }) {
+		return offerChoice(report, server.Card(), m.Settings)
+	}
 	if len(proposals) > 0 {
 		m.SetContract(proposals[0].Settings)
 		toDo = proposals[0].ToDo
@@ -106,8 +113,23 @@ func probe(ctx context.Context, m loader.Spec) error {
 			return err
 		}
 	}
+	probabilities := report.Probabilities
+	if len(probabilities) == 1 {
+		stated := m.Contract()
+		stated.Probabilities = probabilities[0]
+		m.SetContract(stated)
+		if server, report, err = inspect(ctx, m, options); err != nil {
+			return err
+		}
+	}
 	printExchange(report)
 	printProposals(proposals, server.Card())
+	printProbabilities(probabilities)
+	return conclude(server, report, m, toDo)
+}
+
+// conclude says how the replies are read, and prints the command. toDo is what the owner must fill in first, or "".
+func conclude(server *upstream.Server, report upstream.Report, m loader.Spec, toDo string) error {
 	if report.Err != nil && toDo == "" {
 		return probeError(report, server.Card(), m)
 	}
@@ -125,7 +147,23 @@ func probe(ctx context.Context, m loader.Spec) error {
 	if err != nil {
 		return err
 	}
-	showLine(strings.TrimSpace(toDo+" To start its node:"), command)
+	showLine(strings.TrimSpace(toDo+" To start its node:"), strings.TrimSpace(command+" "+m.Contract().Flags()))
+	return nil
+}
+
+// offerChoice prints a command for each prediction in a reply.
+func offerChoice(r upstream.Report, card ml.Card, m settings.Settings) error {
+	const maxShown = 12
+	command, err := serveLine(m)
+	if err != nil {
+		return err
+	}
+	printExchange(r)
+	showNotes(r.Warnings)
+	printSection("The reply has several predictions. Start the node with the app's final one, which need not score best.")
+	for _, p := range r.Suggestions[:min(len(r.Suggestions), maxShown)] {
+		showLine(clean(strings.TrimSpace(p.ToDo+" This "+proposalText(p, card)+":")), command+" "+clean(p.Settings.Flags()))
+	}
 	return nil
 }
 
@@ -143,8 +181,8 @@ func addBetterOrders(given *settings.Settings, server *upstream.Server) bool {
 	return features != nil || classes != nil
 }
 
-// serveLine returns the command that starts a node with the probed settings. A request with credentials is saved in a
-// file, to which the command refers.
+// serveLine returns the command that starts a node with the probed settings, except those for replies. A request with
+// credentials is saved in a file, to which the command refers.
 func serveLine(m settings.Settings) (string, error) {
 	m = m.Stating(settings.FromFlag, settings.Upstream)
 	given := m.Where(func(k settings.Key) bool { return !k.Is(settings.OfReply) })
@@ -155,7 +193,7 @@ func serveLine(m settings.Settings) (string, error) {
 		}
 		given.Upstream = "@" + path
 	}
-	return strings.TrimSpace(resume.Command(given.Flags()) + " " + m.Contract().Flags()), nil
+	return resume.Command(given.Flags()), nil
 }
 
 // saveRequest writes a request into the state directory, where only the user can read it.

@@ -12,7 +12,9 @@ import (
 	"caucus/internal/agent/loader"
 	"caucus/ml"
 	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/sniff"
+	"caucus/node/question"
 )
 
 // probeError adds the likely cause to the reason why an app does not vote.
@@ -29,6 +31,9 @@ func probeError(r upstream.Report, card ml.Card, m loader.Spec) error {
 			"If that is a login page, log in, and copy the request again")
 	case r.IsConstant && m.Data == "":
 		const text = "%w\nAll made-up rows get the same reply. Add the app's training table with --data, or state --reply"
+		return fmt.Errorf(text, r.Err)
+	case r.IsConstant && card.Asks != "":
+		const text = "%w\nA remote app gets only made-up rows, which all get the same reply. Probe a local copy, or state --reply"
 		return fmt.Errorf(text, r.Err)
 	case r.IsConstant:
 		return fmt.Errorf("%w\nAll test rows get the same reply, so check the names and values that are sent. "+
@@ -78,17 +83,34 @@ func printProposals(proposals []sniff.Suggestion, card ml.Card) {
 	const maxShown = 4
 	var lines []string
 	for _, p := range proposals[:min(len(proposals), maxShown)] {
-		details := "    selects " + strings.Join(p.Examples, " | ")
-		if p.Rows > 0 && len(proposals) > 1 {
-			details += "; " + lossText(p.Loss, card)
-		}
-		lines = append(lines, p.Settings.Flags(), details)
+		lines = append(lines, p.Settings.Flags(), "    "+proposalText(p, card))
 	}
 	switch {
 	case len(proposals) == 1:
 		printSection("Proposed from what differs between replies. Check it:", lines...)
 	case len(proposals) > 1:
 		printSection("Proposed from what differs between replies. The first is used below, so check it:", lines...)
+	}
+}
+
+func proposalText(p sniff.Suggestion, card ml.Card) string {
+	text := fmt.Sprintf("selects %.300s", cmp.Or(strings.Join(p.Examples, " | "), "probabilities"))
+	if p.Rows > 0 {
+		text += "; " + lossText(p.Loss, card)
+	}
+	return text
+}
+
+func printProbabilities(paths []string) {
+	var lines []string
+	for _, path := range paths {
+		lines = append(lines, contract.Settings{Probabilities: path}.Flags())
+	}
+	switch {
+	case len(paths) == 1:
+		printSection("Proposed, since it has a probability for each class. Check it:", lines...)
+	case len(paths) > 1:
+		printSection("Several fields have a probability for each class. To use one, add its flag to the command below:", lines...)
 	}
 }
 
@@ -121,6 +143,9 @@ func printReading(server *upstream.Server, r upstream.Report) {
 	showNotes(server.Notes())
 	if n := len(r.Refused); n > 0 {
 		say("Note: %d of %d test rows were refused. For example, %s", n, n+r.Tried, r.Refused[0])
+	}
+	if r.Untyped != nil {
+		say("Note: a node also tests which value types the app expects for %s, so its votes may differ", question.ListNames(r.Untyped))
 	}
 	if r.Unread != nil {
 		say("Note: %d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0])

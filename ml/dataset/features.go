@@ -58,8 +58,9 @@ func (f *file) selectFeatures(t *Dataset) {
 			f.note("%s looks like row numbers. It is kept, because no other feature is left.", c.Name)
 		}
 	}
-	if len(t.cells) == 0 && f.options.ForApp {
-		f.keepUniqueTexts(t, out)
+	if f.options.ForApp {
+		f.keepUnique(t, out, func(c *table.Column) bool { return c.Texts != nil && isVaried(c) })
+		f.keepUnique(t, out, func(c *table.Column) bool { return c.Texts == nil && known(c) > 1 && numbering(c) != "" })
 	}
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	for _, why := range slices.Sorted(maps.Keys(out)) {
@@ -76,12 +77,15 @@ func (f *file) selectFeatures(t *Dataset) {
 	f.Notes = append(f.Notes, notes.Texts()...)
 }
 
-// keepUniqueTexts makes features of short texts such as host names, and removes them from the omitted columns. As free
-// text, none of their values is on the model card.
-func (f *file) keepUniqueTexts(t *Dataset, omitted map[string][]string) {
+// keepUnique moves columns such as host names from omitted to the features, if there are no others. Texts count as free
+// text, so none of them is on the model card.
+func (f *file) keepUnique(t *Dataset, omitted map[string][]string, isUnique func(*table.Column) bool) {
+	if len(t.cells) > 0 {
+		return
+	}
 	for _, c := range f.Columns {
 		isID := c == f.id || c == f.person || c.Unnamed
-		if isID || c.Texts == nil || !isVaried(c) {
+		if isID || !isUnique(c) {
 			continue
 		}
 		t.cells = append(t.cells, c)

@@ -21,6 +21,7 @@ const curlAdvice = "For other field names or a header, pass a working curl comma
 // An attemptLog keeps the request formats that came closest to working.
 type attemptLog struct {
 	reasons  map[string]bool // the errors for requests with the user's column names
+	failed   []*candidate    // all that got no vote
 	refused  *candidate      // the one whose error is reported
 	answered []*candidate    // those with a successful reply that was no vote, one for each distinct reply
 }
@@ -33,6 +34,23 @@ func (l *attemptLog) addAnswered(f *candidate) {
 	if f.samples() != nil && len(l.answered) < maxKept && !slices.ContainsFunc(l.answered, isSame) {
 		l.answered = append(l.answered, f)
 	}
+}
+
+// logRefusal records the refusal of f, and returns the most telling one. best is that of the earlier formats, or nil.
+func (s *Server) logRefusal(log *attemptLog, f *candidate, no, best *wire.Refusal) *wire.Refusal {
+	if f.fields != nil && no.Kind > wire.NoRoute {
+		no.Kind = max(no.Kind, wire.Explained) // rank this error higher: the request followed the server's own schema
+	}
+	if best == nil || s.tellsMore(f, no, log, best) {
+		best = no
+		log.refused = f
+	}
+	log.failed = append(log.failed, f)
+	log.addAnswered(f)
+	if sameOrder(f.columns, s.Card().Columns) {
+		log.reasons[no.Reason] = true
+	}
+	return best
 }
 
 // tellsMore reports whether the refusal of the format f is more telling than that of an earlier one. Among equals, it
@@ -55,6 +73,9 @@ func (s *Server) tellsMore(f *candidate, no *wire.Refusal, log *attemptLog, best
 }
 
 func (s *Server) notUnderstood(ctx context.Context, no *wire.Refusal) error {
+	if no.Busy {
+		return no
+	}
 	return fmt.Errorf("%s responds, but not like a model server: %w", s.base.Host, s.advise(ctx, no))
 }
 
@@ -93,10 +114,10 @@ func (s *Server) advise(ctx context.Context, no *wire.Refusal) error {
 	if no.Kind == wire.Explained && no.Status == http.StatusBadRequest && s.base.RawQuery == "" {
 		return fmt.Errorf("%w. If it needs a constant field, add it to the URL, as in ?model=small. %s", no, curlAdvice)
 	}
-	if isRedirect := no.Status/100 == 3; no.Kind == wire.Explained && !isRedirect && !no.Busy {
+	if isRedirect := no.Status/100 == 3; no.Kind == wire.Explained && !isRedirect {
 		return fmt.Errorf("%w. %s", no, curlAdvice)
 	}
-	if no.Kind > wire.StatusOnly || no.Status == 0 || no.Busy {
+	if no.Kind > wire.StatusOnly || no.Status == 0 {
 		return no
 	}
 	home := *s.base.URL

@@ -43,7 +43,7 @@ func findCard(ctx context.Context, base wire.Endpoint) (wire.Caucus, error) {
 	if base.Path != "" {
 		return wire.Caucus{}, wire.Refuse("the URL has a path, so it is not that of a node")
 	}
-	if err := base.Call(ctx, base.JoinPath("card").String(), "", nil, &card); err != nil {
+	if err := fetchMetadata(ctx, base, base.JoinPath("card").String(), nil, &card); err != nil {
 		return wire.Caucus{}, err
 	}
 	if card.Classes != nil {

@@ -69,11 +69,12 @@ func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate,
 // findFormat detects and verifies the request format.
 func (s *Server) findFormat(ctx context.Context, question ml.Row) (*candidate, error) {
 	if s.stated.request != nil {
-		return s.findStated(ctx, question)
+		return s.findStated(withTestRun(ctx), question)
 	}
 	if old := s.format.Load(); old != nil {
 		return s.findFormatAgain(ctx, old, question)
 	}
+	ctx = withTestRun(ctx)
 	f, err := s.searchFormat(ctx, question)
 	if err == nil {
 		s.verify(ctx, f)
@@ -145,6 +146,9 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 		commonFormats(spellings, findServing(ctx, s.base)),
 	)
 	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, all), rows)
+	if best == nil && reason.Kind == wire.UnreadOutput && testRunOf(ctx).isInspection && len(retryable) == 1 {
+		return nil, retryable, s.notUnderstood(ctx, reason)
+	}
 	if best == nil && !reason.Busy && !s.isSentAsParsed(rows[0]) {
 		best, _, _ = s.choose(ctx, withForm(contract.AsParsed, retryable), rows)
 	}
@@ -175,11 +179,16 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 	var same []*candidate
 	var retryable *candidate
 	attempts := attemptLog{reasons: map[string]bool{}}
+	closed := map[string]bool{}               // by routeOf
 	ignoreFieldErrors := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
 	for i := 0; i < len(all); i++ {
 		g := all[i]
-		differ, err := s.test(ctx, &g, rows)
-		if err == nil && (differ || len(rows) == 1 || g.fields != nil) {
+		if closed[s.routeOf(&g)] {
+			continue
+		}
+		differ, err := s.testWithFallback(ctx, &g, rows)
+		isProven := differ || g.fields != nil || attempts.readsNames(&g)
+		if err == nil && (isProven || len(rows) == 1) {
 			return &g, nil, nil
 		}
 		if err == nil {
@@ -191,7 +200,8 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 		if no.Busy || ctx.Err() != nil {
 			return nil, nil, no
 		}
-		if no.Kind != wire.NoRoute || no.Status == 0 {
+		closed[s.routeOf(&g)] = s.closesRoute(&g, no)
+		if mayBeAboutValues(&g, no) {
 			refused = append(refused, all[i])
 		}
 		if isWrongContentType(no) {
@@ -200,16 +210,10 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 		if g.wantsRealRows(no) {
 			retryable = cmp.Or(retryable, &g)
 		}
-		if g.fields != nil && no.Kind > wire.NoRoute {
-			no.Kind = max(no.Kind, wire.Explained) // rank this error higher: the request followed the server's own schema
-		}
-		if reason == nil || s.tellsMore(&g, no, &attempts, reason) {
-			reason = no
-			attempts.refused = &g
-		}
-		attempts.addAnswered(&g)
-		if sameOrder(g.columns, s.Card().Columns) {
-			attempts.reasons[no.Reason] = true
+		reason = s.logRefusal(&attempts, &g, no, reason)
+		if testRunOf(ctx).isInspection && s.needsOnlySelector(ctx, &g, no, &attempts) {
+			s.attempts.Store(&attemptLog{refused: &g})
+			return nil, all[i : i+1], no
 		}
 		if next := g.describedBy(no, s.Card().Columns); next != nil && !ignoreFieldErrors {
 			ignoreFieldErrors = true
@@ -279,9 +283,41 @@ func (f candidate) wantsRealRows(no *wire.Refusal) bool {
 		guessed && (no.Status == http.StatusInternalServerError || no.Status == 0 && no.Kind == wire.Explained)
 }
 
+// testWithFallback is like test. If a local server refuses made-up rows in a likely format, it gets training rows.
+func (s *Server) testWithFallback(ctx context.Context, g *candidate, rows []ml.Row) (differ bool, err error) {
+	differ, err = s.test(ctx, g, rows)
+	no := wire.AsRefusal(err)
+	isRefused := no != nil && !no.Busy && len(g.samples()) < len(rows)
+	if !isRefused || !hasRealNames(g) || g.form != contract.AsInTable {
+		return differ, err
+	}
+	if no.Kind == wire.NoRoute || isWrongContentType(no) {
+		return false, err
+	}
+	again := *g
+	known := s.trainingTrial(s.cardOf(g), len(rows)).rows
+	if known == nil {
+		return false, err
+	}
+	differ, knownErr := s.testExactly(ctx, &again, known)
+	if len(again.samples()) < len(known) && !isInterrupted(ctx, knownErr) {
+		return false, err // teammates see this error, and the other may quote a training row
+	}
+	*g = again
+	if no := wire.AsRefusal(knownErr); no != nil && len(g.samples()) == len(known) {
+		reason := contract.WithoutQuote(contract.ErrNoMatch, g.samples()[0].Reply)
+		return false, &wire.Refusal{Reason: reason.Error(), Kind: no.Kind}
+	}
+	return differ, knownErr
+}
+
 // test sends each row in format g and reports whether the answers differ. It fails if any row gets no usable answer.
 func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ bool, err error) {
-	rows = s.testRows(g, rows)
+	return s.testExactly(ctx, g, s.testRows(g, rows))
+}
+
+// testExactly is like test, but does not adapt the rows to the format.
+func (s *Server) testExactly(ctx context.Context, g *candidate, rows []ml.Row) (differ bool, err error) {
 	g.width = len(rows[0])
 	g.setSamples(nil)
 	for i, row := range rows {

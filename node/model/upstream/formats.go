@@ -19,7 +19,7 @@ func findServing(ctx context.Context, base wire.Endpoint) wire.Serving {
 		return s
 	}
 	var list struct{ Models []string }
-	err := base.Call(ctx, base.JoinPath("/v1/models").String(), "", nil, &list)
+	err := fetchMetadata(ctx, base, base.JoinPath("/v1/models").String(), nil, &list)
 	if no := wire.AsRefusal(err); no != nil && no.Status == http.StatusBadRequest {
 		s.Hint = fmt.Sprintf("TensorFlow Serving does not list its models; write the URL like %s://%s/v1/models/NAME",
 			base.Scheme, base.Host)
@@ -109,6 +109,9 @@ func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 	for _, names := range spellings {
 		add(columnsOf(names), wire.Query{Names: names}, wire.JSONBody{Names: names}, wire.JSONBody{Names: names, Wrappers: []string{""}}, wire.MLflow{Names: names})
 	}
+	for _, names := range spellings {
+		add(columnsOf(names), wire.Query{Names: names, Form: true})
+	}
 	add(nil,
 		wire.Query{Names: numbered("feature", 1, n)},
 		wire.Query{Names: numbered("f", 1, n)},
@@ -130,7 +133,6 @@ func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 	)
 	for _, names := range spellings {
 		add(columnsOf(names),
-			wire.Query{Names: names, Form: true},
 			wire.JSONBody{Names: names, Wrappers: []string{"features"}},
 			wire.JSONBody{Path: wire.AzurePath, Names: names, Wrappers: []string{"data", ""}},
 			wire.JSONBody{Path: wire.AzurePath, Names: names, Wrappers: []string{"Inputs", "data", ""}},

@@ -22,7 +22,7 @@ type gradioApp struct {
 // findGradio returns the request formats to try on a Gradio app, or nil if the server is not one.
 func findGradio(ctx context.Context, base wire.Endpoint) []candidate {
 	var app gradioApp
-	_ = base.Call(ctx, base.JoinPath("config").String(), "", nil, &app) // on error, app lists no functions
+	_ = fetchMetadata(ctx, base, base.JoinPath("config").String(), nil, &app) // on error, app lists no functions
 	for _, d := range app.Dependencies {
 		name, _ := d.Name.(string)
 		if name == "" || len(d.Inputs) == 0 || len(d.Outputs) == 0 || app.Mode != "interface" && !predictPath.MatchString(name) {

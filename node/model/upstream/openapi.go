@@ -43,6 +43,7 @@ type schema struct {
 	Values       any `json:"additionalProperties"` // the schema of a map's values, or a Boolean
 
 	Default, Example                   any
+	MinLength, MaxLength               any
 	Minimum, Maximum                   any
 	ExclusiveMinimum, ExclusiveMaximum any
 }
@@ -60,7 +61,7 @@ func (s schema) allowed(v ml.Value, large bool) ml.Value {
 	case len(s.Enum) > 0:
 		return wire.ValueOf(s.Enum[0])
 	case s.Type == "string":
-		return cmp.Or(wire.ValueOf(s.Example), wire.ValueOf(s.Default), ml.Text(v.Original()))
+		return cmp.Or(wire.ValueOf(s.Example), wire.ValueOf(s.Default), ml.Text(s.withAllowedLength(v.Original())))
 	case !isNumber && s.Type == nil:
 		return v
 	}
@@ -72,6 +73,17 @@ func (s schema) allowed(v ml.Value, large bool) ml.Value {
 		x = high
 	}
 	return ml.Number(min(max(x, low), high))
+}
+
+// withAllowedLength repeats or cuts a text.
+func (s schema) withAllowedLength(text string) string {
+	const maxPadded = 10_000
+	letters := []rune(text)
+	for float64(len(letters)) < min(limit(-1, s.MinLength, nil), maxPadded) {
+		letters = append(letters, []rune(" "+text)...)
+	}
+	length := min(float64(len(letters)), max(0, limit(1, s.MaxLength, nil)))
+	return string(letters[:int(length)])
 }
 
 // categories returns the strings among the allowed values.
@@ -125,7 +137,7 @@ var predictPath = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{
 func readOpenAPI(ctx context.Context, base wire.Endpoint, file string) openAPISpec {
 	d := openAPISpec{fixed: base.Query()}
 	at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
-	_ = base.Call(ctx, at.String(), "", nil, &d)
+	_ = fetchMetadata(ctx, base, at.String(), nil, &d)
 	return d
 }
 

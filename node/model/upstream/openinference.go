@@ -24,7 +24,7 @@ func findOpenInference(ctx context.Context, base wire.Endpoint, spellings [][]st
 		return nil
 	}
 	var about struct{ Inputs []wire.Tensor }
-	if base.Call(ctx, m.Model.String(), "", nil, &about) != nil {
+	if fetchMetadata(ctx, base, m.Model.String(), nil, &about) != nil {
 		return nil
 	}
 	if len(about.Inputs) > 0 {
@@ -47,11 +47,11 @@ func findOpenInference(ctx context.Context, base wire.Endpoint, spellings [][]st
 // firstModel returns the name of the server's first model, or "".
 func firstModel(ctx context.Context, base wire.Endpoint) string {
 	var index []struct{ Name string } // Triton and MLServer
-	if base.Call(ctx, base.JoinPath("/v2/repository/index").String(), "", struct{}{}, &index) == nil && len(index) > 0 {
+	if fetchMetadata(ctx, base, base.JoinPath("/v2/repository/index").String(), struct{}{}, &index) == nil && len(index) > 0 {
 		return index[0].Name
 	}
 	var list struct{ Models []string } // KServe
-	if base.Call(ctx, base.JoinPath("/v2/models").String(), "", nil, &list) == nil && len(list.Models) > 0 {
+	if fetchMetadata(ctx, base, base.JoinPath("/v2/models").String(), nil, &list) == nil && len(list.Models) > 0 {
 		return list.Models[0]
 	}
 	return ""

@@ -3,6 +3,7 @@ package upstream
 import (
 	"context"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -24,27 +25,24 @@ type numbering struct {
 func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, note string) {
 	const minPictures, maxPictures, timeout = 6, 36, 10 * time.Second
 	card, end := s.cardOf(g), time.Now().Add(timeout)
-	if s.pictures == nil || card.Asks != "" { // never send training pictures to another host
+	if s.pictures == nil || card.Asks != "" {
 		return numbering{}, ""
 	}
 	asText := slices.Sorted(slices.Values(card.Labels)) // torchvision and Keras sort class folders as text: 1, 10, 11, 2
 	all := []numbering{{card.Labels, false}, {card.Labels, true}, {asText, false}, {asText, true}}
 	right, tried := make([]int, len(all)), 0
-	for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(len(s.pictures))[:min(maxPictures, len(s.pictures))] {
+	for row, target := range s.trainingPictures(ctx, card, s.testSize(ctx, g, maxPictures)) {
+		reply, err := s.askOne(ctx, g, row)
+		if isInterrupted(ctx, err) {
+			break
+		}
+		tried++ // a failed request counts as a wrong answer
+		if err == nil {
+			g.addSample(sniff.Sample{Row: ml.Row{{}}, Reply: reply, Target: &target})
+		}
 		if time.Now().After(end) {
 			break
 		}
-		truth := contract.LabelIndex(card.Labels, s.pictures[i].Label)
-		cell, err := picture.Cell(ctx, s.pictures[i].Path, false)
-		if err != nil || truth < 0 {
-			continue
-		}
-		tried++
-		reply, err := s.askOne(ctx, g, ml.Row{ml.Text(cell)})
-		if err != nil {
-			continue // a failed request counts as a wrong answer
-		}
-		g.addSample(sniff.Sample{Row: ml.Row{{}}, Reply: reply, Target: &ml.Prediction{Label: truth}})
 	}
 	for _, sample := range g.samples() {
 		if sample.Target == nil {
@@ -65,6 +63,32 @@ func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, no
 			"Check its class order (--label-names), and that it was trained on upright images", right[best], tried)
 	}
 	return all[best], note
+}
+
+// trainingPictures yields up to n training pictures with their classes, which take turns. Another host gets none.
+func (s *Server) trainingPictures(ctx context.Context, card ml.Card, n int) iter.Seq2[ml.Row, ml.Prediction] {
+	return func(yield func(ml.Row, ml.Prediction) bool) {
+		if card.Asks != "" {
+			return
+		}
+		order := rand.New(rand.NewPCG(1, 2)).Perm(len(s.pictures))
+		alternateClasses(order, func(i int) string { return s.pictures[i].Label })
+		for _, i := range order[:min(n, len(order))] {
+			truth := contract.LabelIndex(card.Labels, s.pictures[i].Label)
+			cell, err := picture.Cell(ctx, s.pictures[i].Path, false)
+			if err == nil && truth >= 0 && !yield(ml.Row{ml.Text(cell)}, ml.Prediction{Label: truth}) {
+				return
+			}
+		}
+	}
+}
+
+func (s *Server) pictureTrial(ctx context.Context, card ml.Card, n int) (t trial) {
+	for row, target := range s.trainingPictures(ctx, card, n) {
+		t.rows = append(t.rows, row)
+		t.answers = append(t.answers, target)
+	}
+	return t
 }
 
 // apply returns r with this numbering, if one was determined.

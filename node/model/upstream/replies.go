@@ -124,7 +124,7 @@ func (s *Server) askOne(ctx context.Context, f *candidate, row ml.Row) (wire.Rep
 	if err != nil {
 		return wire.Reply{}, err
 	}
-	return s.sendOne(ctx, f, c.Batch(values))
+	return s.sendOnce(ctx, f, c.Batch(values))
 }
 
 // predictOne returns the server's vote on a row.

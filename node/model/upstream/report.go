@@ -28,16 +28,20 @@ type Report struct {
 	Vote   ml.Prediction
 	Err    error // why the app does not vote
 
-	Suggestions []sniff.Suggestion // if it does not
-	Tried       int                // test rows that got a reply
-	Refused     []string           // the error for each of the others
-	Unread      []string           // why some replies are no votes
-	Losses      []float64          // for each vote on a training row: its absolute error, or 1 for a wrong class
-	IsConstant  bool               // they all got the same answer
+	Suggestions   []sniff.Suggestion // if it does not
+	Probabilities []string           // selectors of unread probabilities, if it votes without any
+	Untyped       []string           // features whose value types only a node tests
+
+	Tried      int       // test rows that got a reply
+	Refused    []string  // the error for each of the others
+	Unread     []string  // why some replies are no votes
+	Losses     []float64 // for each vote on a training row: its absolute error, or 1 for a wrong class
+	IsConstant bool      // they all got the same answer
 }
 
-// Inspect sends more test rows than a starting node does, and reports on them.
+// Inspect sends test rows, and reports on them. See also ForInspection.
 func (s *Server) Inspect(ctx context.Context) Report {
+	ctx = withTestRun(ctx)
 	found, err := s.format.Load(), error(nil)
 	if last := s.lastFailure(); found == nil && last != nil {
 		err = last.err
@@ -63,7 +67,7 @@ func (s *Server) inspected(found *candidate, err error) []*candidate {
 	switch {
 	case found != nil:
 		return []*candidate{found}
-	case wire.AsRefusal(err) == nil:
+	case wire.AsRefusal(err) == nil, wire.AsRefusal(err).Busy:
 		return nil
 	case s.stated.request != nil:
 		return []*candidate{s.statedCandidate()}
@@ -77,19 +81,13 @@ func (s *Server) inspected(found *candidate, err error) []*candidate {
 // inspect reports on one format. failure is the error of detection, or nil if f was found.
 func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Report {
 	card := s.cardOf(f)
-	t := s.tableTrial(card)
-	if t.rows == nil {
-		t.rows = append(s.testRows(f, samples(s.withExamples(card.Columns))), s.probeRows(card)...)
-	}
 	more := *f
 	more.setSamples(nil)
 	more.refusals = nil
 	if failure == nil || f.samples() != nil || is[*wire.Stated](f) {
-		limited, cancel := context.WithTimeout(ctx, 2*verifyTimeout)
-		defer cancel()
-		s.collect(limited, &more, t)
+		s.collectForReport(ctx, &more, failure != nil)
 	}
-	report := Report{Tried: len(more.samples())}
+	report := Report{Tried: len(more.samples()), Untyped: f.untried}
 	for _, err := range more.refusals {
 		report.Refused = append(report.Refused, s.explain(err))
 	}
@@ -97,12 +95,14 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 		report.Warnings = s.stated.request.warnings
 	} else if note := s.Lacking(); note != "" {
 		report.Warnings = []string{note}
+	} else if note := s.Withheld(); note != "" {
+		report.Warnings = []string{note}
 	}
-	row := t.rows[0]
-	if failure != nil && !is[*wire.Stated](f) {
+	row := s.reportTrial(ctx, f, 1).rows[0]
+	if failure != nil && !is[*wire.Stated](f) && more.samples() == nil {
 		row = s.testRows(f, samples(card.Columns))[0] // the error is about this one
 	}
-	if failure != nil {
+	if failure != nil || f.samples() == nil {
 		f = &more
 	}
 	var answers []contract.Answer
@@ -126,16 +126,50 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	if report.Err != nil || report.Unread != nil {
 		report.Suggestions = s.suggestions(&more, report.Err == nil)
 	}
+	if report.Err == nil && s.stated.settings.Probabilities == "" {
+		found := sniff.UnreadProbabilities(s.evidence(&more))
+		report.Probabilities = slices.DeleteFunc(found, func(path string) bool { return s.redact(path) != path })
+	}
 	return report
 }
 
+// collectForReport adds the replies to the rows of a report to the samples. To map an app's values, each class needs a few.
+func (s *Server) collectForReport(ctx context.Context, f *candidate, mayNeedMap bool) {
+	const rowsPerClass = 4
+	timeout := 2 * verifyTimeout
+	if wire.IsPatient(ctx) {
+		timeout += wire.RateLimitWait
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	n := s.reportRows(ctx, f)
+	if classes := len(s.cardOf(f).Labels); mayNeedMap && classes <= maxTrialClasses {
+		n = max(n, rowsPerClass*classes)
+	}
+	s.collect(ctx, f, s.reportTrial(ctx, f, n))
+}
+
+// reportTrial returns up to n training rows, or else some made-up ones.
+func (s *Server) reportTrial(ctx context.Context, f *candidate, n int) trial {
+	card := s.cardOf(f)
+	t := s.tableTrial(card, n)
+	if card.TakesFile() {
+		t = s.pictureTrial(ctx, card, n)
+	}
+	if t.rows == nil {
+		t.rows = s.testRows(f, samples(s.withExamples(card.Columns)))
+		t.rows = append(t.rows, s.variedRows(card, min(n, probeRows))...)
+	}
+	return t
+}
+
 // tableTrial returns training rows as a node would get them: a feature that the table lacks is missing.
-func (s *Server) tableTrial(card ml.Card) trial {
+func (s *Server) tableTrial(card ml.Card, n int) trial {
 	lacking := s.lackingColumns(card)
 	isLacking := func(c ml.Column) bool { return slices.Contains(lacking, c.Name) }
 	known := card
 	known.Columns = slices.DeleteFunc(slices.Clone(card.Columns), isLacking)
-	t := s.trainingTrial(known, classTrialRows)
+	t := s.trainingTrial(known, n)
 	for i := range t.rows {
 		for j, c := range card.Columns {
 			if isLacking(c) {

@@ -11,6 +11,9 @@ import (
 
 // This file makes up test rows.
 
+// sampleTexts are sentences, since apps often refuse a text that is very short.
+var sampleTexts = [2]string{"This is a good example and I like it very much", "That was a bad test and nothing worked at all"}
+
 // samples returns two synthetic rows that should get different labels: each column's minimum and maximum if known, and
 // otherwise the measurements of a small and a large Iris flower.
 func samples(columns []ml.Column) []ml.Row {
@@ -22,7 +25,7 @@ func samples(columns []ml.Column) []ml.Row {
 		case len(c.Values) > 0:
 			small[i], large[i] = category(c.Values[0]), category(c.Values[len(c.Values)-1])
 		case c.Text:
-			small[i], large[i] = ml.Text("a"), ml.Text("b")
+			small[i], large[i] = ml.Text(sampleTexts[0]), ml.Text(sampleTexts[1])
 		case c.Date != "":
 			small[i], large[i] = date(c.Min, c.Date), date(c.Max, c.Date)
 		case c.Min < c.Max:

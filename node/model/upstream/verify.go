@@ -37,11 +37,14 @@ type verification struct {
 	classOrder  []string    // the classes in the order of the server's class indexes, if training rows have been tried
 
 	forms   map[string]contract.Form // overrides candidate.form, by column name; see verifyTypes
+	untried []string                 // columns with several possible forms, which an inspection has not tested
 	untyped []string                 // numeric columns that the server seems to take for categories, of a type that only a table could tell
 }
 
 // verify completes f.verification. The most important checks come first, since a slow server may not get through all.
 func (s *Server) verify(ctx context.Context, f *candidate) {
+	ctx = withTestRun(ctx)
+	needsTypes := !testRunOf(ctx).isInspection || s.dependsOnTypes(ctx, f)
 	f.numbering, f.warning = s.tryPictures(ctx, f)
 	if is[wire.Caucus](f) || s.cardOf(f).TakesFile() {
 		return
@@ -71,7 +74,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 		s.assumeTypes(ctx, f)
 		return
 	}
-	s.verifyTypes(ctx, f)
+	s.verifyTypes(ctx, f, needsTypes)
 	if ctx.Err() != nil {
 		f.unfinished = "which value types the server expects"
 		return
@@ -87,9 +90,20 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	}
 }
 
+// dependsOnTypes reports whether an inspection needs the costly test of value types: to check the order of the features,
+// or because all rows get one reply. Its rows come before the time limit of verify, so they can wait out a rate limit.
+func (s *Server) dependsOnTypes(ctx context.Context, f *candidate) bool {
+	if f.latency >= slowRequest {
+		return false
+	}
+	more := *f
+	s.collect(ctx, &more, s.reportTrial(ctx, f, s.reportRows(ctx, f)))
+	return allEqual(s.answers(&more)) || !s.ordered && len(s.byPosition(f)) > 1
+}
+
 // askProbeRows adds samples, and clears f.ignoresRow if their answers differ. It returns false if it was interrupted.
 func (s *Server) askProbeRows(ctx context.Context, f *candidate) bool {
-	isComplete := s.collect(ctx, f, trial{rows: s.probeRows(s.cardOf(f))})
+	isComplete := s.collect(ctx, f, trial{rows: s.variedRows(s.cardOf(f), s.testSize(ctx, f, probeRows))})
 	f.ignoresRow = f.ignoresRow && allEqual(s.answers(f))
 	return isComplete
 }
@@ -98,7 +112,7 @@ func (s *Server) askProbeRows(ctx context.Context, f *candidate) bool {
 func (s *Server) verifyReply(ctx context.Context, f *candidate) bool {
 	isFast := f.latency < slowRequest
 	hasLabelAndScores := func(a contract.Answer) bool { return a.Label != "" && (a.Scores != nil || a.Named != nil) }
-	isSuspect := f.ignoresRow || slices.ContainsFunc(s.answers(f), hasLabelAndScores)
+	isSuspect := f.ignoresRow || f.samples() == nil || slices.ContainsFunc(s.answers(f), hasLabelAndScores)
 	needsSamples := s.detected(f).NeedsSamples || isFast && isSuspect
 	if needsSamples && !s.askProbeRows(ctx, f) {
 		return false
@@ -106,7 +120,7 @@ func (s *Server) verifyReply(ctx context.Context, f *candidate) bool {
 	if isFast && s.detected(f).NeedsTargets {
 		limited, cancel := context.WithTimeout(ctx, verifyTimeout/3) // leave time for the other checks
 		defer cancel()
-		s.collect(limited, f, s.trainingTrial(s.cardOf(f), labelledRows))
+		s.collect(limited, f, s.trainingTrial(s.cardOf(f), s.testSize(ctx, f, labelledRows)))
 	}
 	return true
 }
@@ -125,7 +139,7 @@ func allEqual(answers []contract.Answer) bool {
 // that always predicts the majority class fails on such a row, unlike an app that never reads it.
 func (s *Server) ignoresInvalidRow(ctx context.Context, f *candidate) (bool, error) {
 	row := slices.Repeat([]any{probeText}, f.width)
-	reply, err := s.sendOne(ctx, f, wire.Batch{Inputs: make([]ml.Input, f.width), Rows: [][]any{row}})
+	reply, err := s.sendOnce(ctx, f, wire.Batch{Inputs: make([]ml.Input, f.width), Rows: [][]any{row}})
 	if err != nil {
 		return false, err
 	}
@@ -134,12 +148,14 @@ func (s *Server) ignoresInvalidRow(ctx context.Context, f *candidate) (bool, err
 	return err == nil && len(earlier) > 0 && reflect.DeepEqual(a, earlier[0]), err
 }
 
-// probeRows returns rows that should get different predictions: training rows if possible, or else a mix of extremes and midpoints.
-func (s *Server) probeRows(card ml.Card) []ml.Row {
-	rows := s.trainingTrial(card, probeRows).rows
+func (s *Server) probeRows(card ml.Card) []ml.Row { return s.variedRows(card, probeRows) }
+
+// variedRows returns n rows that should get different predictions: training rows if possible, or else a mix of extremes and midpoints.
+func (s *Server) variedRows(card ml.Card, n int) []ml.Row {
+	rows := s.trainingTrial(card, n).rows
 	card.Columns = s.withExamples(card.Columns)
 	extremes, random := samples(card.Columns), rand.New(rand.NewPCG(1, 2))
-	for len(rows) < probeRows {
+	for len(rows) < n {
 		row := make(ml.Row, len(card.Columns))
 		for j, c := range card.Columns {
 			row[j] = extremes[random.IntN(2)][j]

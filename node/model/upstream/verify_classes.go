@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	classTrialRows  = 40
-	maxTrialClasses = 10 // with more, each has too few rows
+	classTrialRows   = 40
+	classRowsAtFirst = 6  // for each class
+	maxTrialClasses  = 10 // with more, each has too few rows
 )
 
 // verifyClasses predicts some training rows. If another order of the classes makes half of them correct in addition, it returns
@@ -22,14 +23,44 @@ const (
 // isConstant says that all rows got the same class and probabilities.
 func (s *Server) verifyClasses(ctx context.Context, f *candidate) (classes []string, isConstant bool) {
 	card := s.cardOf(f)
-	t := s.trainingTrial(card, classTrialRows)
-	if len(card.Labels) < 2 || len(card.Labels) > maxTrialClasses || len(t.rows) < classTrialRows {
+	if len(card.Labels) < 2 || len(card.Labels) > maxTrialClasses || len(s.trainingTrial(card, classTrialRows).rows) < classTrialRows {
 		return nil, false
 	}
+	// Each sample includes the smaller ones, and only a doubt needs the next.
+	first := s.testSize(ctx, f, min(classRowsAtFirst*len(card.Labels), classTrialRows))
+	for _, n := range []int{first, max(first, s.testSize(ctx, f, classTrialRows/2)), classTrialRows} {
+		fit, ok := s.fitClasses(ctx, f, s.trainingTrial(card, n))
+		isConstant = fit.distinct == 1 && fit.votes == n
+		isSettled := fit.distinct > 1 || testRunOf(ctx).isInspection // a Report tells of constant predictions itself
+		switch {
+		case 2*fit.gain >= classTrialRows:
+			return table.Pick(card.Labels, fit.order), false
+		case !ok:
+			return nil, false
+		case 8*fit.gain < n && isSettled:
+			return card.Labels, false
+		}
+	}
+	return card.Labels, isConstant
+}
+
+// A classFit compares a server's votes with the classes of training rows.
+type classFit struct {
+	order    []int // of the classes, as they fit best
+	gain     int   // how many more votes are correct in that order
+	votes    int
+	distinct int // different votes
+}
+
+// fitClasses predicts the rows of t. isComplete is false if it was interrupted.
+func (s *Server) fitClasses(ctx context.Context, f *candidate, t trial) (_ classFit, isComplete bool) {
 	var predicted, truth []int
 	correct, distinct := 0, map[string]bool{}
 	for i, row := range t.rows {
 		p, err := s.predictOne(ctx, f, row)
+		if isComplete = !isInterrupted(ctx, err); !isComplete {
+			break
+		}
 		if err != nil || t.answers[i].Label < 0 {
 			continue
 		}
@@ -38,15 +69,9 @@ func (s *Server) verifyClasses(ctx context.Context, f *candidate) (classes []str
 		if p.Label == t.answers[i].Label {
 			correct++
 		}
-		if 2*correct > classTrialRows { // no order can gain enough
-			return card.Labels, false
-		}
 	}
-	order, matched := sniff.MatchClasses(predicted, truth, len(card.Labels))
-	if 2*(matched-correct) < classTrialRows {
-		return card.Labels, len(distinct) == 1 && len(predicted) == classTrialRows
-	}
-	return table.Pick(card.Labels, order), false
+	order, matched := sniff.MatchClasses(predicted, truth, len(t.card.Labels))
+	return classFit{order: order, gain: matched - correct, votes: len(predicted), distinct: len(distinct)}, isComplete
 }
 
 // ClassNote tells how the server's class indexes are read, if no training rows have checked that. Otherwise it returns "".

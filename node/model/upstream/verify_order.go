@@ -24,7 +24,9 @@ func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.C
 	if len(movable) < 2 {
 		return untried, nil
 	}
-	m := *s
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	m := untilBusy{Server: new(*s), stop: stop}
 	m.state = &state{isTrial: true} // errors for wrong orders are not the server's
 	m.format.Store(f)
 	n, _ := trialBudget(&m)
@@ -40,7 +42,7 @@ func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.C
 	}
 	better := search.improve(ctx, &m, fit, movable, commonOrders(all.card.Columns, movable))
 	holdoutFit := holdout.correlation(ctx, &m, given)
-	if better != nil && isGain(holdoutFit, holdout.correlation(ctx, &m, better), len(holdout.rows)) {
+	if better != nil && ctx.Err() == nil && isGain(holdoutFit, holdout.correlation(ctx, &m, better), len(holdout.rows)) {
 		return wrongOrder, table.Pick(all.card.Columns, better)
 	}
 	fit = (fit + holdoutFit) / 2
@@ -55,6 +57,20 @@ func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.C
 		return unsure, nil
 	}
 	return rightOrder, nil
+}
+
+// untilBusy ends a check at the server's rate limit, where the missing votes would look like a bad fit.
+type untilBusy struct {
+	*Server
+	stop context.CancelFunc
+}
+
+func (m *untilBusy) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	votes, err := m.Server.Predict(ctx, rows)
+	if slices.ContainsFunc(votes, func(p ml.Prediction) bool { return p.IsBusy }) {
+		m.stop()
+	}
+	return votes, err
 }
 
 // isImbalanced reports whether one class has over 80% of the training rows. A correct model may then predict no other.
@@ -127,15 +143,20 @@ func (s *Server) balancedSample(n int) []int {
 	random := rand.New(rand.NewPCG(1, 2))
 	rows := random.Perm(s.table.Len())
 	if y := s.table.Y; y != nil {
-		seen, rank := make([]int, len(s.table.Labels)), make([]int, len(rows))
-		for _, i := range rows {
-			rank[i] = seen[y[i]]
-			seen[y[i]]++
-		}
-		slices.SortFunc(rows, func(a, b int) int { return rank[a] - rank[b] })
+		alternateClasses(rows, func(i int) int { return y[i] })
 	}
 	rows = rows[:min(n, len(rows))]
 	return table.Pick(rows, random.Perm(len(rows)))
+}
+
+// alternateClasses sorts a permutation of row indexes, so that the classes take turns.
+func alternateClasses[C comparable](rows []int, classOf func(row int) C) {
+	seen, rank := map[C]int{}, make([]int, len(rows))
+	for _, i := range rows {
+		rank[i] = seen[classOf(i)]
+		seen[classOf(i)]++
+	}
+	slices.SortFunc(rows, func(a, b int) int { return rank[a] - rank[b] })
 }
 
 func (t trial) halves() (first, second trial) {

@@ -44,9 +44,10 @@ type columnTrial struct {
 }
 
 // verifyTypes sets f.forms and f.untyped. Without evidence, a column goes AsParsed if the server accepts that.
-func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
+// Unless maySend, it only sets f.untried.
+func (s *Server) verifyTypes(ctx context.Context, f *candidate, maySend bool) {
 	card, t := s.cardOf(f), typeTrial{server: s, format: f, budget: maxTypeRequests}
-	if !card.Predicts() { // no reply is a vote yet, so no request could tell two forms apart
+	if !maySend || !card.Predicts() { // without a task no reply is a vote, so no request could tell two forms apart
 		t.budget = 0
 		t.isOver = true
 	}
@@ -68,6 +69,9 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate) {
 		}
 	}
 	for _, c := range columns {
+		if !maySend {
+			f.untried = append(f.untried, c.Name)
+		}
 		t.preferParsed(ctx, c, samples(card.Columns)[0], rows[0])
 	}
 	if columns != nil && t.isDeterministic(ctx, columns[0], rows[0]) {

@@ -63,6 +63,57 @@ func (d *detector) probabilitiesIn(p place, names []string) *reading {
 	return nil
 }
 
+// UnreadProbabilities returns the values of --reply-probabilities that would add probabilities to votes without any. They
+// select numbers that are keyed by the classes, add up, differ between rows, and do not contradict the votes.
+func UnreadProbabilities(e Evidence) []string {
+	known, err := Detect(e)
+	if err != nil || len(e.Card.Labels) == 0 {
+		return nil
+	}
+	d := newDetector(e)
+	hasProbabilities := func(p ml.Prediction) bool { return p.Probabilities != nil }
+	before := d.evaluate(&reading{Shape: known.Reply.Shapes[0]})
+	if slices.ContainsFunc(present(before.votes), hasProbabilities) {
+		return nil
+	}
+	return filter(d.keyedPaths(place{path: "$", values: []any{d.documents[0].Value}}), func(path string) bool {
+		e.Stated.Probabilities = contract.Path(path)
+		result, err := Detect(e)
+		if err != nil || len(result.Warnings) > len(known.Warnings) {
+			return false
+		}
+		after := d.evaluate(&reading{Shape: result.Reply.Shapes[0]})
+		votes := present(after.votes)
+		differs := func(p ml.Prediction) bool { return !slices.Equal(p.Probabilities, votes[0].Probabilities) }
+		return every(votes, hasProbabilities) && slices.ContainsFunc(votes, differs) && !after.disagreesWith(before)
+	})
+}
+
+// keyedPaths returns the paths at or below p of objects of numbers, and of lists of names with scores.
+func (d *detector) keyedPaths(p place) (paths []string) {
+	if p.values == nil || d.budget == 0 || len(p.path) > maxPath {
+		return nil
+	}
+	d.budget--
+	switch value := p.values[0].(type) {
+	case []any:
+		if len(value) < 2 {
+			return d.keyedPaths(p.item(0))
+		}
+		if class, _ := rankedPaths(value[0]); class != "" {
+			return []string{p.path}
+		}
+	case map[string]any:
+		if _, err := (contract.Shape{Probabilities: contract.Path(p.path)}).Extract(d.documents[0]); err == nil {
+			return []string{p.path}
+		}
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			paths = append(paths, d.keyedPaths(p.member(name, unnamed))...)
+		}
+	}
+	return paths
+}
+
 // A classList is a list of classes beside the probabilities: {"classes":["b","a"],"probabilities":[0.9,0.1]}.
 type classList struct {
 	place

@@ -13,6 +13,8 @@ import (
 	"caucus/node/model/upstream/wire"
 )
 
+const maxDepth, maxPath = 12, 500 // of a place that is visited
+
 // A place is one location in the JSON of all samples.
 type place struct {
 	path    string
@@ -91,7 +93,6 @@ func errorFields(path string) []contract.Selector {
 
 // propose returns the readings of the values at a place, the most likely first.
 func (d *detector) propose(p place) []*reading {
-	const maxDepth, maxPath = 12, 500
 	if len(p.values) == 0 || d.budget == 0 || p.depth > maxDepth || len(p.path) > maxPath {
 		return nil
 	}

@@ -3,6 +3,7 @@ package sniff
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,8 @@ type Suggestion struct {
 	Rows     int      // how many labelled rows it was tried on
 	Loss     float64  // its error rate or MAE on these
 
+	IsRival bool // it may as well be the prediction as the first suggestion, so the owner must choose
+
 	reading *reading
 }
 
@@ -25,33 +28,85 @@ type Suggestion struct {
 // keeps what is stated.
 func Suggest(e Evidence, stated contract.Settings) (all []Suggestion) {
 	d := newDetector(e)
+	tried := map[string]bool{}
 	for _, selector := range d.selectors() {
+		if tried[selector] {
+			continue
+		}
+		tried[selector] = true
 		stated.Prediction = selector
 		s, ok := d.complete(stated)
-		isSame := func(other Suggestion) bool { return d.isSameSuggestion(s, other) }
-		if ok && !slices.ContainsFunc(all, isSame) {
+		if !ok {
+			continue
+		}
+		i := slices.IndexFunc(all, func(other Suggestion) bool { return d.isSamePlace(s, other) })
+		if i < 0 {
 			all = append(all, s)
+		} else if s.ToDo == "" && !d.agree(s, all[i]) && d.compare(s, all[i]) < 0 {
+			all[i] = s
 		}
 	}
-	// The app's own decision comes before a probability, unless it is no better than chance.
-	penalty := func(s Suggestion) (n int) {
-		if s.Rows > 0 && !d.beatsChance(s.reading) {
-			n += 2
-		}
-		if d.isScore(s.reading) {
-			n++
-		}
-		return n
+	// The loss does not rank them: on training rows, an overfitted member beats the ensemble that the app reports.
+	slices.SortStableFunc(all, func(a, b Suggestion) int { return d.penalty(a) - d.penalty(b) })
+	for i := 1; i < len(all); i++ {
+		all[i].IsRival = d.isRivalSuggestion(all[i], all[:i])
 	}
-	slices.SortStableFunc(all, func(a, b Suggestion) int { return cmp.Or(penalty(a)-penalty(b), cmp.Compare(a.Loss, b.Loss)) })
 	return all
 }
 
-func (d *detector) isSameSuggestion(a, b Suggestion) bool {
-	if a.ToDo != "" || b.ToDo != "" || !d.Card.Predicts() {
+// penalty puts the app's own decision before a probability, unless it is no better than chance.
+func (d *detector) penalty(s Suggestion) (n int) {
+	if s.Rows > 0 && !d.beatsChance(s.reading) {
+		n += 2
+	}
+	if d.isScore(s.reading) {
+		n++
+	}
+	return n
+}
+
+// compare orders two ways to read the same text, the better first.
+func (d *detector) compare(a, b Suggestion) int {
+	return cmp.Or(d.penalty(a)-d.penalty(b), b.Rows-a.Rows, cmp.Compare(a.Loss, b.Loss))
+}
+
+// isRivalSuggestion reports whether s seems to be another model's prediction than the earlier ones. The same class names
+// in two places are, even if they agree on these few rows.
+func (d *detector) isRivalSuggestion(s Suggestion, earlier []Suggestion) bool {
+	hasSameValues := func(other Suggestion) bool { return slices.Equal(s.Examples, other.Examples) }
+	if d.Card.Number == nil && !d.isScore(s.reading) && slices.ContainsFunc(earlier, hasSameValues) {
+		return true
+	}
+	return d.penalty(s) == d.penalty(earlier[0]) && !d.agree(s, earlier[0])
+}
+
+func (d *detector) agree(a, b Suggestion) bool {
+	if !d.Card.Predicts() || a.reading.Values == nil && a.ToDo != "" {
 		return slices.Equal(a.Examples, b.Examples)
 	}
 	return d.isScore(a.reading) == d.isScore(b.reading) && !a.reading.disagreesWith(b.reading)
+}
+
+// isSamePlace reports whether two suggestions read the same part of the replies.
+func (d *detector) isSamePlace(a, b Suggestion) bool {
+	first, second := expressionOf(a), expressionOf(b)
+	if first == nil || second == nil {
+		return first != second && d.agree(a, b) // an expression may find the value of a path
+	}
+	overlapping := filter(d.Samples, func(s Sample) bool {
+		x, y := first.FindStringSubmatchIndex(s.Reply.Text()), second.FindStringSubmatchIndex(s.Reply.Text())
+		return x != nil && y != nil && max(x[2], y[2]) < min(x[3], y[3])
+	})
+	return 2*len(overlapping) >= len(d.Samples)
+}
+
+// expressionOf returns the regular expression of s, or nil if it has a JSONPath.
+func expressionOf(s Suggestion) *regexp.Regexp {
+	if strings.HasPrefix(s.Settings.Prediction, "$") {
+		return nil
+	}
+	expression, _ := regexp.Compile(s.Settings.Prediction) // complete has parsed it
+	return expression
 }
 
 // selectors returns the values of --reply that are worth trying.
@@ -102,8 +157,14 @@ func (d *detector) complete(settings contract.Settings) (s Suggestion, ok bool) 
 		s.ToDo = "Replace MARK with point or comma, whichever is the app's decimal mark."
 	case d.Card.Number != nil || settings.Values != "":
 		return s, false
-	case len(values) <= len(d.Card.Labels):
-		s.Settings.Values, s.ToDo = d.mapValues(r, values)
+	case len(values) <= len(d.Card.Labels) && !every(values, hasScore):
+		likely, certain := d.mapValues(r, values)
+		s.Settings.Values = likely.String()
+		if !slices.Equal(likely, certain) {
+			r = cmp.Or(d.read(s.Settings), r) // its votes compare it with other suggestions
+			s.Settings.Values = certain.String()
+			s.ToDo = fmt.Sprintf("Replace each CLASS with one of: %.200s.", strings.Join(d.Card.Labels, ", "))
+		}
 	default:
 		s.Settings.Values = d.percentOf(settings)
 	}
@@ -122,6 +183,9 @@ func (d *detector) complete(settings contract.Settings) (s Suggestion, ok bool) 
 	return s, !d.isScore(s.reading) || s.reading.votesVary() // a confidence is never below a half
 }
 
+// hasScore matches a text such as "spam (94.6%)". That is no value to map, since other rows get other numbers.
+var hasScore = regexp.MustCompile(`\d[.,]\d+ ?%|\pL.*\b0\.\d\d`).MatchString
+
 // percentOf returns the value of --reply-values for percentages: those of the second class, unless the table objects.
 func (d *detector) percentOf(settings contract.Settings) string {
 	if len(d.Card.Labels) != 2 {
@@ -136,8 +200,9 @@ func (d *detector) percentOf(settings contract.Settings) string {
 	return settings.Values
 }
 
-// mapValues gives each value the class that it coincides with on the labelled samples.
-func (d *detector) mapValues(r *reading, values []string) (flag, toDo string) {
+// mapValues gives each value the class that it coincides with on the labelled samples. certain has CLASS in place of each
+// class that these leave in doubt.
+func (d *detector) mapValues(r *reading, values []string) (likely, certain contract.ValueMap) {
 	var predicted, truth []int
 	for i, s := range d.Samples {
 		if a := r.answers[i]; a != nil && s.Target != nil {
@@ -146,13 +211,13 @@ func (d *detector) mapValues(r *reading, values []string) (flag, toDo string) {
 		}
 	}
 	order, _ := MatchClasses(predicted, truth, len(d.Card.Labels))
-	mappings := make(contract.ValueMap, len(values))
 	for i, value := range values {
-		mappings[i] = contract.Mapping{Value: value, Class: d.Card.Labels[order[i]]}
-		if !slices.Contains(predicted, i) {
-			mappings[i].Class = "CLASS"
-			toDo = fmt.Sprintf("Replace each CLASS with one of: %.200s.", strings.Join(d.Card.Labels, ", "))
+		mapping := contract.Mapping{Value: value, Class: d.Card.Labels[order[i]]}
+		likely = append(likely, mapping)
+		if !isClearMatch(i, order, predicted, truth) {
+			mapping.Class = "CLASS"
 		}
+		certain = append(certain, mapping)
 	}
-	return mappings.String(), toDo
+	return likely, certain
 }

@@ -100,3 +100,27 @@ func MatchClasses(predicted, truth []int, classes int) (order []int, correct int
 	}
 	return order, correct
 }
+
+// isClearMatch reports whether swapping the class of a predicted value with that of any other makes clearly fewer
+// predictions correct: five, or half of the rows of both classes. order is from MatchClasses.
+func isClearMatch(value int, order, predicted, truth []int) bool {
+	const clearLead = 5
+	for other := range order {
+		lead, rows := 0, 0
+		for i, p := range predicted {
+			if truth[i] != order[value] && truth[i] != order[other] {
+				continue
+			}
+			rows++
+			if order[p] == truth[i] {
+				lead++
+			} else if p == value || p == other {
+				lead--
+			}
+		}
+		if other != value && lead < min(clearLead, max(1, rows/2)) {
+			return false
+		}
+	}
+	return slices.Contains(predicted, value)
+}

@@ -1,0 +1,96 @@
+package upstream
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"sync"
+
+	"caucus/node/model/upstream/wire"
+)
+
+// This file keeps test requests few, since an app may limit, bill or store them.
+
+const (
+	maxInspectRequests = 30
+	minReportRows      = 8
+)
+
+// A testRun is one detection by a node, or all those of one inspection. Its checks share their replies.
+type testRun struct {
+	wire.Recorder
+	isInspection bool
+
+	countRows sync.Once
+	rows      int // see reportRows
+}
+
+type testRunKey struct{}
+
+// ForInspection returns a context in which to Open and Inspect one server, perhaps again with other Options.Reply. That
+// takes up to 30 requests in all, unless no usual request works, or the order of features or classes is in doubt. Such a
+// Server skips checks that a voting one needs.
+func ForInspection(ctx context.Context) context.Context {
+	return context.WithValue(ctx, testRunKey{}, &testRun{isInspection: true})
+}
+
+// withTestRun starts a run, unless ctx has one.
+func withTestRun(ctx context.Context) context.Context {
+	return context.WithValue(ctx, testRunKey{}, testRunOf(ctx))
+}
+
+// testRunOf returns the run of ctx, or else a new one.
+func testRunOf(ctx context.Context) *testRun {
+	if run, ok := ctx.Value(testRunKey{}).(*testRun); ok {
+		return run
+	}
+	return &testRun{}
+}
+
+// reportRows returns how many training rows the run can afford. The first call decides, so that all checks use the same.
+func (s *Server) reportRows(ctx context.Context, f *candidate) int {
+	run := testRunOf(ctx)
+	run.countRows.Do(func() {
+		var trace wire.Trace
+		known := *f
+		s.collect(wire.WithTrace(ctx, &trace), &known, s.reportTrial(ctx, f, minReportRows))
+		left := (maxInspectRequests - run.Requests()) / max(1, trace.Requests)
+		run.rows = minReportRows + max(0, left-1)/2*2 // one is kept for ignoresInvalidRow; two classes get equally many
+	})
+	return run.rows
+}
+
+// testSize returns the number of rows for a check: wanted, or in an inspection as many of them as it can afford.
+func (s *Server) testSize(ctx context.Context, f *candidate, wanted int) int {
+	if testRunOf(ctx).isInspection {
+		return min(wanted, s.reportRows(ctx, f))
+	}
+	return wanted
+}
+
+// sendOnce is like sendOne, but reuses an earlier reply of the run.
+func (s *Server) sendOnce(ctx context.Context, f *candidate, b wire.Batch) (wire.Reply, error) {
+	key := string(wire.ToJSON(b.Rows))
+	if !is[*wire.Stated](f) { // a run has only one of these
+		key += fmt.Sprintf("%T%[1]q", f.Format)
+	}
+	for _, in := range b.Inputs {
+		if f.BatchSize() > 1 { // a tensor states its type
+			key += fmt.Sprint(" ", in.Type)
+		}
+	}
+	return testRunOf(ctx).Do(ctx, key, func(ctx context.Context) (wire.Reply, error) { return s.sendOne(ctx, f, b) })
+}
+
+// fetchMetadata decodes a JSON document in which a server describes itself. With a nil body, the request is a GET.
+func fetchMetadata(ctx context.Context, base wire.Endpoint, address string, body, into any) error {
+	reply, err := testRunOf(ctx).Do(ctx, address, func(ctx context.Context) (wire.Reply, error) {
+		var document json.RawMessage
+		err := base.Call(ctx, address, "", body, &document)
+		return wire.NewReply(document), err
+	})
+	if err == nil && json.Unmarshal([]byte(reply.Text()), into) != nil {
+		return wire.Refuse("the response of %s is not the expected JSON", base.Host)
+	}
+	return err
+}
