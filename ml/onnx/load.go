@@ -14,6 +14,7 @@ import (
 type Options struct {
 	FeatureNames []string
 	LabelNames   []string
+	MatchLabels  bool // a user has typed LabelNames, so those that name a class of the file may be in any order
 }
 
 // Load reads an ONNX file or a JSON file of XGBoost.
@@ -30,7 +31,7 @@ func Load(b []byte, o Options) (*Model, error) {
 			m.file = parse(b)
 		}
 		m.setColumns(o.FeatureNames)
-		m.setLabels(o.LabelNames)
+		m.setLabels(o.LabelNames, o.MatchLabels)
 		m.dryRun()
 	})
 	if err != nil {
@@ -115,7 +116,7 @@ func (m *Model) dryRun() {
 	}
 }
 
-func (m *Model) setLabels(names []string) {
+func (m *Model) setLabels(names []string, byName bool) {
 	if m.file.number {
 		if len(names) > 0 {
 			fail("The model is a regressor, so it has no classes to name")
@@ -140,6 +141,9 @@ func (m *Model) setLabels(names []string) {
 	}
 	if len(names) != len(m.labels) {
 		fail("The model has %d classes (%s), but there are %d names for them", len(m.labels), strings.Join(m.card.Labels, ", "), len(names))
+	}
+	if byName {
+		names = inClassOrder(names, m.card.Labels)
 	}
 	m.card.Labels, m.namedLabels = slices.Clone(names), true
 }

@@ -83,7 +83,7 @@ func loadModel(ctx context.Context, m settings.Settings, t *dataset.Dataset) (ml
 		model, err = train.Load(bytes.NewReader(b))
 	default:
 		var imported *onnx.Model
-		imported, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames})
+		imported, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames, MatchLabels: true})
 		if err == nil && t != nil {
 			return imported.Measured(ctx, t)
 		}
