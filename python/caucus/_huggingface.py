@@ -5,6 +5,7 @@ from typing import Any
 
 from ._answers import answers_of
 from ._cells import cells_of
+from ._class_names import match_names
 
 PLACEHOLDER_TEXTS = ["An example.", "Another example."]  # stand for X if there is none; no teammate sees them
 
@@ -36,14 +37,11 @@ class Pipeline:
         spellings = {x.lower(): x for x in ([] if y is None else answers_of(y)[0]) if isinstance(x, str)}
         self.classes_ = [spellings.get(name.lower(), name) for name in self._names]  # y may have positive for POSITIVE
 
-    def in_class_order(self, labels: list[Any]) -> list[Any]:
-        """Move each label that names one of the model's classes to its place. The others keep their order."""
-        names = [name.lower() for name in self._names]
-        named = {str(label).lower(): label for label in labels}
-        if len(named) != len(names):  # Model reports that
-            return labels
-        others = iter(label for key, label in named.items() if key not in names)
-        return [named[name] if name in named else next(others) for name in names]
+    def abbreviate(self, y: Any) -> None:
+        """Give the classes the names in y, such as pos for POSITIVE."""
+        names = list(dict.fromkeys(answers_of(y)[0]))
+        for k, i in match_names(names, self.classes_).items():
+            self.classes_[k] = names[i]
 
     def _probabilities(self, scores: list[dict[str, Any]]) -> list[float]:
         """Return the scores, which come sorted, in the order of the classes. ImageNet has two classes named crane."""

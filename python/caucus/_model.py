@@ -5,12 +5,13 @@ import itertools
 import math
 import statistics
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ._agreement import label_orders_of
 from ._answers import answers_of, as_list, target_name
 from ._cells import Column, Columns, as_asked, cells_of, is_missing, names_of, plain, rows_at, rows_of, transpose, word
+from ._class_names import pair, swap_warning
 from ._frames import is_frame, select
 from ._ids import pick, sample_indexes
 from ._lend import NotLentError, make_copy, stores_strings
@@ -65,7 +66,7 @@ class Model:
         right = pick(truth, self.indexes) if len(truth) == count else []  # else y only tells the labels
         if truth and not right:
             print(f"X has {count} rows, but y has {len(truth)}. So the team is not evaluated on your rows.")
-        labels = [] if labels is None else as_list(labels)
+        labels = [] if labels is None else labels if isinstance(labels, Mapping) else as_list(labels)
         step = 1 + len(rows) // 100
         try:
             tried = self.answers(self.table(self.read_all(transpose(rows[::step]))))
@@ -73,16 +74,22 @@ class Model:
             tried = self.answers(self.table(self.read_all(transpose(rows[:1]))))
         said = list(zip(tried, right[::step] or [None] * len(tried)))
         self.number = number_card(truth) if not labels and is_number(model, truth, said, as_) else None
-        classes = one_hot or classes_of(model) or sorted(set(truth)) or labels
+        declared = one_hot or classes_of(model)
+        classes = declared or sorted(set(truth))
         if one_hot:  # then scikit-learn gives probabilities for each column apart
             self.shares_of = None
         classes = ["a number"] if self.number else classes
+        if labels:
+            labels, classes = pair(labels, classes, is_ordered=bool(declared))
         self.labels = [word(label) for label in labels or classes]
-        if not classes or len(self.labels) != len(classes):
+        if not classes:
             raise ValueError(f'labels={labels} do not match the model: name each class, such as ["no", "yes"]')
         self.values = dict(zip(self.labels, classes))  # as y has them
         # A model may say the number of a label, its name, or its value in y.
         self.meant = {**dict(enumerate(self.labels)), **{x: x for x in self.labels}, **dict(zip(classes, self.labels))}
+        has_labels_in_y = set(truth) <= set(labels) and set(truth).isdisjoint(classes)
+        if truth and has_labels_in_y:  # then its 0 is no class index
+            self.meant.update((x, word(x)) for x in truth)
         self.says = dict(enumerate(self.labels)) if says_places(tried, classes) else {}  # 1 may be a label, too
 
         target = None if one_hot else target_name(y)
@@ -119,6 +126,10 @@ class Model:
         self.own_step = 1 + len(rows) // (10 if "patience_s" in self.card else 200)
         self.own_votes = []
         self.doubt = doubt(pick(X, self.indexes[:: self.own_step]), self.tables, self.try_on)
+        y_tests_pairing = not set(right) <= set(declared)  # else y is renamed along with the classes
+        if labels and y_tests_pairing and not self.doubt:
+            predicted = [vote.get("label") for vote in self.own_votes]
+            self.doubt = swap_warning(predicted, self.named(right[:: self.own_step]))
         if test is not None:
             self.measure(self.predict(rows_of(_with_columns_of(X, test[0]))), answers_of(test[1])[0])
 

@@ -6,10 +6,12 @@ import math
 import os
 import pathlib
 import zipfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ._answers import as_list
+from ._class_names import pair
+from ._huggingface import ImagePipeline
 from ._lend import NotLentError
 
 MOST_SIDE, MOST_PICTURES = 1024, 16
@@ -47,8 +49,15 @@ class PictureModel:
         except Exception as e:  # models raise what they like
             advice = "Share a function that takes a PIL image of any size. For a table, pass its rows as X"
             raise ValueError(f"the model fails on an image: {e}. {advice}") from e
-        names = as_list(labels) if labels is not None else list(said) if isinstance(said, dict) and not folder else []
+        if labels is None:
+            labels = list(said) if isinstance(said, dict) and not folder else []
+            names, classes = labels, labels
+        else:
+            labels = labels if isinstance(labels, Mapping) else as_list(labels)
+            classes = model.classes_ if isinstance(model, ImagePipeline) else []
+            names, classes = pair(labels, classes if len(labels) <= len(classes) else [])  # a team may have more
         self.labels = [str(name) for name in names]
+        self.renamed = {value: label for value, label in zip(classes, self.labels) if str(value) != label}
         self.values = dict(zip(self.labels, names))
         # With the labels 1, 2 and 3, is the answer 1 a label or an index? The node finds out with the folder.
         indexes = [str(i) for i in range(len(names))]
@@ -95,12 +104,14 @@ class PictureModel:
         """Return a label, its number, or a score for each label as the node reads them."""
         said = _plain(said)
         if isinstance(said, dict):
-            return {"probabilities": {str(label): float(x) for label, x in said.items()}}
+            return {"probabilities": {self.renamed.get(label, str(label)): float(x) for label, x in said.items()}}
         if isinstance(said, list):
             return {"probabilities": probabilities([float(x) for x in said])}
         is_score = isinstance(said, float) and 0 <= said <= 1 and (self.gives_score or said not in self.values.values())
         if is_score and len(self.labels) == 2:
             return {"probabilities": [1 - said, said]}
+        if said in self.renamed:
+            return {"label": self.renamed[said]}
         is_place = isinstance(said, int) and str(said) not in self.labels and 0 <= said < len(self.labels)
         return {"label": self.labels[said] if is_place and not self.node_numbers else str(said)}
 

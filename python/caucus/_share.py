@@ -59,8 +59,10 @@ def share(
         Without one, each model type is another member, such as `ana-SVC`.
     columns : list of str, optional
         Feature names, if `X` has none.
-    labels : list of str, optional
-        Class names, if `y` has only codes.
+    labels : list of str or dict, optional
+        Class names, or a dict from the model's classes to their names. In a list, a class or its unique prefix may
+        stand anywhere, such as "pos" for "POSITIVE". Other names are paired in order, and that pairing is printed.
+        If `y` has these names, a pairing that it contradicts gives a warning.
     test : tuple (X_test, y_test), optional
         Held-out rows for the score on the model card.
     lend : bool or DataFrame, default=False
@@ -106,8 +108,8 @@ def share(
     join = join and Secret(join)
     model = adapt(model, y)
     columns = [columns] if isinstance(columns, str) else columns
-    if labels is not None and isinstance(model, Pipeline):
-        labels = model.in_class_order(list(labels))
+    if isinstance(model, Pipeline) and labels is None and y is not None:
+        model.abbreviate(y)
     has_placeholders = X is None and isinstance(model, TextPipeline)
     if has_placeholders:
         X, columns = PLACEHOLDER_TEXTS, ["text"] if columns is None else columns

@@ -15,7 +15,7 @@ def share(
     join: str | None = None,
     name: str | None = None,
     columns: Iterable[Any] | None = None,
-    labels: Iterable[Any] | None = None,
+    labels: Mapping[Any, Any] | Iterable[Any] | None = None,
     test: tuple[Any, Any] | list[Any] | None = None,
     lend: bool | Any = False,
     here: bool | None = None,

@@ -50,6 +50,21 @@ def test_labels_are_matched_by_name(share: Share, sentiment: Any, labels: list[s
     assert node.ask("/predict", {"features": {"review": "A wonderful film."}})["label"] == "positive"
 
 
+@pytest.mark.parametrize("arguments", [
+    {"labels": ["pos", "neg"]},
+    {"labels": {"POSITIVE": "pos", "NEGATIVE": "neg"}},
+    {"X": REVIEWS, "y": ["pos", "neg"] * 2},
+])
+def test_a_prefix_or_a_dict_names_a_class(share: Share, sentiment: Any, arguments: dict[str, Any]) -> None:
+    node = share(sentiment, columns="review", **arguments)
+    assert node.ask("/predict", {"features": {"review": "A wonderful film."}})["label"] == "pos"
+
+
+def test_labels_that_y_contradicts_give_a_warning(share: Share, sentiment: Any) -> None:
+    with pytest.warns(UserWarning, match="seem swapped"):
+        share(sentiment, REVIEWS, ["good", "bad"] * 2, labels=["good", "bad"])
+
+
 def test_a_text_pipeline_takes_one_column(share: Share, sentiment: Any) -> None:
     with pytest.raises(ValueError, match="takes one column, but X has 2"):
         share(sentiment, pd.DataFrame({"review": REVIEWS, "stars": [5, 1, 5, 2]}))
