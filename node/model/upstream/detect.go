@@ -146,14 +146,21 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 		commonFormats(spellings, findServing(ctx, s.base)),
 	)
 	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, all), rows)
-	if best == nil && reason.Kind == wire.UnreadOutput && testRunOf(ctx).isInspection && len(retryable) == 1 {
-		return nil, retryable, s.notUnderstood(ctx, reason)
+	retry := func(form contract.Form) {
+		var no *wire.Refusal
+		best, _, no = s.choose(ctx, withForm(form, retryable), rows)
+		if no != nil && no.Busy {
+			reason = no
+		}
+	}
+	if best == nil && reason.Kind == wire.UnreadOutput && len(retryable) == 1 && testRunOf(ctx).isInspection {
+		return nil, retryable, s.notUnderstood(ctx, reason) // see needsOnlySelector
 	}
 	if best == nil && !reason.Busy && !s.isSentAsParsed(rows[0]) {
-		best, _, _ = s.choose(ctx, withForm(contract.AsParsed, retryable), rows)
+		retry(contract.AsParsed)
 	}
 	if best == nil && !reason.Busy && slices.ContainsFunc(columns, s.mayBeText) {
-		best, _, _ = s.choose(ctx, withForm(contract.AsText, retryable), rows)
+		retry(contract.AsText)
 	}
 	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
 	if isNumbered(columns) && (wantsPicture || best == nil && !reason.Busy) { // no column names, so it may take pictures

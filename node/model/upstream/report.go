@@ -128,7 +128,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	}
 	if report.Err == nil && s.stated.settings.Probabilities == "" {
 		found := sniff.UnreadProbabilities(s.evidence(&more))
-		report.Probabilities = slices.DeleteFunc(found, func(path string) bool { return s.redact(path) != path })
+		report.Probabilities = slices.DeleteFunc(found, s.stated.secrets.AreIn)
 	}
 	return report
 }

@@ -102,7 +102,7 @@ func MatchClasses(predicted, truth []int, classes int) (order []int, correct int
 }
 
 // isClearMatch reports whether swapping the class of a predicted value with that of any other makes clearly fewer
-// predictions correct: five, or half of the rows of both classes. order is from MatchClasses.
+// predictions correct: five, or among many classes half of the rows of these two. order is from MatchClasses.
 func isClearMatch(value int, order, predicted, truth []int) bool {
 	const clearLead = 5
 	for other := range order {
@@ -118,7 +118,10 @@ func isClearMatch(value int, order, predicted, truth []int) bool {
 				lead--
 			}
 		}
-		if other != value && lead < min(clearLead, max(1, rows/2)) {
+		if len(order) > 2 {
+			rows /= 2
+		}
+		if other != value && lead < min(clearLead, max(1, rows)) {
 			return false
 		}
 	}

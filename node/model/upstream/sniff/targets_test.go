@@ -40,11 +40,11 @@ func TestFewRowsRarelyGiveAWrongMap(t *testing.T) {
 	for _, classes := range []int{2, 3} {
 		for _, accuracy := range []float64{0.6, 0.7, 0.8, 0.9} {
 			_, _, forced := mapRates(classes, 40, accuracy)
-			for _, rows := range []int{12, 16, 24} {
+			for _, rows := range []int{4 * classes, 16, 24} {
 				wrong, open, _ := mapRates(classes, rows, accuracy)
 				const text = "%d classes, accuracy %v, %d rows: %d wrong, %d open; the best map of 40 rows: %d wrong"
 				t.Logf(text, classes, accuracy, rows, wrong, open, forced)
-				if wrong > forced+10 || accuracy == 0.9 && open > 300 {
+				if wrong > forced+10 || accuracy == 0.9 && rows >= 16 && open > 100 {
 					t.Fail()
 				}
 			}
