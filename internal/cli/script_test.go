@@ -48,6 +48,7 @@ func TestScripts(t *testing.T) {
 	env["IRIS"], env["SWAPPED"] = irisApp(t, "feature2"), irisApp(t, "feature0")
 	env["FRACTION"] = flask(t, 27.5)
 	env["FORM"] = formApp(t)
+	env["ENSEMBLE"] = ensembleApp(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata",
 		RequireExplicitExec: true,
