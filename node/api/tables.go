@@ -18,6 +18,7 @@ type Table struct {
 	Sure          bool         `json:"sure,omitempty" description:"add a confidence column before the prediction"`
 	Exact         bool         `json:"exact,omitempty" description:"do not round probabilities; before 0.8.0, also predictions"`
 	Pictures      []string     `json:"pictures,omitempty" description:"each row's image in base64, if the team classifies images; the CSV cells are then only echoed"`
+	Preview       bool         `json:"preview,omitempty" description:"also return the first and the least confident rows as JSON (since 0.10.0)"`
 	Options
 
 	// Header and Raw replace CSV, for a node with Card.ColumnarTable. Raw has raw values (see table.Spell), and needs
@@ -78,6 +79,8 @@ type ScoredTable struct {
 	Number  bool        `json:"number,omitempty" description:"the task is regression"`
 	Doubts  []Doubt     `json:"doubts" description:"the low-confidence rows, in the order of the table; absent before 0.3.0"`
 	Differ  int         `json:"differ,omitempty" description:"number of rows whose prediction would differ without self weight"`
+
+	Preview *TablePreview `json:"preview,omitempty" description:"some rows for display, if requested (since 0.10.0)"`
 }
 
 // MemberSuffix is appended to a member's column name in a ScoredTable if that name is taken. For example, a member called

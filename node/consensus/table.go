@@ -28,6 +28,9 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 	if err != nil {
 		return nil, err
 	}
+	if q.Preview {
+		out.Preview = &api.TablePreview{Columns: table.Header(), Unvoted: make([]int, len(out.Members))}
+	}
 	o.Batch = true
 	var text strings.Builder
 	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma(), exact: q.Exact}
@@ -159,6 +162,9 @@ func (w *answerWriter) write(r *Round, row int, t tally, raw ml.Row) {
 	}
 	w.line = cells
 	w.Write(cells)
+	if w.Preview != nil {
+		w.addToPreview(r, row, t, raw)
+	}
 	if why := r.doubt(row, t); why != "" {
 		if w.isBrief {
 			why = ""

@@ -1,0 +1,44 @@
+package consensus
+
+import (
+	"slices"
+	"sort"
+
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/api"
+)
+
+// previewRows is the maximum length of each list in a preview.
+const previewRows = 10
+
+// addToPreview counts a row, and keeps it if it is among the first or the least confident ones.
+func (w *answerWriter) addToPreview(r *Round, row int, t tally, raw ml.Row) {
+	p := w.Preview
+	shown := api.PreviewRow{Row: p.Rows, Sure: t.confidence(), Why: r.doubt(row, t)}
+	p.Rows++
+	for column, i := range w.voters {
+		if i < 0 || !r.voters[i].voted(row) {
+			p.Unvoted[column]++
+		}
+	}
+
+	rank := sort.Search(len(p.LeastConfident), func(i int) bool { return p.LeastConfident[i].Sure > shown.Sure })
+	isLeastConfident := shown.Why != "" && rank < previewRows
+	isFirst := len(p.First) < previewRows
+	if !isFirst && !isLeastConfident {
+		return
+	}
+	shown.Cells = table.SpellAll(nil, raw)
+	if t.counted > 0 {
+		_, shown.Label = formatAnswer(r.Labels, t.Label, t.Number, t.Margin)
+		shown.Interval = r.intervalOf(t)
+	}
+	if isFirst {
+		p.First = append(p.First, shown)
+	}
+	if isLeastConfident {
+		ranked := slices.Insert(p.LeastConfident, rank, shown)
+		p.LeastConfident = ranked[:min(len(ranked), previewRows)]
+	}
+}
