@@ -42,6 +42,9 @@ type Members struct {
 	Removals   []Removal `json:"removals,omitempty" description:"the removals of the last day, the newest first (since 0.9.0)"`
 
 	Keepable []MemberKey `json:"keepable,omitempty" description:"the offline members that a removal with keep_offline keeps (since 0.10.0)"`
+
+	TeamTask    *TeamTask `json:"team_task,omitempty" description:"what teammates predict, if this node is trained on Iris and they are not (since 0.10.0)"`
+	MembersOnly bool      `json:"members_only,omitempty" description:"this node or a teammate gives no vote to clients without the password (since 0.10.0)"`
 }
 
 // A MemberKey identifies a member.
