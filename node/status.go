@@ -42,6 +42,10 @@ func (n *Node) members(view *team.View) api.Members {
 		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(), Teacher: string(n.addOns.teacher),
 	}
 	reply.Absent = n.absentMembers(view)
+	reply.MembersOnly = view.HasMembersOnly
+	if reply.NewTable == "" {
+		reply.TeamTask = teamTask(view)
+	}
 	n.addAdmin(&reply)
 	if problem := n.public.problem(); problem != nil {
 		reply.TunnelProblem, reply.Advice = problem.Error(), advice.In(problem)
@@ -248,18 +252,4 @@ func (n *Node) StillAdopting() (names []string, until time.Time) {
 		}
 	}
 	return names, until
-}
-
-// OthersPredict returns a teammate's target column if no teammate has the same prediction task as this node, or else "".
-func (n *Node) OthersPredict(context.Context) (target string) {
-	for _, m := range n.team.Now().Members[1:] {
-		switch {
-		case m.Profile == nil:
-		case m.OtherTask == "":
-			return ""
-		default:
-			target = m.Target
-		}
-	}
-	return target
 }

@@ -261,13 +261,11 @@ func (s *screen) newNotes(ctx context.Context) []string {
 	if team.NewTable != "" {
 		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.restartCommand("", ""))
 		team.Members, team.Differences = team.Members[:1], nil
-	} else if target := s.OthersPredict(ctx); target != "" && s.noData {
-		notes = append(notes, fmt.Sprintf("Your model does not vote here. It is trained on Iris, and your team predicts %s.\n"+
-			"To vote, press Ctrl-C and run this with your own file:\n  %s", plain.Line(target), s.restartCommand("data", "YOUR.csv")+shell.Flag("label", target)))
-		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {
-			notes = append(notes, "Without a file, you can query your team at "+team.Members[i].URL)
+	} else if task := team.TeamTask; task != nil && s.noData {
+		notes = append(notes, s.teamTaskNotes(task)...)
+		if task.WholeTeam {
+			team.Members, team.Differences = team.Members[:1], nil
 		}
-		team.Members, team.Differences = team.Members[:1], nil
 	}
 	team = withoutMembers(team, adopting)
 	for _, note := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasPrinted))...) {
@@ -282,6 +280,19 @@ func (s *screen) newNotes(ctx context.Context) []string {
 		}
 	}
 	return slices.DeleteFunc(notes, s.seen)
+}
+
+// teamTaskNotes tells a user without data which data the team needs, and how to add it.
+func (s *screen) teamTaskNotes(task *api.TeamTask) []string {
+	command := s.restartCommand("data", "YOUR.csv") + shell.Flag("label", cmp.Or(task.Target, "COLUMN"))
+	if task.Images {
+		command = s.restartCommand("data", "YOUR-PICTURES/")
+	}
+	notes := []string{fmt.Sprintf("%s\n%s\nTo vote, press Ctrl-C and run this with your own data:\n  %s", task.Problem, task.Bring, command)}
+	if task.URL != "" {
+		notes = append(notes, "Without a file, you can query your team at "+task.URL)
+	}
+	return notes
 }
 
 // withoutMembers returns team without the named teammates, and without the differences that concern only them.
