@@ -25,6 +25,7 @@ func TestAFileAsExcelSavesIt(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 2)[0].PageLink())
 	p.drop(csv.String())
 	p.see("#scored .headline", "40 rows: ")
+	p.wait(`/^1setosa\d+%.*no. 01,50,2$/.test(document.querySelector("#first-rows tbody tr").textContent)`)
 	if answers := p.download("#scored a", "rows-answers.csv"); !strings.HasPrefix(answers, "\ufeffplant;petal_length;petal_width;prediction;") || !strings.Contains(answers, "no. 0;1,5;0,2;setosa;") {
 		t.Errorf("the answers are %.200s", answers)
 	}
@@ -38,7 +39,15 @@ func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
 	p.see("#scored .warn", "sepal_length, sepal_width")
 	p.seeNoFlag()
 	p.wait(onScreen("#scored .warn"))
-	p.wait(`/^5,002.* predicts .*between/.test(document.querySelector(".doubts tbody").textContent)`)
+	p.wait(`/^5,002.* predicts .*between/.test(document.querySelector("#doubts tbody").textContent)`)
+	p.wait(`document.querySelectorAll("#first-rows tbody tr").length === 10`)
+
+	// These columns are named like the output's, and the least confident row comes after ten other doubts.
+	p.drop("petal_length,petal_width,prediction,agreement\n" + strings.Repeat("4.9,1.65,old,0\n", 11) + "1e9,1e9,last,0\n")
+	p.see("#scored .headline", "12 to check")
+	p.wait(`/^1v[a-z]+\d+%.*old0$/.test(document.querySelector("#first-rows tbody tr").textContent)`)
+	p.see("#doubts tbody tr", "12no prediction–nobody voted")
+	p.see("#scored", "did not vote on 1 row.")
 	p.clean()
 }
 
@@ -54,6 +63,7 @@ func TestAParquetFileIsAnsweredAndMeasured(t *testing.T) {
 	p := open(t, flowers(t)[0].PageLink())
 	p.drop(file.String())
 	p.see("#scored .headline", "3 rows: ")
+	p.see("#first-rows tbody tr:nth-child(2) td", "virginica")
 	p.eval(`localStorage.setItem("here", true), ""`)
 	p.click("#to-test")
 	p.drop(file.String())
@@ -81,6 +91,7 @@ func TestAFolderOfPicturesIsAnsweredAndMeasured(t *testing.T) {
 	p.click("#to-file")
 	p.dropPath(folder)
 	p.see("#scored .headline", "20 rows: ")
+	p.wait(`/^1day\d+%.*10.png/.test(document.querySelector("#first-rows tbody tr").textContent)`)
 	answers := filepath.ToSlash(p.download("#scored a", "sky-answers.csv"))
 	if !strings.Contains(answers, "\nsky/day/10.png,day,") || !strings.Contains(answers, "\nsky/night/9.png,night,") {
 		t.Errorf("the answers are %s", answers)

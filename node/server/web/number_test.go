@@ -62,6 +62,8 @@ func TestANumber(t *testing.T) {
 
 	p.drop("area,year\n100,1960\n60,2000\n")
 	p.see("#scored .headline", "2 rows: the models agree on")
+	p.wait(`(([value, low, high]) => low < value && value < high)([...document.querySelectorAll("#first-rows td")].slice(0, 2)
+		.flatMap(({textContent}) => textContent.replaceAll(",", "").split(" to ")).map(Number))`)
 	p.choose("#test", "area,year,price\n"+strings.Repeat("101,1961,140000\n61,2001,110000\n", 10))
 	p.see("#tested tbody", "ensemble")
 	p.clean()

@@ -68,6 +68,8 @@ func TestAskingAboutAPictureOnAPhone(t *testing.T) {
 	if text := p.eval(`document.body.textContent`); strings.Contains(text, "(look") {
 		t.Errorf("the page shows a look: %s", text)
 	}
+	write(t, filepath.Join(folder, "image.jpg"), shade(t, 20, 40))
+	p.expectCodePredicts("night", folder, "")
 	p.clean()
 
 	damaged := []byte(shade(t, 20, 60))

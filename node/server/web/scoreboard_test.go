@@ -38,5 +38,14 @@ func TestAClassFitsOnAProjector(t *testing.T) {
 	p.see("#scoreboard tbody tr:last-child", "always setosa")
 	p.wait(onScreen("#scoreboard"))
 	p.wait(`[...document.querySelectorAll("#scoreboard rect")].every((bar) => bar.getBoundingClientRect().width > 100)`)
+	p.wait(onScreen("#worth"))
+
+	p.resize(390, 844)
+	p.wait(`[...document.querySelectorAll("#scoreboard th:has(small .whole)")].filter((cell) => {
+		const [name, model] = cell.querySelectorAll(".whole");
+		model.textContent = "HistGradientBoostingClassifier";
+		return name.clientWidth > 50 && name.scrollWidth <= name.clientWidth;
+	}).length === 13`)
+	p.wait(`(({scrollWidth, clientWidth}) => scrollWidth <= clientWidth)(document.querySelector(".scores"))`)
 	p.clean()
 }

@@ -45,6 +45,7 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 
 func TestWhoseRowItIs(t *testing.T) {
 	p := open(t, towns(t, "", false).PageLink())
+	p.see("#test-tab .headline", "Does the team beat your model? No.")
 	p.see("#worth", "are higher than yours")
 	p.see("#worth", "your model on your rows")
 	p.click("#ask")

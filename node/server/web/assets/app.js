@@ -4,6 +4,7 @@ import { ask as askAll } from "./answer.js";
 import { call, forgetPassword, hasPassword, listen, untilVisible } from "./api.js";
 import { followAsGuest, setBoard } from "./board.js";
 import { showRounds, showWeights } from "./cluster.js";
+import { setNeedsPassword, showCode } from "./code.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
 import { watchDrops } from "./drop.js";
@@ -27,6 +28,7 @@ import { showOwnScoreboard } from "./scoreboard.js";
 import { changeEnded } from "./settings.js";
 import { showTunnel } from "./switches.js";
 import { showTab, whenShown } from "./tabs.js";
+import { tellOfTeamTask } from "./teamtask.js";
 import { makeTestBox } from "./test.js";
 
 let ownName; // of this node
@@ -41,10 +43,12 @@ const show = {
     offerRejoining(Boolean(news.link_outdated), news.removed_by);
     showTunnel(news.tunnel_problem);
     tellOfTable(news.new_table);
+    tellOfTeamTask(news.team_task);
     showComparison();
     const card = await call("/card?told");
     knowTask(card);
     know(card);
+    setNeedsPassword(Boolean(news.members_only));
     showMap({ online: news.members.filter((m) => m.state === "online" && !m.down).map((m) => m.id) });
   },
   board: setBoard,
@@ -96,6 +100,7 @@ const ask = () => askRow(false);
  * @param {boolean} unlisted nobody has asked for it, so it is no recent question
  */
 async function askRow(unlisted) {
+  showCode();
   if (columns[0]?.picture && !row()[0]) return; // a setting has changed before the first picture
   const values = row(), answer = await askAll(values, unlisted);
   if (answer) showMap({ voters: answer.votes.filter((vote) => vote.outcome !== "offline").map((vote) => vote.node) }, values);

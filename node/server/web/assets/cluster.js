@@ -75,10 +75,17 @@ function askLabel(give) {
   } }, list, button);
 }
 
-/** showWorth shows what the team is worth on the own rows, if that says more than the scoreboard. */
-function showWorth(worth, isTeam) {
-  byId("worth").closest("section").hidden = !isTeam || (worth.rows > 0 && worth.verdict === "unknown" && !worth.choice);
-  fill("worth", el("p", null, prose(sentence(worth.text))), worth.choice && ownPart(worth.own_part));
+/** @type {Record<string, string>} by the node's verdict, or by its state until it has one */
+const worthAnswers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring: "Not measured yet.", "not measured": "Not measured." };
+
+/**
+ * showWorth says above the scoreboard whether the team beats this node's model. The node decides that.
+ * @param {{state: string, verdict: string, text: string}} worth
+ */
+function showWorth({ state, verdict, text }) {
+  fill("worth",
+    el("p", { class: "headline" }, "Does the team beat your model? ", worthAnswers[state === "measured" ? verdict : state]),
+    el("p", null, prose(sentence(text))));
 }
 
 const ownPart = (part) => el("div", { class: "likely" },
@@ -90,11 +97,13 @@ const ownPart = (part) => el("div", { class: "likely" },
 
 /** showWeights shows the reply of GET /weights, and who gave labels. */
 export async function showWeights({ labels: used, reason, members, worth, notes = [] }) {
-  if (worth) showWorth(worth, members.length > 1);
+  byId("worth").hidden = !worth || members.length < 2;
+  if (worth) showWorth(worth);
   const { given, note } = await call("/labels");
   const givers = Object.entries(given).map(([name, n]) => `${name} ${n}`);
   fill("learning",
     members.length > 1 && el("p", null, prose(sentence(reason))),
+    worth?.choice && ownPart(worth.own_part),
     notes.map((text) => el("p", null, prose(sentence(text)))),
     used === 0 && el("p", null, "Enter the true label below a prediction, and your node scores the models on it.", members.length > 1 && " It also learns each member\u2019s weight."),
     note && el("p", null, `${note} (an option of caucus serve)`),

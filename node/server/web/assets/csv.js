@@ -77,14 +77,3 @@ export function* pieces(text, most = mostRows, size = most) {
     if (piece.trim()) yield [header + piece, row.lastIndex / text.length];
   }
 }
-
-/** parse returns the cells of a table that the node wrote, row by row. */
-export function parse(text, separator) {
-  const rows = [[]];
-  for (const [, quoted, plain, end] of text.matchAll(new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|([^"\n\\${separator}]*))(\\${separator}|\n)`, "g"))) {
-    rows.at(-1).push(quoted?.replaceAll('""', '"') ?? plain);
-    if (end === "\n") rows.push([]);
-  }
-  rows.pop();
-  return rows;
-}

@@ -143,7 +143,7 @@ export const table = (title, heads, rows) =>
 
 /** copyBox shows a command with a button that copies it. */
 export function copyBox(command) {
-  const code = el("code", null, command);
+  const code = el("code", null, new Text(command)); // forPage must not reword it
   const button = el("button", { type: "button", "aria-live": "polite", onclick: async () => {
     try {
       await navigator.clipboard.writeText(command);

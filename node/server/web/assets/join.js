@@ -80,6 +80,6 @@ async function join(event) {
  */
 function welcomeToTeam({ taken, flowers }) {
   if (taken) return { outcome: "data-outcome", focus: "data-outcome", text: `You are in the team. The table from ${taken} has arrived.` };
-  if (flowers) return { outcome: "data-outcome", focus: "data-table", text: "You are in the team. No table was handed out, so you can add your own data." };
+  if (flowers) return { outcome: "data-outcome", focus: "data-table", text: "You are in the team. No table was handed out, so your model is still trained on Iris." };
   return { outcome: "team-outcome", focus: "team-outcome", text: "You are in the team." };
 }

@@ -97,7 +97,9 @@ function draw() {
     el("thead", null, el("tr", null, heads.map((head) => el("th", { scope: "col" }, term(head))))),
     el("tbody", null, all.map((m) => [drawRow(m, format), opened.has(m.id) && drawDetails(m, format, baseline(self, format))]))));
   const exception = all.some((m) => m.labelled_score) ? ", or if underlined, on your labelled rows" : "";
-  fill("baseline", `Each member is scored on its own data${exception}. `, baseline(self, format) && [term("Baseline"), ` on yours ${baseline(self, format)}.`]);
+  const hasScores = all.some((m) => m.error || m.accuracy || m.labelled_score);
+  fill("baseline", hasScores ? `Each member is scored on its own data${exception}. ` : "No member reports a score of its own: see the tab Scores. ",
+    baseline(self, format) && [term("Baseline"), ` on yours ${baseline(self, format)}.`]);
 }
 
 /**

@@ -4,6 +4,7 @@ import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
 import { columns as features } from "./form.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { teamTarget } from "./teamtask.js";
 import { term } from "./terms.js";
 import { pathOf } from "./upload.js";
 
@@ -107,6 +108,8 @@ export async function openPreview(name, settings) {
   const isCorrection = replaces && 2 * features.filter((feature) => shownColumns.includes(feature.name)).length > features.length;
   if (isCorrection) reading["hand-out"] = true;
   if (isCorrection && shownColumns.includes(settings.label ?? "")) Object.assign(reading, { label: settings.label, as: settings.as ?? "" });
+  const target = teamTarget();
+  if (target && !named) reading.label = shownColumns.find((column) => isAmong([target], column)) ?? reading.label;
   const drop = shownColumns.filter((column) => isAmong(settings.drop ?? [], column) && column !== reading.label); // ticks stay in a new file
   const isNew = reading.label !== named || drop.length > reading.drop.length; // the notes of a guess tell how to name a column in a terminal
   if (isNew && !await read({ drop }, "data-outcome")) return;

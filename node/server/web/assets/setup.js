@@ -14,6 +14,7 @@ import { previewPart } from "./preview.js";
 import { followChange, refresh, watchSetup } from "./settings.js";
 import { switchesPart } from "./switches.js";
 import { showTab, whenShown } from "./tabs.js";
+import { offerTeamTask } from "./teamtask.js";
 import { triesPart } from "./tries.js";
 import { dropped } from "./upload.js";
 import { bringTest } from "./uploads.js";
@@ -29,7 +30,8 @@ const welcome = () => [
 /** takeDrops takes what is dropped on the tab, or beside the welcome. On the part for the test, it is the test. */
 function takeDrops() {
   let isOverTest = false;
-  const isOurs = () => byId("setup-tab").offsetParent !== null || byId("welcome").offsetParent !== null;
+  const isWelcoming = () => !byId("welcome").hidden && !byId("ask-tab").hidden; // the team's task may show in its place
+  const isOurs = () => byId("setup-tab").offsetParent !== null || isWelcoming();
   /** @param {string} [id] */
   const mark = (id) => ["my-data", "my-test"].forEach((part) => byId(part).classList.toggle("dropping", part === id));
   addEventListener("dragover", ({ target, dataTransfer }) => {
@@ -88,6 +90,7 @@ async function start() {
   askAboveBoard();
   offerAboveBoard();
   offerNewTables();
+  offerTeamTask(offerData);
   await refresh();
   followKeepersName();
   takeDrops();
