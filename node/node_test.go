@@ -274,6 +274,7 @@ func testQuestionsInAllForms(t *simulation.T) {
 		{"/predict", `{}`, `"error":"the request has no feature values: try ?Age=0&Fare=0"`},
 		{"/consensus?Age=1&quorum=2", "", `"error":"only 1 voted, but the quorum is 2: there are no other members.`},
 		{"/consensus?Age=1&method=luck", "", `"error":"unknown method \"luck\"`},
+		{"/consensus?Agee=1", "", `"clear":false,"doubt":"no voter got a value that it knows"`},
 		{"/consensus?Agee=1", "", `"notes":["unknown feature \"Agee\": did you mean Age?"]`},
 		{"/consensus", `{"instances":[[1,2],[3,4]],"method":"soft"}`, `{"results":[{"prediction":1,"label":"yes","shares":[0,1],"counted":1,"unanimous":true,"agreement":1,"clear":true},`},
 		{"/consensus/table", `{"csv":"Age;Fare\n1;2\n"}`, `{"header":"Age;Fare;prediction;agreement;ana\n","rows":"1;2;yes;1;yes\n","members":["ana"],`},

@@ -35,6 +35,8 @@ func (r *Round) doubtAboutVotes(row int, t tally) string {
 		return r.rangeDoubt(row)
 	case loss != "":
 		return loss
+	case !slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].MissingShare < 1-weight.Negligible }):
+		return "no voter got a value that it knows"
 	case r.expert != "":
 		return "the member trained on the most similar rows is missing"
 	case len(r.Labels) == 0:
