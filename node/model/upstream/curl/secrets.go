@@ -59,12 +59,12 @@ func SecretsIn(u *url.URL) []Field {
 // reply has no use for them.
 func (t *Template) Secrets() []Field {
 	user, password, _ := strings.Cut(t.user, ":")
-	_, token, _ := strings.Cut(t.header.Get("Authorization"), " ")
-	secrets := []Field{{user, password}, {"", token}}
+	secrets := []Field{{user, password}}
 	for name, values := range t.header {
 		for _, value := range values {
 			if name != "Content-Type" && name != "Accept" {
-				secrets = append(secrets, Field{name, value})
+				_, token, _ := strings.Cut(value, " ") // after a scheme, such as Bearer
+				secrets = append(secrets, Field{name, value}, Field{Value: token})
 			}
 		}
 	}
