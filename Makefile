@@ -55,7 +55,7 @@ engines: $(BINARY) ## run the guide's snippets on Dask, Spark and MLflow; needs 
 	$(CHECKOUT) python/tools/stack $(if $(WITHOUT_SPARK),engines,spark) \
 		pytest -p no:cacheprovider --durations=3 tests/engines $(if $(WITHOUT_SPARK),-k "not spark")
 
-interop: ## test against real model servers, exporters and clients; needs uv: make interop [ONLY=mlflow] [CAUCUS_UNPINNED=1]
+interop: ## test against real model servers, exporters and clients; needs uv and npm: make interop [ONLY=mlflow] [CAUCUS_UNPINNED=1]
 	uv run --no-project --isolated --python 3.11 --with-requirements tests/interop/requirements/pytest.txt \
 		pytest -p no:cacheprovider tests/interop -k "$(ONLY)"
 

@@ -96,6 +96,8 @@ var rules = map[string]map[string]rule{
 	"api.Reason":       ofReply("Value Label Share Prediction"),
 	"api.Explanation":  ofReply("Class Base Output BaseByClass"),
 	"api.Contribution": ofReply("Value Effect ByClass"),
+	"api.TablePreview": ofReply("Columns Rows Unvoted"),
+	"api.PreviewRow":   ofReply("Row Cells Label Sure Interval"),
 	"api.Doubt":        ofReply("Row Sure"),
 	"advice.Advice":    {"Code": never, "Values": never, "Text": never}, // only the owner gets it
 

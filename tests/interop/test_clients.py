@@ -79,7 +79,8 @@ def test_typescript_client(node: Callable[..., Node], tmp_path: Path) -> None:
 
     run("npm install --ignore-scripts --no-audit --no-fund")
     run(f"node_modules/.bin/openapi-typescript {server.url}/openapi.json -o caucus.ts")
-    run("node_modules/.bin/tsc --strict --noUnusedLocals --target es2022 --module nodenext client.ts")
+    run("node_modules/.bin/eslint --max-warnings 0 client.ts")
+    run("node_modules/.bin/tsc --strict --target es2022 --module nodenext client.ts")
     got = json.loads(run(f"node client.js {server.url} {server.run('invite', '--password')}"))
 
     wanted = [server.call(f"/predict?{row}")["prediction"] for row in 4 * ["area=100&town=Oslo"] + ["area=40"]]
