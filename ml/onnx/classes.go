@@ -1,14 +1,14 @@
 package onnx
 
 import (
-	"slices"
 	"strings"
 	"unicode"
 )
 
-// inClassOrder moves each name that is one of the classes, or a unique prefix of one, to its position. The others keep
-// their order. Only words match, since the names 1, 2 and 3 may well stand for the classes 0, 1 and 2.
-func inClassOrder(names, classes []string) []string {
+// inClassOrder orders names as the classes, if each is one of them or a unique prefix of one. Otherwise they keep their
+// order. Only words match, since the names 1, 2 and 3 may well stand for the classes 0, 1 and 2.
+func inClassOrder(given, classes []string) []string {
+	names := given
 	isEqual := func(class, name string) bool { return class == name }
 	hasPrefix := func(class, name string) bool { return strings.HasPrefix(strings.ToLower(class), strings.ToLower(name)) }
 	ordered := make([]string, len(classes))
@@ -29,8 +29,8 @@ func inClassOrder(names, classes []string) []string {
 		}
 		names = left
 	}
-	for _, name := range names {
-		ordered[slices.Index(ordered, "")] = name
+	if names != nil {
+		return given
 	}
 	return ordered
 }

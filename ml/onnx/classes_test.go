@@ -10,7 +10,7 @@ func TestNamesMoveToTheirClasses(t *testing.T) {
 		"the same words":      {"yes no", "no yes", "no yes"},
 		"prefixes":            {"pos neg", "NEGATIVE POSITIVE", "neg pos"},
 		"an ambiguous prefix": {"x ne", "negative neutral", "x ne"},
-		"one other word":      {"spam fine", "ham spam", "fine spam"},
+		"one other word":      {"M F", "H M", "M F"},
 		"numbers":             {"1 2 3", "0 1 2", "1 2 3"},
 	} {
 		t.Run(name, func(t *testing.T) {

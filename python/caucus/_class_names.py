@@ -2,6 +2,9 @@
 
 import collections
 import math
+import numbers
+import statistics
+import warnings
 from collections.abc import Mapping
 from typing import Any
 
@@ -47,7 +50,7 @@ def pair(labels: Any, classes: list[Any], is_ordered: bool = True) -> tuple[list
     classes: empty if only the labels tell them
     is_ordered: the model declares the order of its classes; otherwise a list of labels does
     """
-    if isinstance(labels, Mapping) and _is_index_by_name(labels, classes):
+    if isinstance(labels, Mapping) and _is_code_by_name(labels, classes):
         labels = sorted(labels, key=labels.__getitem__)
     if isinstance(labels, Mapping):
         are_new_names = set(classes) <= set(labels.values()) and not set(classes) <= set(labels)
@@ -66,25 +69,43 @@ def pair(labels: Any, classes: list[Any], is_ordered: bool = True) -> tuple[list
 
 
 def _order(labels: list[Any], classes: list[Any]) -> list[int]:
-    """Return the index of the label for each class. Labels that name no class keep their order."""
+    """Return the index of the label for each class. Unless all name a class, they keep their order."""
     named = match_names(labels, classes)
     spelt_out = {k: i for i, k in match_names(classes, labels).items()}  # "positive" for the class "pos"
-    found = spelt_out if len(spelt_out) == len(classes) else named
-    others = (i for i in range(len(labels)) if i not in found.values())
-    order = [found[k] if k in found else next(others) for k in range(len(classes))]
+    found = next((found for found in (named, spelt_out) if len(found) == len(classes)), {})
+    order = [found.get(k, k) for k in range(len(classes))]
     renamed = [k for k, i in enumerate(order) if word(labels[i]) != word(classes[k])]
-    if any(k not in named for k in renamed):
+    if any(named.get(k) != order[k] for k in renamed):
         pairs = [f"{classes[k]!r}: {labels[order[k]]!r}" for k in renamed[:_LISTED]]
         pairs += ["..."] * (len(renamed) > _LISTED)
-        print(f"The classes are named as with labels={{{', '.join(pairs)}}}. To change that, pass such a dict.")
+        text = f"The classes are named as with labels={{{', '.join(pairs)}}}. To change that, pass such a dict."
+        print(text)
+        if any(order[k] != i for k, i in named.items()):
+            warnings.warn(f"A label resembles another class than the one at its position. {text}", stacklevel=5)
     return order
 
 
-def _is_index_by_name(labels: Mapping[Any, Any], classes: list[Any]) -> bool:
+def has_sorted_columns(said: list[tuple[Any, Any]], labels: list[Any], classes: list[Any]) -> bool:
+    """Return whether a function's probabilities fit y in the order of the sorted classes, not in that of labels.
+
+    said: its output for some rows, and their classes in y
+    """
+    named = {i: classes[k] for k, i in match_names(labels, classes).items()}
+    lead = 0
+    for output, truth in said:
+        scores = [1 - output, output] if isinstance(output, float) else output
+        if not isinstance(scores, list) or not len(scores) == len(named) == len(classes):
+            return False
+        column = scores.index(max(scores))
+        lead += (classes[column] == truth) - (named[column] == truth)
+    return lead > 0
+
+
+def _is_code_by_name(labels: Mapping[Any, Any], classes: list[Any]) -> bool:
     """Return whether a dict is like torchvision's class_to_idx."""
     names = list(labels)
     are_new = all(isinstance(name, str) for name in names) and not match_names(names, classes)
-    return are_new and set(labels.values()) == set(range(len(names)))
+    return are_new and all(isinstance(code, numbers.Integral) for code in labels.values())
 
 
 def _renamed(labels: Mapping[Any, Any], classes: list[Any]) -> list[Any]:
@@ -93,7 +114,7 @@ def _renamed(labels: Mapping[Any, Any], classes: list[Any]) -> list[Any]:
     spelt = [word(value) for value in classes]
     for key, name in labels.items():
         found = [spelt.index(word(key))] if word(key) in spelt else list(match_names([key], classes))
-        if not found and key in _words(classes):
+        if not found and (key in _words(classes) or classes == [False, True] and key in (0, 1)):
             found = [key]
         if not found:
             advice = f"Its keys must be among the model's classes, {classes[:_LISTED]}, and its values their new names"
@@ -106,13 +127,15 @@ def _renamed(labels: Mapping[Any, Any], classes: list[Any]) -> list[Any]:
 
 
 def swap_warning(predicted: list[Any], truth: list[Any]) -> str:
-    """Return a warning if two classes fit y three times as often when swapped, and by two standard errors."""
+    """Return a warning if two classes fit y significantly better when swapped, at 2.5% over all pairs of classes."""
     counts = collections.Counter(both for both in zip(predicted, truth) if None not in both)
+    pairs = math.comb(len({name for both in counts for name in both}), 2)
+    z = statistics.NormalDist().inv_cdf(1 - 0.025 / max(1, pairs))
     for a, b in list(counts):
         right = counts[a, a] + counts[b, b]
         swapped = counts[a, b] + counts[b, a]
         is_mutual = counts[a, b] > counts[b, b] and counts[b, a] > counts[a, a]
-        if is_mutual and swapped >= 3 * right and swapped - right >= 2 * math.sqrt(swapped + right):
+        if is_mutual and swapped - right >= z * math.sqrt(swapped + right):
             return (
                 f"The labels {a!r} and {b!r} seem swapped: the model contradicts y in {swapped} of {swapped + right} "
                 "rows. Pass labels as a dict from the model's classes to their names in y"

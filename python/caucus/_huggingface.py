@@ -37,6 +37,14 @@ class Pipeline:
         spellings = {x.lower(): x for x in ([] if y is None else answers_of(y)[0]) if isinstance(x, str)}
         self.classes_ = [spellings.get(name.lower(), name) for name in self._names]  # y may have positive for POSITIVE
 
+    def in_class_order(self, labels: list[Any]) -> list[Any]:
+        """Move each label that names one of the model's classes to its place. The others keep their order."""
+        if len(labels) != len(self._names):  # Model reports that
+            return labels
+        named = match_names(labels, self._names)
+        others = (label for i, label in enumerate(labels) if i not in named.values())
+        return [labels[named[k]] if k in named else next(others) for k in range(len(labels))]
+
     def abbreviate(self, y: Any) -> None:
         """Give the classes the names in y, such as pos for POSITIVE."""
         names = list(dict.fromkeys(answers_of(y)[0]))

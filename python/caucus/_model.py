@@ -11,7 +11,7 @@ from typing import Any
 from ._agreement import label_orders_of
 from ._answers import answers_of, as_list, target_name
 from ._cells import Column, Columns, as_asked, cells_of, is_missing, names_of, plain, rows_at, rows_of, transpose, word
-from ._class_names import pair, swap_warning
+from ._class_names import has_sorted_columns, pair, swap_warning
 from ._frames import is_frame, select
 from ._ids import pick, sample_indexes
 from ._lend import NotLentError, make_copy, stores_strings
@@ -80,7 +80,8 @@ class Model:
             self.shares_of = None
         classes = ["a number"] if self.number else classes
         if labels:
-            labels, classes = pair(labels, classes, is_ordered=bool(declared))
+            is_ordered = bool(declared) or has_sorted_columns(said, list(labels), classes)
+            labels, classes = pair(labels, classes, is_ordered)
         self.labels = [word(label) for label in labels or classes]
         if not classes:
             raise ValueError(f'labels={labels} do not match the model: name each class, such as ["no", "yes"]')

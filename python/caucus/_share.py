@@ -60,9 +60,9 @@ def share(
     columns : list of str, optional
         Feature names, if `X` has none.
     labels : list of str or dict, optional
-        Class names, or a dict from the model's classes to their names. In a list, a class or its unique prefix may
-        stand anywhere, such as "pos" for "POSITIVE". Other names are paired in order, and that pairing is printed.
-        If `y` has these names, a pairing that it contradicts gives a warning.
+        Class names, or a dict from the model's classes to their names. A list of the classes or their unique
+        prefixes, such as "pos" for "POSITIVE", may have any order. Other lists are paired in order, and that pairing
+        is printed. If `y` has these names, a pairing that it significantly contradicts gives a warning.
     test : tuple (X_test, y_test), optional
         Held-out rows for the score on the model card.
     lend : bool or DataFrame, default=False
@@ -110,6 +110,8 @@ def share(
     columns = [columns] if isinstance(columns, str) else columns
     if isinstance(model, Pipeline) and labels is None and y is not None:
         model.abbreviate(y)
+    if isinstance(model, Pipeline) and labels is not None and not isinstance(labels, dict):
+        labels = model.in_class_order(list(labels))
     has_placeholders = X is None and isinstance(model, TextPipeline)
     if has_placeholders:
         X, columns = PLACEHOLDER_TEXTS, ["text"] if columns is None else columns

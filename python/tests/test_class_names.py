@@ -31,6 +31,8 @@ def tree(low: Any, high: Any) -> Any:
     (("NEGATIVE", "POSITIVE"), {"positive": "good"}, "good", False),
     (("LABEL_0", "LABEL_1"), {1: "good", 0: "bad"}, "good", False),
     ((0, 1), {"good": 1, "bad": 0}, "good", True),
+    ((-1, 1), {"bad": -1, "good": 1}, "good", True),
+    ((False, True), {0: "no", 1: "yes"}, "yes", False),
 ])
 def test_pairing(classes: Any, labels: Any, high: str, is_printed: bool, capsys: pytest.CaptureFixture[str]) -> None:
     model = Model(tree(*classes), X, column(*classes), labels=labels)
@@ -41,8 +43,13 @@ def test_pairing(classes: Any, labels: Any, high: str, is_printed: bool, capsys:
     assert not model.doubt
 
 
-@pytest.mark.parametrize("outputs", [("neg", "pos"), (1, 0), ([0.1, 0.9], [0.9, 0.1])])
-def test_a_list_gives_the_class_order_of_a_function(outputs: Any) -> None:
+def test_a_partial_match_moves_no_label() -> None:
+    with pytest.warns(UserWarning, match="resembles another class"):
+        assert Model(tree("H", "M"), X, labels=["M", "F"]).predict(X)[-1]["label"] == "F"
+
+
+@pytest.mark.parametrize("outputs", [("neg", "pos"), (1, 0), ([0.1, 0.9], [0.9, 0.1]), ([0.9, 0.1], [0.1, 0.9])])
+def test_the_list_or_y_gives_the_class_order_of_a_function(outputs: Any) -> None:
     y = column("neg", "pos")
     model = Model(lambda rows: [outputs[int(row[0] >= 5)] for row in rows], X, y, labels=["pos", "neg"])
     assert [vote["label"] for vote in model.predict(X)] == model.sample_answers == y
