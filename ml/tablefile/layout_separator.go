@@ -39,20 +39,25 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 }
 
 // isPunctuation reports whether a separator occurs only here and there, as in one column of texts. A table has it in most
-// of its text, or, below a long preamble, in all of the last lines.
+// of its text, or, below a long preamble, in all of the last lines. Its lines also follow each other.
 func isPunctuation(separator rune, lines []string) bool {
-	var linesWith, bytesWith, allBytes, finalRun int
+	var linesWith, bytesWith, allBytes, runs, finalRun int
 	for _, line := range lines {
 		allBytes += len(line)
 		if !strings.ContainsRune(line, separator) {
 			finalRun = 0
 			continue
 		}
+		if finalRun == 0 {
+			runs++
+		}
 		linesWith++
 		bytesWith += len(line)
 		finalRun++
 	}
-	return 2*linesWith < len(lines) && 2*bytesWith < allBytes && finalRun < 3
+	isRare := 2*linesWith < len(lines) && 2*bytesWith < allBytes && finalRun < 3
+	isScattered := runs > 3 && 5*runs > linesWith && !strings.ContainsRune(lines[0], separator)
+	return isRare || isScattered
 }
 
 // areSpaceSeparated reports whether spaces separate the cells: nearly all lines have the same number

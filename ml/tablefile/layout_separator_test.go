@@ -13,6 +13,7 @@ func TestPunctuationInOneColumnIsNoSeparator(t *testing.T) {
 		plain, marked := "the road was lovely", "see you"+mark+" or not"
 		for name, c := range map[string]struct{ texts, features []string }{
 			"in the first text":           {texts: []string{marked, plain, plain, plain}},
+			"in most texts":               {texts: slices.Repeat([]string{plain, marked, marked, marked}, 5)},
 			"in the last texts":           {texts: []string{plain, plain, plain, marked, marked}},
 			"in all texts of the feature": {texts: []string{marked, marked, marked}, features: []string{"text"}},
 		} {
