@@ -24,7 +24,9 @@ type Poll struct {
 	Unnamed        []ml.Column // the input's features, if the user has not named them: an app with other names gets them in order
 	IsOrderGuessed bool        // the features are in the order of the input, which need not be that of the models
 
-	classes []string // see Classes
+	classes        []string // see Classes
+	guessesClasses bool     // those of the task come from a test set, which may lack some
+	sortsTies      bool     // without a task, a tie goes to the first class in sorted order, and not to the first reply
 }
 
 // A Result is the vote on one row.
@@ -50,7 +52,10 @@ type Vote struct {
 // NameTheTask is the advice for a poll without classes or a number.
 const NameTheTask = "Name the classes with --label-names or --data. For regression, add --as number"
 
-var errNoTask = errors.New("and no class")
+var (
+	errNoTask     = errors.New("and no class")
+	errOtherClass = errors.New("which is no class of the file")
+)
 
 // Classes returns the classes of the task as the input spells them or, if it has none, the distinct replies so far.
 func (p *Poll) Classes() []string {
@@ -89,18 +94,21 @@ func (p *Poll) Ask(ctx context.Context, rows question.Rows) []Result {
 // Err returns an error if the results so far must not be used.
 func (p *Poll) Err() error {
 	switch {
+	case p.hasFailedWith(errOtherClass):
+		const text = "the file has only the classes %s, so the scores would be wrong. %s"
+		return fmt.Errorf(text, question.ListNames(p.Task.Labels), NameTheTask)
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 }):
 		return errors.New("none of the servers gave an answer")
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 && a.Weight > 0 }):
 		return errors.New("only servers with the weight 0 gave an answer")
-	case p.isTaskUnclear():
+	case p.hasFailedWith(errNoTask):
 		return errors.New("the task is unclear: the other replies may be numbers too, and not classes. " + NameTheTask)
 	}
 	return nil
 }
 
-func (p *Poll) isTaskUnclear() bool {
-	return slices.ContainsFunc(p.Apps, func(a *App) bool { return errors.Is(a.Err, errNoTask) })
+func (p *Poll) hasFailedWith(err error) bool {
+	return slices.ContainsFunc(p.Apps, func(a *App) bool { return errors.Is(a.Err, err) })
 }
 
 // cast turns an answer into a vote, and adds it to the app's counts.
@@ -109,7 +117,7 @@ func (p *Poll) cast(app *App, a answer) Vote {
 		a.Label, a.err = p.classOf(a.text)
 	}
 	if a.err != nil {
-		if app.Err == nil || errors.Is(a.err, errNoTask) {
+		if app.Err == nil || errors.Is(a.err, errNoTask) || errors.Is(a.err, errOtherClass) {
 			app.Err = a.err
 		}
 		app.Failed++
@@ -164,7 +172,15 @@ func (p *Poll) combine(votes []vote.Ballot) vote.Result {
 	case p.Task.Number != nil:
 		return vote.Result{Number: median(ballots)}
 	}
-	return majority(ballots, len(p.Classes()))
+	result := majority(ballots, len(p.Classes()))
+	if result.Tie && p.sortsTies {
+		sorted := ml.SortLabels(slices.Clone(p.classes))
+		first := slices.IndexFunc(sorted, func(class string) bool {
+			return result.Shares[slices.Index(p.classes, class)] > result.Shares[result.Label]-vote.Epsilon
+		})
+		result.Label = slices.Index(p.classes, sorted[first])
+	}
+	return result
 }
 
 // median sorts the ballots, and returns their weighted median. If it lies between two, it is their mean.

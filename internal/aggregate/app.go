@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/wire"
 	"caucus/node/question"
 )
 
@@ -26,6 +27,9 @@ type App struct {
 
 	server  *upstream.Server // nil until it is asked
 	missing []string         // the features that the rows lack
+
+	classless *upstream.Server // see findOtherClass
+	checked   map[string]bool
 }
 
 // An answer is an app's reply to one row.
@@ -46,7 +50,7 @@ func (a *App) Reads() string { return a.server.Reads() }
 // Warnings returns the doubts about the votes that an app has given.
 func (p *Poll) Warnings(a *App) (warnings []string) {
 	if a.Voted > 0 {
-		warnings = a.server.Notes()
+		warnings = slices.DeleteFunc(a.server.Notes(), func(note string) bool { return a.Err != nil && note == a.Err.Error() })
 	}
 	if a.Voted > 0 && p.IsOrderGuessed && a.server.IsPositional() {
 		warnings = append(warnings, "it gets the values by position, as you typed them. "+
@@ -62,7 +66,12 @@ func (p *Poll) Warnings(a *App) (warnings []string) {
 func (a *App) ask(ctx context.Context, p *Poll, given question.Rows) []answer {
 	answers, err := a.predict(ctx, p, given)
 	if err != nil {
-		return slices.Repeat([]answer{{err: err}}, given.Len())
+		answers = slices.Repeat([]answer{{err: err}}, given.Len())
+	}
+	if hasReplied := err == nil || wire.AsRefusal(err) != nil; hasReplied && p.guessesClasses {
+		if other := a.findOtherClass(ctx, p, given, answers); other != "" {
+			return slices.Repeat([]answer{{err: fmt.Errorf("it returns %.100q, %w", other, errOtherClass)}}, given.Len())
+		}
 	}
 	return answers
 }
@@ -73,7 +82,7 @@ func (a *App) predict(ctx context.Context, p *Poll, given question.Rows) (answer
 			return nil, err
 		}
 	}
-	rows := a.arrange(p, given)
+	rows := a.arrange(p, a.server, given)
 	if !p.hasTask() {
 		for _, row := range rows {
 			answers = append(answers, a.unnamedClass(ctx, row))
@@ -89,8 +98,8 @@ func (a *App) predict(ctx context.Context, p *Poll, given question.Rows) (answer
 }
 
 // arrange returns the rows in the order of the app's features, and sets a.missing.
-func (a *App) arrange(p *Poll, given question.Rows) []ml.Row {
-	card := a.server.Card()
+func (a *App) arrange(p *Poll, server *upstream.Server, given question.Rows) []ml.Row {
+	card := server.Card()
 	a.missing = nil
 	for _, c := range card.Columns {
 		if !given.Has(c.Name) {

@@ -29,9 +29,8 @@ type File struct {
 	Progress func(part float64)
 	OnResult func(Result)
 
-	guessesClasses bool           // they are those in the table, which may lack some
-	scores         *metrics.Board // nil without a target
-	done, ties     int
+	scores     *metrics.Board // nil without a target
+	done, ties int
 }
 
 // OpenFile completes the task of the poll from the table at path.
@@ -73,8 +72,9 @@ func (f *File) setTask(known ml.Card) {
 	f.Task.Columns = ml.AsStored(card.Columns)
 	f.Task.Labels = card.Labels
 	f.Task.Number = card.Number
-	f.guessesClasses = !known.Predicts() && card.Labels != nil
+	f.guessesClasses = !known.Predicts() && card.Labels != nil && f.Task.Reply.Values == ""
 	f.completeIris(known)
+	f.sortsTies = !f.hasTask()
 }
 
 // completeIris gives a table of Iris flowers the usual order of the features, and all three species.
@@ -145,7 +145,7 @@ func (f *File) Predict(ctx context.Context, chunk api.Table) (reply api.ScoredTa
 			w.Write(append(table.SpellAll(nil, part.Cells[i]), f.cells(r, rows.DecimalComma())...))
 		}
 		f.Progress(min(1, float64(f.done)/float64(f.Outline.Rows)))
-		if ctx.Err() != nil || f.isTaskUnclear() {
+		if ctx.Err() != nil || f.hasFailedWith(errNoTask) || f.hasFailedWith(errOtherClass) {
 			break
 		}
 	}
@@ -210,7 +210,7 @@ func (f *File) Notes() (notes []string) {
 	if f.ties > 0 {
 		notes = append(notes, "the vote is a tie on "+ml.CountRows(f.ties))
 	}
-	needsClasses := func(a *App) bool { return a.server != nil && (a.Failed > 0 || a.server.ClassNote() != "") }
+	needsClasses := func(a *App) bool { return a.Voted > 0 && a.server.ClassNote() != "" }
 	if f.guessesClasses && slices.ContainsFunc(f.Apps, needsClasses) {
 		const text = "the classes are those in the file, in this order: %s. " +
 			"If the apps have more, or number them differently, list them with --label-names"

@@ -21,7 +21,7 @@ func NewApps(names, sources, weights []string) ([]*App, error) {
 		if slices.Contains(names[:i], names[i]) {
 			names[i] += fmt.Sprintf(" (%d)", i+1)
 		}
-		apps = append(apps, &App{Name: names[i], Source: source, Weight: 1})
+		apps = append(apps, &App{Name: names[i], Source: source, Weight: 1, checked: map[string]bool{}})
 	}
 	fixed, err := parseWeights(names, weights)
 	if err != nil {

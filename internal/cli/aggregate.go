@@ -57,7 +57,6 @@ and those numbers. To enter the numbers first, type one at the first prompt.`,
   caucus aggregate localhost:5001 localhost:5002 Sex=female Age=29
   caucus aggregate localhost:5001 localhost:5002 test.csv --weights 2,1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			defer exitOnInterrupt(cmd.Context())()
 			if err := a.parse(args); err != nil {
 				return err
 			}
@@ -117,6 +116,8 @@ func (a *aggregation) parse(args []string) error {
 // run prompts for the URLs and numbers that are missing, and prints the vote. The prompts match, word for word, those of
 // the script that this command replaces.
 func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
+	stopExiting := exitOnInterrupt(ctx)
+	defer stopExiting()
 	wanted := loader.Spec{Settings: a.given.Typed}
 	task, err := appOptions(wanted)
 	if err != nil {
@@ -134,6 +135,7 @@ func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
 	}
 	switch {
 	case a.file != "":
+		stopExiting()
 		return a.voteOnFile(ctx, p)
 	case a.pairs != nil:
 		row, err := namedRow(p, wanted, a.pairs)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"strings"
 
 	"caucus/internal/agent/loader"
 	"caucus/internal/aggregate"
@@ -14,7 +15,6 @@ import (
 	"caucus/node/addon/batch"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
-	"caucus/node/question"
 	"caucus/node/scoring/report"
 )
 
@@ -39,7 +39,7 @@ func (a *aggregation) voteOnFile(ctx context.Context, p *aggregate.Poll) error {
 	if err != nil {
 		return err
 	}
-	showOutline(file.Outline)
+	showOutline(file.Outline, s.Data != "" || s.FeatureNames != nil)
 
 	var out fileVote
 	file.Progress = thisHost.Terminal.Progress("asking")
@@ -51,6 +51,10 @@ func (a *aggregation) voteOnFile(ctx context.Context, p *aggregate.Poll) error {
 	ctx = upstream.WaitOutRateLimits(ctx, say)
 	predict := func(chunk api.Table) (api.ScoredTable, error) { return file.Predict(ctx, chunk) }
 	err = a.output(layout, file.Outline.Target != "").PredictWith(ctx, file.Outline.Card, predict)
+	if ctx.Err() != nil {
+		say("\nInterrupted: any output is incomplete, and the next run starts at the first row.")
+		return ctx.Err()
+	}
 	showCaveats(file)
 	if err != nil {
 		return err
@@ -81,12 +85,16 @@ func (a *aggregation) output(layout tablefile.Layout, hasScores bool) batch.File
 	return f
 }
 
-func showOutline(o dataset.Outline) {
-	say("%s. Features, in order: %s.", ml.CountRows(o.Rows), question.ListNames(ml.Names(o.Columns)))
+// showOutline prints what was taken from the file. areNamed says that the user has named the features.
+func showOutline(o dataset.Outline, areNamed bool) {
+	say("%s. Features, in order: %.1000s", ml.CountRows(o.Rows), strings.Join(ml.Names(o.Columns), ", "))
 	if o.Target != "" {
-		say("Target: %s.", o.Target)
-	} else {
+		say("Target: %s", o.Target)
+	} else if areNamed {
 		say("No target. If the file has one, name it with --label.")
+	} else {
+		say("Note: no target was found, so all these columns are sent. If one is the target, name it with --label: " +
+			"an app that reads by position may take it for a feature.")
 	}
 	showNotes(o.Notes)
 }
@@ -98,5 +106,7 @@ func showCaveats(file *aggregate.File) {
 		}
 	}
 	printWarnings(file.Poll)
-	showNotes(file.Notes())
+	if file.Err() == nil {
+		showNotes(file.Notes())
+	}
 }

@@ -83,3 +83,11 @@ func (s *Server) Answer(ctx context.Context, row ml.Row) (contract.Answer, error
 	}
 	return a, s.redactError(err)
 }
+
+// TestAnswers returns the server's predictions for the rows with which it was detected. They are not masked.
+func (s *Server) TestAnswers() []contract.Answer {
+	if f := s.format.Load(); f != nil {
+		return s.answers(f)
+	}
+	return nil
+}

@@ -1,0 +1,43 @@
+package aggregate
+
+import (
+	"context"
+	"strconv"
+
+	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/question"
+)
+
+// findOtherClass returns a class that the app predicts and the task lacks, or "". To count that as an abstention would
+// hide the app's mistakes. So it asks again without classes: the made-up rows, and one row for each distinct error.
+func (a *App) findOtherClass(ctx context.Context, p *Poll, given question.Rows, answers []answer) string {
+	if a.classless == nil {
+		task := p.Task
+		task.Labels = nil
+		server, err := upstream.Open(ctx, a.Source, task)
+		if err != nil {
+			return "" // the settings for its replies need classes
+		}
+		a.classless = server
+	}
+	isOther := func(reply contract.Answer) bool {
+		return reply.Label != "" && contract.LabelIndex(p.Task.Labels, reply.Label) < 0
+	}
+	for _, reply := range a.classless.TestAnswers() {
+		// Any other reply may be a valid probability or sentence.
+		if _, err := strconv.Atoi(reply.Label); err == nil && isOther(reply) {
+			return reply.Label
+		}
+	}
+	for i, failed := range answers {
+		if failed.err == nil || a.checked[failed.err.Error()] {
+			continue
+		}
+		a.checked[failed.err.Error()] = true
+		if reply, err := a.classless.Answer(ctx, a.arrange(p, a.classless, given)[i]); err == nil && isOther(reply) {
+			return reply.Label
+		}
+	}
+	return ""
+}
