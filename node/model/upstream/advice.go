@@ -21,9 +21,10 @@ const curlAdvice = "For other field names or a header, pass a working curl comma
 // An attemptLog keeps the request formats that came closest to working.
 type attemptLog struct {
 	reasons  map[string]bool // the errors for requests with the user's column names
-	failed   []*candidate    // all that got no vote
 	refused  *candidate      // the one whose error is reported
 	answered []*candidate    // those with a successful reply that was no vote, one for each distinct reply
+
+	isCutShort bool // see needsOnlySelector
 }
 
 func (l *attemptLog) addAnswered(f *candidate) {
@@ -45,7 +46,6 @@ func (s *Server) logRefusal(log *attemptLog, f *candidate, no, best *wire.Refusa
 		best = no
 		log.refused = f
 	}
-	log.failed = append(log.failed, f)
 	log.addAnswered(f)
 	if sameOrder(f.columns, s.Card().Columns) {
 		log.reasons[no.Reason] = true

@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sync"
 
+	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -28,8 +30,8 @@ type testRun struct {
 type testRunKey struct{}
 
 // ForInspection returns a context in which to Open and Inspect one server, perhaps again with other Options.Reply. That
-// takes up to 30 requests in all, unless no usual request works, or the order of features or classes is in doubt. Such a
-// Server skips checks that a voting one needs.
+// takes up to 30 requests in all, unless the search for a format is long, or an order or a map of values is in doubt.
+// Such a Server skips checks that a voting one needs.
 func ForInspection(ctx context.Context) context.Context {
 	return context.WithValue(ctx, testRunKey{}, &testRun{isInspection: true})
 }
@@ -66,6 +68,24 @@ func (s *Server) testSize(ctx context.Context, f *candidate, wanted int) int {
 		return min(wanted, s.reportRows(ctx, f))
 	}
 	return wanted
+}
+
+// needsOnlySelector reports whether an inspection can end its search at f, whose replies are no votes: training rows
+// confirm a way to read them, and a node with these settings stops at f too. A form's page is not enough, since the app
+// may also have an API.
+func (s *Server) needsOnlySelector(ctx context.Context, f *candidate) bool {
+	more := *f
+	if card := s.cardOf(f); card.TakesFile() {
+		const pictures = 4
+		s.collect(ctx, &more, s.pictureTrial(ctx, card, pictures))
+	} else if !hasRealNames(f) || f.samples()[0].Reply.IsPage() {
+		return false
+	}
+	if f.fields == nil && !more.repliesDiffer() {
+		return false
+	}
+	s.collectForReport(ctx, &more, true)
+	return slices.ContainsFunc(s.suggestions(&more, false), func(x sniff.Suggestion) bool { return x.Rows > 0 && !x.IsInDoubt })
 }
 
 // sendOnce is like sendOne, but reuses an earlier reply of the run.

@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"image"
 	"image/png"
@@ -77,9 +78,22 @@ func TestAnInspectionNeedsFewRequests(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var requests atomic.Int32
 			url := serve(t, fieldApp("wait", &requests, reply)).URL
-			for _, source := range []string{url, "curl " + url + "/predict -d wait={{wait}}"} {
+			api := serve(t, func(w http.ResponseWriter, r *http.Request) {
+				requests.Add(1)
+				var row struct{ Wait json.Number }
+				if json.NewDecoder(r.Body).Decode(&row) != nil || row.Wait == "" {
+					w.WriteHeader(http.StatusBadRequest)
+					return
+				}
+				fmt.Fprint(w, reply(row.Wait.String()))
+			})
+			limits := map[string]int32{url: 60, "curl " + url + "/predict -d wait={{wait}}": 30} // forms come late in the search
+			if name != "a page" {
+				limits[api.URL] = 30
+			}
+			for source, limit := range limits {
 				_, r := inspectTwice(t, source, optionsFor(t, visits()))
-				if n := requests.Swap(0); n > 30 || !isExact(r) || strings.Contains(r.Answer.Label, "%") {
+				if n := requests.Swap(0); n > limit || !isExact(r) || strings.Contains(r.Answer.Label, "%") {
 					t.Errorf("%s: after %d requests: %+v", source, n, r)
 				}
 			}
@@ -93,8 +107,8 @@ func TestARateLimitIsNoFaultOfTheApp(t *testing.T) {
 		allowed int32
 	}{
 		"during the search":      {"wait", 9},
-		"during the test rows":   {"wait", 22},
-		"during the order check": {"feature1", 25},
+		"during the test rows":   {"wait", 44},
+		"during the order check": {"feature1", 50},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := optionsFor(t, visits())

@@ -96,7 +96,7 @@ func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate,
 	columns := s.Card().Columns
 	last := *cmp.Or(s.lastFailure(), &failure{since: time.Now()})
 	if !last.inBackoff() {
-		f, retryable, err := s.tryFormats(ctx, samples(columns))
+		f, retryable, err := s.tryFormats(ctx, searchSamples(columns))
 		if no := wire.AsRefusal(err); no == nil || no.Busy || ctx.Err() != nil {
 			s.failed.Store(nil)
 			return f, err
@@ -153,8 +153,8 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 			reason = no
 		}
 	}
-	if best == nil && reason.Kind == wire.UnreadOutput && len(retryable) == 1 && testRunOf(ctx).isInspection {
-		return nil, retryable, s.notUnderstood(ctx, reason) // see needsOnlySelector
+	if log := s.attempts.Load(); best == nil && log != nil && log.isCutShort {
+		return nil, retryable, s.notUnderstood(ctx, reason)
 	}
 	if best == nil && !reason.Busy && !s.isSentAsParsed(rows[0]) {
 		retry(contract.AsParsed)
@@ -166,6 +166,11 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	if isNumbered(columns) && (wantsPicture || best == nil && !reason.Busy) { // no column names, so it may take pictures
 		forPictures, _, _ := s.tryUploads(ctx, nil)
 		best = cmp.Or(forPictures, best)
+	}
+	if best == nil && !reason.Busy && reason.Kind != wire.UnreadOutput {
+		var no *wire.Refusal
+		best, no = s.tryRealisticRows(ctx, retryable, rows)
+		reason = cmp.Or(no, reason)
 	}
 	if best != nil {
 		return best, nil, nil
@@ -186,16 +191,11 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 	var same []*candidate
 	var retryable *candidate
 	attempts := attemptLog{reasons: map[string]bool{}}
-	closed := map[string]bool{}               // by routeOf
 	ignoreFieldErrors := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
 	for i := 0; i < len(all); i++ {
 		g := all[i]
-		if closed[s.routeOf(&g)] {
-			continue
-		}
-		differ, err := s.testWithFallback(ctx, &g, rows)
-		isProven := differ || g.fields != nil || attempts.readsNames(&g)
-		if err == nil && (isProven || len(rows) == 1) {
+		differ, err := s.test(ctx, &g, rows)
+		if err == nil && (differ || len(rows) == 1 || g.fields != nil) {
 			return &g, nil, nil
 		}
 		if err == nil {
@@ -207,8 +207,7 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 		if no.Busy || ctx.Err() != nil {
 			return nil, nil, no
 		}
-		closed[s.routeOf(&g)] = s.closesRoute(&g, no)
-		if mayBeAboutValues(&g, no) {
+		if no.Kind != wire.NoRoute || no.Status == 0 {
 			refused = append(refused, all[i])
 		}
 		if isWrongContentType(no) {
@@ -218,8 +217,8 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 			retryable = cmp.Or(retryable, &g)
 		}
 		reason = s.logRefusal(&attempts, &g, no, reason)
-		if testRunOf(ctx).isInspection && s.needsOnlySelector(ctx, &g, no, &attempts) {
-			s.attempts.Store(&attemptLog{refused: &g})
+		if testRunOf(ctx).isInspection && same == nil && slices.Contains(attempts.answered, &g) && s.needsOnlySelector(ctx, &g) {
+			s.attempts.Store(&attemptLog{refused: &g, isCutShort: true})
 			return nil, all[i : i+1], no
 		}
 		if next := g.describedBy(no, s.Card().Columns); next != nil && !ignoreFieldErrors {
@@ -288,34 +287,6 @@ func (f candidate) wantsRealRows(no *wire.Refusal) bool {
 	guessed := slices.ContainsFunc(f.fields, func(in field) bool { return in.Required && in.Schema.Type == "string" && in.Schema.Enum == nil })
 	return no.Status == http.StatusUnprocessableEntity || no.Status == http.StatusBadRequest ||
 		guessed && (no.Status == http.StatusInternalServerError || no.Status == 0 && no.Kind == wire.Explained)
-}
-
-// testWithFallback is like test. If a local server refuses made-up rows in a likely format, it gets training rows.
-func (s *Server) testWithFallback(ctx context.Context, g *candidate, rows []ml.Row) (differ bool, err error) {
-	differ, err = s.test(ctx, g, rows)
-	no := wire.AsRefusal(err)
-	isRefused := no != nil && !no.Busy && len(g.samples()) < len(rows)
-	if !isRefused || !hasRealNames(g) || g.form != contract.AsInTable {
-		return differ, err
-	}
-	if no.Kind == wire.NoRoute || isWrongContentType(no) {
-		return false, err
-	}
-	again := *g
-	known := s.trainingTrial(s.cardOf(g), len(rows)).rows
-	if known == nil {
-		return false, err
-	}
-	differ, knownErr := s.testExactly(ctx, &again, known)
-	if len(again.samples()) < len(known) && !isInterrupted(ctx, knownErr) {
-		return false, err // teammates see this error, and the other may quote a training row
-	}
-	*g = again
-	if no := wire.AsRefusal(knownErr); no != nil && len(g.samples()) == len(known) {
-		reason := contract.WithoutQuote(contract.ErrNoMatch, g.samples()[0].Reply)
-		return false, &wire.Refusal{Reason: reason.Error(), Kind: no.Kind}
-	}
-	return differ, knownErr
 }
 
 // test sends each row in format g and reports whether the answers differ. It fails if any row gets no usable answer.

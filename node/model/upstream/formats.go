@@ -48,6 +48,13 @@ func is[F wire.Format](c *candidate) bool {
 	return ok
 }
 
+// hasRealNames reports whether f follows the server's schema, or is a flat record without placeholder names.
+func hasRealNames(f *candidate) bool {
+	body, isJSON := f.Format.(wire.JSONBody)
+	isFlat := is[wire.Query](f) || isJSON && body.Wrappers == nil
+	return f.fields != nil || isFlat && !isNumbered(f.columns)
+}
+
 const maxColumns = 10_000 // limits what a server can declare
 
 // irisNames lists common spellings of the Iris columns. Most small servers come from a course that uses Iris.
@@ -97,7 +104,8 @@ func dataFrameFormats(spellings [][]string, server wire.Serving) (all []candidat
 	return all
 }
 
-// commonFormats returns the formats to try, the most common ones first.
+// commonFormats returns the formats to try, the most common ones first. An app may accept several and read them
+// differently, so another order would change its votes.
 func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 	n := len(spellings[0])
 	var all []candidate
@@ -108,9 +116,6 @@ func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 	}
 	for _, names := range spellings {
 		add(columnsOf(names), wire.Query{Names: names}, wire.JSONBody{Names: names}, wire.JSONBody{Names: names, Wrappers: []string{""}}, wire.MLflow{Names: names})
-	}
-	for _, names := range spellings {
-		add(columnsOf(names), wire.Query{Names: names, Form: true})
 	}
 	add(nil,
 		wire.Query{Names: numbered("feature", 1, n)},
@@ -133,6 +138,7 @@ func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 	)
 	for _, names := range spellings {
 		add(columnsOf(names),
+			wire.Query{Names: names, Form: true},
 			wire.JSONBody{Names: names, Wrappers: []string{"features"}},
 			wire.JSONBody{Path: wire.AzurePath, Names: names, Wrappers: []string{"data", ""}},
 			wire.JSONBody{Path: wire.AzurePath, Names: names, Wrappers: []string{"Inputs", "data", ""}},

@@ -82,7 +82,6 @@ func (s *Server) inspected(found *candidate, err error) []*candidate {
 func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Report {
 	card := s.cardOf(f)
 	more := *f
-	more.setSamples(nil)
 	more.refusals = nil
 	if failure == nil || f.samples() != nil || is[*wire.Stated](f) {
 		s.collectForReport(ctx, &more, failure != nil)
@@ -100,7 +99,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	}
 	row := s.reportTrial(ctx, f, 1).rows[0]
 	if failure != nil && !is[*wire.Stated](f) && more.samples() == nil {
-		row = s.testRows(f, samples(card.Columns))[0] // the error is about this one
+		row = s.testRows(f, searchSamples(card.Columns))[0] // the error is about this one
 	}
 	if failure != nil || f.samples() == nil {
 		f = &more
@@ -133,7 +132,8 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	return report
 }
 
-// collectForReport adds the replies to the rows of a report to the samples. To map an app's values, each class needs a few.
+// collectForReport replaces the samples with the replies to the rows of a report. To map an app's values, each class
+// needs a few, and more follow while the map is in doubt.
 func (s *Server) collectForReport(ctx context.Context, f *candidate, mayNeedMap bool) {
 	const rowsPerClass = 4
 	timeout := 2 * verifyTimeout
@@ -146,7 +146,33 @@ func (s *Server) collectForReport(ctx context.Context, f *candidate, mayNeedMap 
 	if classes := len(s.cardOf(f).Labels); mayNeedMap && classes <= maxTrialClasses {
 		n = max(n, rowsPerClass*classes)
 	}
-	s.collect(ctx, f, s.reportTrial(ctx, f, n))
+	found := *f
+	for ; ; n = min(n+minReportRows, classTrialRows) {
+		f.setSamples(nil)
+		f.refusals = nil
+		t := s.reportTrial(ctx, f, n) // it includes the smaller ones, whose replies the run has
+		if !s.collect(ctx, f, t) || n >= classTrialRows || len(t.answers) < n {
+			break
+		}
+		isUnread := func(x sniff.Sample) bool {
+			_, _, err := s.interpret(&found, x.Reply)
+			return err != nil
+		}
+		needsSettings := mayNeedMap || slices.ContainsFunc(f.samples(), isUnread)
+		if !needsSettings || !s.needsMoreRows(f) {
+			break
+		}
+	}
+	testRunOf(ctx).rows = n
+}
+
+// needsMoreRows reports whether the samples leave a suggestion in doubt, or are too few to show a rare class.
+func (s *Server) needsMoreRows(f *candidate) bool {
+	all := s.suggestions(f, false)
+	if len(all) == 0 {
+		return f.samples() != nil && len(f.samples())+len(f.refusals) < 2*minReportRows
+	}
+	return slices.ContainsFunc(all, func(x sniff.Suggestion) bool { return x.IsInDoubt })
 }
 
 // reportTrial returns up to n training rows, or else some made-up ones.

@@ -67,7 +67,8 @@ func (s *Server) findFormatAgain(ctx context.Context, old *candidate, question m
 func (s *Server) canKeep(ctx context.Context, old *candidate) (bool, error) {
 	again, outages := *old, s.base.Outages()
 	again.verification = verification{}
-	differ, err := s.test(ctx, &again, samples(s.Card().Columns))
+	rows := searchSamples(s.Card().Columns)
+	differ, err := s.test(ctx, &again, rows)
 	switch {
 	case err != nil && s.base.Outages() != outages, isInterrupted(ctx, err):
 		return false, err

@@ -38,6 +38,18 @@ func samples(columns []ml.Column) []ml.Row {
 	return []ml.Row{small, large}
 }
 
+// searchSamples is like samples, with a letter for each free text. These rows decide which format a server gets, so
+// others would change the votes of some apps.
+func searchSamples(columns []ml.Column) []ml.Row {
+	rows := samples(columns)
+	for j := range columns {
+		if rows[0][j] == ml.Text(sampleTexts[0]) {
+			rows[0][j], rows[1][j] = ml.Text("a"), ml.Text("b")
+		}
+	}
+	return rows
+}
+
 // category returns a text as a file would give it, in which True is a Boolean.
 func category(text string) ml.Value { return ml.Text(text).WithOriginal(text) }
 

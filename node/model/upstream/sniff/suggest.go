@@ -19,7 +19,8 @@ type Suggestion struct {
 	Rows     int      // how many labelled rows it was tried on
 	Loss     float64  // its error rate or MAE on these
 
-	IsRival bool // it may as well be the prediction as the first suggestion, so the owner must choose
+	IsRival   bool // it may as well be the prediction as the first suggestion, so the owner must choose
+	IsInDoubt bool // more labelled rows may change its map of values, or its rank
 
 	reading *reading
 }
@@ -46,8 +47,13 @@ func Suggest(e Evidence, stated contract.Settings) (all []Suggestion) {
 			all[i] = s
 		}
 	}
+	for i, s := range all {
+		isOpen := s.ToDo != "" && s.reading.Values != nil
+		isWeak := len(all) > 1 && s.reading.Values != nil && !d.clearlyBeatsChance(s.reading)
+		all[i].IsInDoubt = isOpen || isWeak || d.followsOneInput(s.reading)
+	}
 	// The loss does not rank them: on training rows, an overfitted member beats the ensemble that the app reports.
-	slices.SortStableFunc(all, func(a, b Suggestion) int { return d.penalty(a) - d.penalty(b) })
+	slices.SortStableFunc(all, func(a, b Suggestion) int { return cmp.Or(d.penalty(a)-d.penalty(b), d.doubtRank(a)-d.doubtRank(b)) })
 	for i := 1; i < len(all); i++ {
 		all[i].IsRival = d.isRivalSuggestion(all[i], all[:i])
 	}
@@ -56,13 +62,48 @@ func Suggest(e Evidence, stated contract.Settings) (all []Suggestion) {
 
 // penalty puts the app's own decision before a probability, unless it is no better than chance.
 func (d *detector) penalty(s Suggestion) (n int) {
-	if s.Rows > 0 && !d.beatsChance(s.reading) {
+	isTested := s.Rows > 0 || s.reading.Values != nil && slices.ContainsFunc(d.Samples, func(x Sample) bool { return x.Target != nil })
+	if isTested && !d.beatsChance(s.reading) {
 		n += 2
 	}
 	if d.isScore(s.reading) {
 		n++
 	}
 	return n
+}
+
+// doubtRank orders suggestions of equal penalty. What may be an input comes last.
+func (d *detector) doubtRank(s Suggestion) int {
+	switch {
+	case d.followsOneInput(s.reading):
+		return 2
+	case s.IsInDoubt:
+		return 1
+	}
+	return 0
+}
+
+// followsOneInput reports whether the values of r pair off with those of a feature, as "male" does with 1. It may be
+// that feature in other words, or the prediction of a model that relies on it.
+func (d *detector) followsOneInput(r *reading) bool {
+	values := len(r.distinct())
+	if values > len(d.Card.Labels) || len(r.labels()) < 2*values {
+		return false
+	}
+	for j := range d.Samples[0].Row {
+		inputs, pairs := map[string]bool{}, map[[2]string]bool{}
+		for i, a := range r.answers {
+			if a != nil {
+				input := d.Samples[i].Row[j].String()
+				inputs[input] = true
+				pairs[[2]string{input, a.Label}] = true
+			}
+		}
+		if values > 1 && len(inputs) == values && len(pairs) == values {
+			return true
+		}
+	}
+	return false
 }
 
 // compare orders two ways to read the same text, the better first.
@@ -77,7 +118,7 @@ func (d *detector) isRivalSuggestion(s Suggestion, earlier []Suggestion) bool {
 	if d.Card.Number == nil && !d.isScore(s.reading) && slices.ContainsFunc(earlier, hasSameValues) {
 		return true
 	}
-	return d.penalty(s) == d.penalty(earlier[0]) && !d.agree(s, earlier[0])
+	return d.penalty(s) == d.penalty(earlier[0]) && (!d.agree(s, earlier[0]) || d.followsOneInput(earlier[0].reading))
 }
 
 func (d *detector) agree(a, b Suggestion) bool {

@@ -57,6 +57,14 @@ func (d *detector) beatsChance(r *reading) bool {
 	})
 }
 
+// clearlyBeatsChance reports whether r is more accurate than a guess on class-balanced samples, by two standard errors.
+// A map that is fitted to the samples makes any field a little better than a guess.
+func (d *detector) clearlyBeatsChance(r *reading) bool {
+	n := float64(len(filter(d.Samples, func(s Sample) bool { return s.Target != nil })))
+	chance := 1 / float64(len(d.Card.Labels))
+	return n > 0 && 1-d.meanLoss(r.votes) > chance+2*math.Sqrt(chance*(1-chance)/n)
+}
+
 // meanLoss returns the error rate or the MAE on the labelled samples, or 0 without any.
 func (d *detector) meanLoss(votes []*ml.Prediction) float64 {
 	sum, n := 0.0, 0.0

@@ -6,13 +6,14 @@ import (
 	"testing"
 )
 
-// mapRates returns in how many of 2,000 simulated tests a value gets a wrong class, and in how many it gets none.
+// mapRates returns in how many of 2,000 simulated tests a value gets a wrong class, and in how many it gets none. Like
+// an inspection, each adds eight rows while the map is open, up to 40.
 func mapRates(classes, rows int, accuracy float64) (wrong, open, wrongIfForced int) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
 		values := random.Perm(classes)
 		var predicted, truth []int
-		for i := range rows {
+		for i := range 40 {
 			class := i
 			if random.Float64() > accuracy {
 				class += 1 + random.IntN(classes-1)
@@ -20,9 +21,13 @@ func mapRates(classes, rows int, accuracy float64) (wrong, open, wrongIfForced i
 			predicted = append(predicted, values[class%classes])
 			truth = append(truth, i%classes)
 		}
-		order, _ := MatchClasses(predicted, truth, classes)
+		var order, given []int
+		for n := rows; n < 48 && len(given) < classes; n += 8 {
+			predicted, truth := predicted[:min(n, 40)], truth[:min(n, 40)]
+			order, _ = MatchClasses(predicted, truth, classes)
+			given = filter(values, func(value int) bool { return isClearMatch(value, order, predicted, truth) })
+		}
 		isWrong := func(value int) bool { return values[order[value]] != value }
-		given := filter(values, func(value int) bool { return isClearMatch(value, order, predicted, truth) })
 		if slices.ContainsFunc(given, isWrong) {
 			wrong++
 		}

@@ -39,3 +39,13 @@ func TestPastedValuesAreHiddenAndNothingElse(t *testing.T) {
 		})
 	}
 }
+
+func TestATokenAfterASchemeIsHiddenInAnyHeader(t *testing.T) {
+	request, err := curl.Parse("curl h -H 'X-Auth: Token a1b2c3d4'")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := NewSecrets(request.Secrets()).Redact("bad a1b2c3d4"); got != "bad [key]" {
+		t.Error(got)
+	}
+}

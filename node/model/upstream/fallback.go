@@ -1,0 +1,51 @@
+package upstream
+
+import (
+	"context"
+
+	"caucus/ml"
+	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/wire"
+)
+
+// tryRealisticRows is the last resort for a server that has refused the made-up rows in all formats. It returns the first
+// format that votes on realistic rows, or a more telling refusal, or neither.
+func (s *Server) tryRealisticRows(ctx context.Context, refused []candidate, madeUp []ml.Row) (*candidate, *wire.Refusal) {
+	for i, likely := range refused {
+		if !hasRealNames(&likely) {
+			continue
+		}
+		_, err := s.test(ctx, &likely, madeUp) // the run has these replies
+		if no := wire.AsRefusal(err); no == nil || isWrongContentType(no) {
+			continue
+		}
+		wasAnswered := len(likely.samples()) == len(madeUp)
+		err = s.testRealistic(ctx, &likely)
+		if isInterrupted(ctx, err) {
+			return nil, wire.AsRefusal(err)
+		}
+		if err != nil && (wasAnswered || len(likely.samples()) < len(madeUp)) {
+			continue // teammates must not see this error, which may quote a training row
+		}
+		for _, f := range refused[:i+1] { // a user's row would get the first that works
+			if err := s.testRealistic(ctx, &f); err == nil {
+				return &f, nil
+			} else if isInterrupted(ctx, err) {
+				return nil, wire.AsRefusal(err)
+			}
+		}
+		s.attempts.Store(&attemptLog{refused: &likely})
+		return nil, unreadable(&likely, contract.WithoutQuote(contract.ErrNoMatch, likely.samples()[0].Reply))
+	}
+	return nil, nil
+}
+
+// testRealistic tests f with training rows if the server is local, and otherwise with sentences for texts.
+func (s *Server) testRealistic(ctx context.Context, f *candidate) error {
+	rows := s.testRows(f, samples(s.Card().Columns))
+	if known := s.trainingTrial(s.cardOf(f), len(rows)).rows; known != nil {
+		rows = known
+	}
+	_, err := s.testExactly(ctx, f, rows)
+	return err
+}
