@@ -119,7 +119,7 @@ func inTask(p ml.Prediction, card ml.Card, task upstream.Options) answer {
 	case p.Abstain != "":
 		return answer{err: errors.New(p.Abstain)}
 	case (card.Number == nil) != (task.Number == nil):
-		return answer{err: errors.New("its task differs from yours: regression against classification. Check --as")}
+		return answer{err: errors.New("its task differs from yours: regression against classification. Check yours (--as)")}
 	case card.Number != nil, slices.Equal(card.Labels, task.Labels):
 		return answer{Prediction: p}
 	}

@@ -40,6 +40,7 @@ var waysToSave = []wayToSave{
 	{"consensus in.csv --node ana --save $OUT", ".csv", "", "in.csv"},
 	{"consensus in.csv --node ana --save $OUT", ".xlsx", "", "in.csv"},
 	{"consensus in.csv --node ana --like sample.csv --resume --save $OUT", ".csv", "resumed", "sample.csv"},
+	{`aggregate "$(caucus invite --page --node ana | cut -d "#" -f 1)" in.csv --label kind --save $OUT`, ".csv", "", "in.csv"},
 }
 
 func TestEveryWayToSaveIsListed(t *testing.T) {
