@@ -264,6 +264,10 @@ func (c *Cluster) release() {
 	}
 }
 
+// AvoidsOldTeam reports whether the node's settings are meant for a team that it has not reached yet. Its token is still
+// that of the old team, and must then open nothing.
+func (c *Cluster) AvoidsOldTeam() bool { return c.config.AvoidsOldTeam && c.isHeld() }
+
 func (c *Cluster) isHeld() bool {
 	select {
 	case <-c.released:

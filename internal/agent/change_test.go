@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -227,6 +228,27 @@ func TestTheOldTeamGetsNothingThatIsMeantForTheNewOne(t *testing.T) {
 			if copies, _ := os.ReadDir(filepath.Join(p.folder(), "lent")); len(copies) != want {
 				t.Errorf("%s has %d copies", p.name, len(copies))
 			}
+		}
+	})
+}
+
+func TestTheOldLinkDownloadsNoTableWhileAJoinIsPending(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, cy := newPerson(t, "ana"), newPerson(t, "cy").serve()
+		table := ana.garden(1)
+		ana.serve(table, "--model=tree")
+		old, next := ana.link(), cy.link()
+		bo := newPerson(t, "bo").serve("--join", old.String())
+		ana.Stop()
+		cy.Stop()
+		ana.serve(table, "--model=tree", "--hand-out", "--join", next.String())
+		if _, err := hiddentest.Take(t.Context(), bo.Program.Machine, old); err == nil {
+			t.Error("the old team got the table")
+		}
+		cy.serve()
+		time.Sleep(time.Minute)
+		if _, err := hiddentest.Take(t.Context(), cy.Program.Machine, ana.link()); err != nil {
+			t.Errorf("the new team gets no table: %v", err)
 		}
 	})
 }

@@ -187,6 +187,10 @@ func (c *Contest) seal() ([]byte, error) {
 // ServeHTTP serves the competition's training table to a client that proves it knows the team's secret token. With ?rows=false,
 // it serves only the table's description.
 func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if c.team.Cluster.AvoidsOldTeam() {
+		http.Error(w, "This node is joining another team.", http.StatusServiceUnavailable)
+		return
+	}
 	token, _ := c.team.Folder.Token()
 	if subtle.ConstantTimeCompare([]byte(r.Header.Get(proofHeader)), []byte(proofOf(token))) != 1 {
 		http.Error(w, "This is for members: caucus table LINK", http.StatusForbidden)

@@ -152,6 +152,7 @@ func with(set map[string]bool, key string) map[string]bool {
 }
 
 // take returns the table that a person's node hands out. It may fail if the node cannot write down that it does so.
+// During a pending join the link is that of the old team, which must not get a table that is meant for the new one.
 func (s *scenario) take(p *person) (csv string, ok bool) {
 	if _, ok := s.members(p); !ok {
 		return "", false
@@ -159,7 +160,7 @@ func (s *scenario) take(p *person) (csv string, ok bool) {
 	link, _ := identity.ParseLink(p.link)
 	link.URL = p.URL
 	t, err := hiddentest.Take(s.t.Context(), p.Browser.Machine, link)
-	if err != nil && p.Runs() && !p.isFull {
+	if err != nil && p.Runs() && !p.isFull && !p.isJoining {
 		s.broken("a table is not handed out", "%s: %v", p.Name, err)
 	}
 	if err != nil || t.KeeperName != p.Name { // a team has one table, and a teammate may have been first

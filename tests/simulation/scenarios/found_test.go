@@ -360,3 +360,15 @@ func TestRoundsSurviveAPartitionAndTheirAskers(t *testing.T) {
 		ana types
 	`)
 }
+
+func TestAPendingJoinHandsOutNothingToTheOldTeam(t *testing.T) {
+	play(t, `
+		ana types data=shared hand-out=true
+		bo types join=ana
+		cy types join=bo
+		ana types join=nowhere
+		ana clicks test=a yes
+		all calm
+		bo types
+	`)
+}
