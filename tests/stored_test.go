@@ -25,6 +25,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
+	"caucus/tests/program"
 )
 
 // A release has its files in testdata. What it wrote and sent opens in every later one.
@@ -75,6 +76,10 @@ var releases = []release{
 		version: "0.8.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
 		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
 	},
+	{
+		version: "0.9.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
+		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
+	},
 }
 
 func (r release) path(file string) string { return "tests/testdata/" + r.version + "/" + file }
@@ -101,7 +106,6 @@ func (r release) checkModels(t *testing.T) {
 	if len(files) != r.models {
 		t.Fatalf("there are %d model files, want %d", len(files), r.models)
 	}
-	near := func(a, b float64) bool { return math.Abs(a-b) < 1e-9 }
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			got := r.predict(t, startWith(t, file, node.Config{StateRoot: t.TempDir()}).URL)
@@ -180,6 +184,28 @@ func (r release) checkPack(t *testing.T) {
 	}
 	if card := fmt.Sprint(must(api.NewClient(n.URL(), "").Card(t.Context()))); !strings.Contains(card, r.told) || strings.Contains(card, r.hidden) {
 		t.Errorf("a stranger should see only the common words: %s", card)
+	}
+}
+
+func TestStoredPackWithFixedWeights(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	r := release{version: "0.9.0"}
+	team := must(pack.Read(must(os.ReadFile(r.path("weighted.caucus")))))
+	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
+	defer n.Close()
+	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("weighted.json"))
+	if !slices.EqualFunc(slices.Concat(got.Probabilities...), slices.Concat(want.Probabilities...), near) {
+		t.Errorf("got %v, want %v", got.Probabilities, want.Probabilities)
+	}
+}
+
+func TestEveryReleaseHasStoredFiles(t *testing.T) {
+	versions := []string{"0.1.0"} // it has tests of its own
+	for _, r := range releases {
+		versions = append(versions, r.version)
+	}
+	if !slices.Equal(versions, program.Releases()) {
+		t.Errorf("the files of %v are opened, but the releases are %v", versions, program.Releases())
 	}
 }
 
@@ -335,6 +361,8 @@ func awaitRight(t *testing.T, n *api.Client, name string, right, labelled int) {
 	}
 	t.Errorf("%s should be right on %d of %d labelled rows: %+v", name, right, labelled, weights)
 }
+
+func near(a, b float64) bool { return math.Abs(a-b) < 1e-9 }
 
 func must[T any](value T, err error) T {
 	if err != nil {

@@ -265,24 +265,8 @@ func testAKillAtAnyWriteLeavesANodeThatStarts(t *simulation.T) {
 // resumeStoredTest starts the teacher that a release has stored, and checks that her table and scores are as they were.
 // It returns the lines of her table, and the saved scores.
 func resumeStoredTest(t *simulation.T, release string) (teacher *person, lines []string, scores string) {
-	stored := "../../tests/testdata/" + release + "/"
-	teacher = newPerson(t, "teacher")
-	read := func(name string) string {
-		text, err := os.ReadFile(stored + name)
-		teacher.check(err)
-		return string(text)
-	}
-	teacher.check(os.CopyFS(teacher.folder(), os.DirFS(stored+"state/nodes/teacher")))
-	nobody := t.Local.Serve(fmt.Sprint(t.Local.Address(), ":80"), http.NotFoundHandler())
-	replace := func(name, pattern, with string) {
-		text := regexp.MustCompile(pattern).ReplaceAllLiteralString(read("state/nodes/teacher/"+name), with)
-		teacher.check(os.WriteFile(filepath.Join(teacher.folder(), name), []byte(text), 0o600))
-	}
-	lines = strings.Split(strings.TrimSpace(read("plants.csv")), "\n")
-	replace("members.json", `http://[\d.:]+`, nobody)
-	replace("serve.yaml", "plants.csv", teacher.write("plants.csv", lines))
-
-	teacher.serve()
+	teacher, lines = resumeStored(t, release, "teacher", "plants.csv")
+	read := func(name string) string { return teacher.readStored(release, name) }
 	if teacher.handsOut() != read("handed-out.csv") {
 		t.Error("it hands out other rows")
 	}
@@ -291,7 +275,7 @@ func resumeStoredTest(t *simulation.T, release string) (teacher *person, lines [
 }
 
 func TestAStoredContestGoesOn(t *testing.T) {
-	for _, release := range []string{"0.7.0", "0.8.0"} {
+	for _, release := range []string{"0.7.0", "0.8.0", "0.9.0"} {
 		simulation.RunCase(t, release, func(t *simulation.T) {
 			teacher, lines, scores := resumeStoredTest(t, release)
 			teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")
