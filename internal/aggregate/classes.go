@@ -22,6 +22,9 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given question.Rows, 
 		a.classless = server
 	}
 	isOther := func(reply contract.Answer) bool {
+		if classes := p.Task.Labels; len(classes) == 1 && reply.Label == "0" { // that may be the index of any class
+			return classes[0] != "0"
+		}
 		return reply.Label != "" && contract.LabelIndex(p.Task.Labels, reply.Label) < 0
 	}
 	for _, reply := range a.classless.TestAnswers() {
