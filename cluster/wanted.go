@@ -266,7 +266,13 @@ func (c *Cluster) release() {
 
 // AvoidsOldTeam reports whether the node's settings are meant for a team that it has not reached yet. Its token is still
 // that of the old team, and must then open nothing.
-func (c *Cluster) AvoidsOldTeam() bool { return c.config.AvoidsOldTeam && c.isHeld() }
+func (c *Cluster) AvoidsOldTeam() bool {
+	if !c.config.AvoidsOldTeam {
+		return false
+	}
+	// A node without members is not held, but a class may have its link nonetheless.
+	return c.isHeld() || c.Joining().IsPending && !c.hasOwnLink(c.config.Links)
+}
 
 func (c *Cluster) isHeld() bool {
 	select {

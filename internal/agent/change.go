@@ -194,6 +194,10 @@ func (h *runner) checkSet(typed settings.Settings) error {
 	if target := h.plan.label; target != "" && typed.Drops(target) && !typed.Has(settings.Label) {
 		return fmt.Errorf("%s is the target, so it cannot be dropped. Restart the node with another one first", target)
 	}
+	hasRows := h.plan.Settings.HasTable() || h.plan.Settings.HasFlowers() || h.node.CanTakeTable()
+	if typed.Model != "" && !typed.Has(settings.Data) && !hasRows && !h.isChild {
+		return fmt.Errorf("this node has no table to train %s on. Restart it with one: %s serve FILE", typed.Model, terminal.Program())
+	}
 	return h.plan.Stored.CheckLasting(typed, h.command)
 }
 

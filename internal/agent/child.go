@@ -89,6 +89,10 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	ctx = n.parent.follow(ctx, stdin, c.Parent.HeldOut, cleanUp)
 	c.Change.Typed = n.parent.arguments(c.Change.Typed)
 	n.parent.person = c.Change.Typed.Person
+	if given.Name != "" && !c.Parent.Unnamed && !strings.EqualFold(folder.Name(), given.Name) { // another kernel runs that node
+		namesake := settings.ReadLast(filepath.Join(given.StateRoot, given.Name))
+		c.Change.SameTable = []settings.Settings{namesake.Effective.Restrictions()}
+	}
 	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
 	return n.run(ctx, resume.Decide(folder, last, c.Change))
 }
@@ -155,6 +159,10 @@ func (n *notebook) complete(p *plan, out *Host) {
 	} else {
 		p.config.DisplayName = cmp.Or(p.Change.Typed.Name, n.node.Name())
 	}
+	if columns := resume.Undropped(p.Last.Effective, p.Settings, p.config.Model.Card()); len(columns) > 0 {
+		const text = "%s is no longer dropped, so others can see data about it. A new drop list replaces the saved one"
+		p.warnings = append(p.warnings, fmt.Sprintf(text, strings.Join(columns, ", ")))
+	}
 	if n.parent.rows == nil || n.hasStarted { // at the start, a parent that sends rows says that itself
 		out.showWhatLeaves(p.config)
 	}
@@ -207,14 +215,15 @@ func (n *notebook) announce(ctx context.Context) error {
 	n.hasStarted = true
 	p := n.plan
 	team := n.node.Members(ctx)
+	kept := p.Kept.Merge(p.Inherited)
 	started := childStarted{
 		Page:       n.node.PageLink(),
 		Name:       n.node.Name(),
 		Notes:      n.startNotes(team),
 		RareLabels: privacy.RareLabels(p.config.Table, p.config.MinRows),
 		LeftBehind: n.leftBehind,
-		Kept:       ToAPI(p.Kept),
-		Reset:      ToAPI(p.Kept.Reset()),
+		Kept:       ToAPI(kept),
+		Reset:      ToAPI(kept.Reset()),
 		Invited:    ToAPI(p.Invited),
 	}
 	for _, m := range slices.Concat(team.Members[1:], team.Absent) {

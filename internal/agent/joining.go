@@ -26,16 +26,19 @@ func (h *runner) saveJoin(next settings.Record) (undo func()) {
 }
 
 // hasSettingsForNewTeam reports whether a join link has come with settings that the node's old team has not seen. A
-// notebook's model is always new.
+// notebook's model is always new, and a --config file may have been edited.
 func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
 	if len(d.Settings.Join) == 0 {
 		return false
 	}
 	before := settings.ReadBeforeJoin(h.folder.Path("")).Effective
 	isIncidental := func(k settings.Key) bool {
-		return k == settings.Listen || k == settings.Nearby || k == settings.PublicURL || k.Is(settings.Weighting)
+		isAddress := k == settings.Listen || k == settings.Nearby || k == settings.PublicURL
+		endsLending := k == settings.Lend && !d.Settings.Lend // the old team must hear that
+		return isAddress || endsLending || k.Is(settings.Weighting)
 	}
-	return h.isChild || len(before.Differences(d.Stored.Effective, slices.DeleteFunc(settings.All(), isIncidental)...)) > 0
+	changed := before.Differences(d.Stored.Effective, slices.DeleteFunc(settings.All(), isIncidental)...)
+	return h.isChild || before.Config != "" || len(changed) > 0
 }
 
 // awaitJoin waits for the node's first attempt to join. It returns only a failure that the node would not retry.

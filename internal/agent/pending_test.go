@@ -111,7 +111,7 @@ func TestAPendingJoin(t *testing.T) {
 			ana, bo, _ := changingTeams(t)
 			ana.serve("--join=" + link(bo)).serve()
 			bo.hasNoCopy()
-			if s := ana.settings(); *s.Lend || *s.Here != (link(bo) != "") || !*s.MembersOnly || !ana.sees("bo") {
+			if s := ana.settings(); *s.Lend || !*s.Here || !*s.MembersOnly || !ana.sees("bo") {
 				t.Error(ana.Terminal())
 			}
 		})
@@ -129,6 +129,27 @@ func TestAPendingJoin(t *testing.T) {
 		config := ana.write("c.yaml", []string{"lend: true", "join: " + cy.link().String()})
 		ana.serve(config).serve(config).serve().shows("NOT joined")
 		bo.hasNoCopy()
+	})
+	simulation.RunCase(t, "may come with an edited config file", func(t *simulation.T) {
+		ana, bo, cy := changingTeams(t)
+		ana.serve(ana.write("c.yaml", []string{"model: tree"}), "--join=")
+		ana.serve(ana.write("c.yaml", []string{"model: tree", "lend: true"}), "--join", cy.link().String())
+		bo.hasNoCopy()
+	})
+	simulation.RunCase(t, "lets a lent model be taken back for good", func(t *simulation.T) {
+		ana, bo, cy := changingTeams(t)
+		ana.serve("--join=", "--lend")
+		bo.eventually("GET /members", `"copy"`)
+		ana.serve("--join", cy.link().String()).want(200, "", "PATCH /settings", `{"lend":false}`)
+		bo.hasNoCopy()
+		ana.serve("--join=")
+		bo.hasNoCopy()
+	})
+	simulation.RunCase(t, "hands out nothing to a class that has only downloaded", func(t *simulation.T) {
+		ana, cy := newPerson(t, "ana").serve(), newPerson(t, "cy").serve()
+		cy.Stop()
+		ana.serve(ana.write("t.csv", plants(1)), "--model=bayes", "--hand-out", "--join", cy.link().String())
+		ana.want(503, "joining another team", "GET /hand-out", "")
 	})
 	simulation.RunCase(t, "ends with leave", func(t *simulation.T) {
 		ana, bo, cy := changingTeams(t)

@@ -161,3 +161,28 @@ func TestHiddenRowsAreFoundInARoundedCopy(t *testing.T) {
 		teacher.has(fmt.Sprint(err), `at least [2-5]\d rows from the hidden test`)
 	})
 }
+
+func TestAMisspeltDropAfterAnInvitationIsRefused(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
+		pasted := []string{ana.write("t.csv", visits()), "--model=tree", "--drop=+absent", "--join", bo.link().String()}
+		ana.has(fmt.Sprint(ana.try(append(pasted, "--drop=ilness")...)), `did you mean "illness"`)
+		ana.serve(append(pasted, "--drop=illness")...)
+	})
+}
+
+func TestSetNeverReplacesAModelFileByIris(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "ana")
+		ana.serve("--model-file", ana.saveModel("m.caucus", ana.write("t.csv", visits())))
+		ana.want(400, "no table to train tree on", "PATCH /settings?lasting=true", `{"model":"tree"}`)
+	})
+}
+
+func TestYesterdaysLineSaysThatItUndoesSet(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "ana").serve("--groups=10")
+		ana.want(200, "", "PATCH /settings?lasting=true", `{"groups":0}`)
+		ana.serve("--groups=10").shows("lets more leave than your saved --groups 0")
+	})
+}

@@ -12,9 +12,10 @@ import (
 type Stored struct {
 	Effective Settings // the saved settings, with those of the --config file and, while it runs, the environment
 
-	file  Settings  // the entries of the --config file
-	ended Settings  // those entries that no longer apply; one applies again once it is edited
-	call  *Settings // what a notebook's node runs with, most of which ends with it; nil for other nodes
+	file    Settings  // the entries of the --config file
+	ended   Settings  // those entries that no longer apply; one applies again once it is edited
+	covered Settings  // saved restrictions that a variable overrides until the node stops
+	call    *Settings // what a notebook's node runs with, most of which ends with it; nil for other nodes
 }
 
 // A Result is the outcome of a change.
@@ -87,7 +88,8 @@ func apply(stored Stored, c Change) (r Result) {
 	now = now.Merge(r.Invited)
 	now = now.saving(added).saving(invited)
 	r.Notes = append(r.Notes, declinedNotes(now, invited)...)
-	typed := withoutColumns(slices.Concat(given.columns(), added.Drop), before.columns()...)
+	r.Notes = append(r.Notes, liftedNotes(stored.Saved(), now)...)
+	typed := withoutColumns(slices.Concat(given.columns(), added.Drop, c.OwnDrop), before.columns()...)
 	r.Optional = withoutColumns(now.columns(), typed...)
 
 	now = now.withDefaultModel(before, c.OtherTask)

@@ -22,6 +22,8 @@ type Change struct {
 	Environment Settings
 	File        Settings // the --config file, if this change names one
 
+	OwnDrop []string // the columns of each --drop without a +, which therefore is no part of a pasted invitation
+
 	// The caller finds these out, since that means reading tables.
 	OtherTask bool       // the node may predict something else afterwards
 	SameTable []Settings // those of the user's other nodes with the same table, if that is new to this node

@@ -92,14 +92,15 @@ func read(folder, file string) *Last {
 	return l
 }
 
-// WithoutJoin returns the node as it was before its pending join, but with the restrictions added since. liftsInvited
-// excepts those of the invitation, unless they are dropped columns, which share a list with the owner's.
-func (l *Last) WithoutJoin(liftsInvited bool) *Last {
+// WithoutJoin returns the node as it was before its pending join. That lifts no restriction and resumes no lending: flags
+// beside a link may be the owner's as well as the inviter's.
+func (l *Last) WithoutJoin() *Last {
 	before := ReadBeforeJoin(l.Path)
-	kept := l.Saved().Where(func(k Key) bool {
-		return !liftsInvited || k == Drop || l.Effective.Source(k) != FromInvitation
-	})
-	before.Effective = before.Effective.Merge(before.Effective.tighteningBy(kept))
+	pending := l.Saved()
+	before.Effective = before.Effective.Merge(before.Effective.tighteningBy(pending))
+	if !pending.Lend {
+		before.Effective = before.Effective.Merge(pending.Only(Lend))
+	}
 	return before
 }
 

@@ -49,3 +49,26 @@ func TestATypedRestrictionOutlastsAnEqualVariable(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAVariableOverridesASavedRestrictionForOneStart(t *testing.T) {
+	for value, wantNotes := range map[string]int{"10": 1, "20": 0, "30": 0} {
+		root := t.TempDir()
+		start(t, root, "--groups 20")
+		t.Setenv("CAUCUS_GROUPS", value)
+		today, notes := start(t, root, "")
+		t.Setenv("CAUCUS_GROUPS", "")
+		if tomorrow, _ := start(t, root, ""); today != "groups="+value || tomorrow != "groups=20" || len(notes) != wantNotes {
+			t.Errorf("with %s: %s, then %s. Notes: %q", value, today, tomorrow, notes)
+		}
+	}
+}
+
+func TestAFileThatLiftsAnInvitedRestrictionGetsANote(t *testing.T) {
+	root := t.TempDir()
+	t.Chdir(root)
+	putFile(t, "open.yaml", "members-only: false")
+	start(t, root, "--config open.yaml --members-only --join http://a:1")
+	if _, notes := start(t, root, "--config open.yaml"); !strings.Contains(strings.Join(notes, ""), "has --members-only=false") {
+		t.Errorf("got %q", notes)
+	}
+}

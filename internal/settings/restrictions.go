@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -56,4 +57,19 @@ func withoutTarget(list []string, target string) []string {
 func (s Settings) Drops(column string) bool {
 	isKept := func(name string) bool { return len(withoutTarget(s.Drop, name)) == len(s.Drop) }
 	return !isKept(column) || !slices.ContainsFunc(strings.Split(column, ","), isKept)
+}
+
+// liftedNotes names the saved restrictions that a start relaxes, perhaps unnoticed: by a file or variable, or by a line from
+// before "caucus set". Whether a dropped column leaves depends on the table, so package resume warns of that.
+func liftedNotes(saved, now Settings) (notes []string) {
+	for _, k := range saved.Differences(now, saved.Restrictions().Without(Drop).Keys()...) {
+		source := now.Source(k)
+		isUntyped := source == FromFile || source == FromEnvironment
+		undoesSet := saved.Source(k) == FromSet && source != FromSet
+		if (isUntyped || undoesSet) && !saved.isTightenedBy(now, k) {
+			const text = "this start has%s (from: %s), which lets more leave than your saved%s"
+			notes = append(notes, fmt.Sprintf(text, now.Only(k).Flags(), source, saved.Only(k).Flags()))
+		}
+	}
+	return notes
 }

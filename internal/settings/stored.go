@@ -10,7 +10,7 @@ import (
 // start. Only the variables that identify the node and its model are saved.
 func (s Stored) Saved() Settings {
 	all := s.Effective
-	return all.Where(func(k Key) bool {
+	saved := all.Where(func(k Key) bool {
 		switch all.Source(k) {
 		case FromFile, Implied:
 			return false
@@ -20,6 +20,7 @@ func (s Stored) Saved() Settings {
 		// An empty value need not be saved, unless an old default or the file would bring the setting back.
 		return all.Text(k) != "" || k == For || k == Tunnel || all.Config != ""
 	})
+	return s.covered.Merge(saved)
 }
 
 // with returns s with new settings in effect.
@@ -32,6 +33,7 @@ func (s Stored) with(now Settings) Stored {
 		isOverridden := (k == Drop || k == Groups) && !now.agrees(entries, k) // see withFile
 		return !now.Has(k) || isOverridden
 	})
+	s.covered = s.Saved().Restrictions().Where(func(k Key) bool { return now.Source(k) == FromEnvironment })
 	s.Effective = now.Without(KeysWith(OneStart)...)
 	return s
 }

@@ -45,6 +45,21 @@ def test_only_restrictions_outlast_a_call(share: Share, capsys: Output) -> None:
     assert has(share(TREE, X, y, name="a"), members_only=False, groups=5, drop=[])
 
 
+def test_a_shorter_drop_list_gets_a_warning(share: Share) -> None:
+    share(LINEAR, X, y, name="a", drop=["b", "c"])
+    with pytest.warns(UserWarning, match="c is no longer dropped"):
+        share(LINEAR, X, y, name="a", drop=["b"])
+
+
+def test_a_second_kernel_has_the_restrictions_of_the_first(share: Share) -> None:
+    with subprocess.Popen([program(), "serve", "--name=a", "--here"], stdout=subprocess.PIPE, text=True) as first:
+        try:
+            next(line for line in first.stdout if "Page: " in line)
+            assert has(share(LINEAR, X, y, name="a"), name="a-2", here=True)
+        finally:
+            first.terminate()
+
+
 def test_serve_and_share_have_the_same_restrictions(share: Share) -> None:
     serve("--name=a", "--here", "--model=tree", "--lend", "--trust=bo")
     with share(LINEAR, X, y, name="a", members_only=True) as node:

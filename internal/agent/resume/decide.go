@@ -53,7 +53,7 @@ func CancelJoin(folder *state.Folder, last *settings.Last, c settings.Change) *s
 	if !isPending || !given.Has(settings.Join) || !staysInTeam {
 		return last
 	}
-	before := last.WithoutJoin(len(given.Join) == 0)
+	before := last.WithoutJoin()
 	note := "the pending join is cancelled"
 	pending := last.Saved().Without(given.Keys()...)
 	if ended := pending.Differences(before.Effective, pending.Keys()...); len(ended) > 0 {

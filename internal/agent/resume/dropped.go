@@ -25,16 +25,7 @@ func (s *Selection) WarnOfUndropped(t *terminal.Terminal, d Decision, card ml.Ca
 	for _, l := range earlier {
 		before.Drop = append(before.Drop, l.Effective.Drop...)
 	}
-	if len(slices.DeleteFunc(slices.Clone(before.Drop), now.Drops)) == 0 {
-		return
-	}
-	// Columns that the model does not use can leave too: in a handed-out table, or in labelled rows.
-	var columns []string
-	for _, name := range append(columnsOf(now.Data, now.Sheet), ml.Names(card.Columns)...) {
-		if before.Drops(name) && !now.Drops(name) && name != card.Target && ml.FindName(columns, name) < 0 {
-			columns = append(columns, name)
-		}
-	}
+	columns := Undropped(before, now, card)
 	if len(columns) == 0 {
 		return
 	}
@@ -46,6 +37,21 @@ func (s *Selection) WarnOfUndropped(t *terminal.Terminal, d Decision, card ml.Ca
 	}
 	again := Restart(s.Name, settings.Drop.Flag(shell.Columns(slices.Concat(now.Drop, columns))))
 	t.Say(warning+". To drop it, press Ctrl-C and run:\n  %s", names, again)
+}
+
+// Undropped returns the columns of a node's table or model that the settings before dropped, and those now do not.
+func Undropped(before, now settings.Settings, card ml.Card) []string {
+	if len(slices.DeleteFunc(slices.Clone(before.Drop), now.Drops)) == 0 {
+		return nil
+	}
+	// Columns that the model does not use can leave too: in a handed-out table, or in labelled rows.
+	var columns []string
+	for _, name := range append(columnsOf(now.Data, now.Sheet), ml.Names(card.Columns)...) {
+		if before.Drops(name) && !now.Drops(name) && name != card.Target && ml.FindName(columns, name) < 0 {
+			columns = append(columns, name)
+		}
+	}
+	return columns
 }
 
 // columnsOf returns the names of a table's columns. It returns nil for a pipe, which can be read only once, and for an

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"caucus/internal/settings"
 
@@ -18,7 +19,8 @@ type Set struct {
 
 	flags        *pflag.FlagSet
 	keys         []settings.Key
-	repeatsModel bool // a flag in pretrained was given twice
+	repeatsModel bool              // a flag in pretrained was given twice
+	ownDrop      settings.Settings // see settings.Change.OwnDrop
 }
 
 // Declare adds a flag for each setting.
@@ -51,6 +53,9 @@ func (v value) Set(text string) error {
 		}
 		v.set.repeatsModel = v.set.repeatsModel || slices.Contains(pretrained, v.key)
 	}
+	if v.key == settings.Drop && !strings.HasPrefix(text, "+") {
+		_ = v.set.ownDrop.Parse(v.key, settings.FromFlag, text) // it accepts any text
+	}
 	return v.set.Typed.Parse(v.key, settings.FromFlag, text)
 }
 
@@ -72,6 +77,7 @@ func (s *Set) SeveralModels() string {
 // After an error, the change has all that was valid.
 func (s *Set) Change() (c settings.Change, problem error) {
 	c.Typed = s.Typed
+	c.OwnDrop = s.ownDrop.Drop
 	path := cmp.Or(s.Typed.Config, os.Getenv(settings.EnvName(string(settings.Config))))
 	var file map[string]settings.Entry
 	if path != "" && slices.Contains(s.keys, settings.Config) {
