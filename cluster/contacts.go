@@ -89,6 +89,7 @@ func (c *Cluster) load() {
 		c.config.Log.Warn("reading the members' addresses failed; join again with a join link", "file", c.config.Folder.Path(contactsFile), "error", err)
 		return
 	}
+	c.saved[contactsFile] = string(b) // so that a restart needs no free disk space
 	for _, saved := range contacts {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
 		if id, err := identity.ParseID(string(saved.ID)); err == nil {
