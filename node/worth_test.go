@@ -91,7 +91,7 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)
 			}
-			eventually(t, fmt.Sprint(bo.LentCopy != nil), func() string { return fmt.Sprint(strings.HasPrefix(n.Worth().Text, "On your own rows: MAE")) })
+			eventually(t, fmt.Sprint(bo.LentCopy != nil), func() string { return fmt.Sprint(strings.Contains(n.Worth().Text, "of your own rows: MAE")) })
 		})
 	}
 }
@@ -163,7 +163,7 @@ func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *simulation.T) {
 	eventually(t, "30", func() string { return fmt.Sprint(nodes[0].Worth().Rows) })
 	nodes[0].Close()
 	nodes[1].Close()
-	saysWorth(t, run(t, root, ana), "On your own rows: MAE")
+	saysWorth(t, run(t, root, ana), "of your own rows: MAE")
 }
 
 // unmeasured is a model whose error is unknown, as that of a server is.

@@ -91,3 +91,6 @@ func listCategories(all []string) string {
 	}
 	return fmt.Sprintf("%d in all: %s, ...", len(all), strings.Join(all[:most], ", "))
 }
+
+// CountsPersons is false, since a file does not say how its categories were counted; see Facts.CountsPersons.
+func (FileMember) CountsPersons() bool { return false }

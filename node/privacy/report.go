@@ -55,6 +55,9 @@ func (f Facts) With(setting, value string) string { return plain.Line(f.Again(se
 // Lends reports whether members get a copy of the model, or of its answers.
 func (f Facts) Lends() bool { return f.Card.IsLender() }
 
+// CountsPersons reports whether a listed category needs several persons, and not only rows.
+func (f Facts) CountsPersons() bool { return f.Whole.PersonCounts != nil }
+
 // StayHere returns the command that keeps all rows on this machine.
 func (f Facts) StayHere() string {
 	if f.HandedOut > 0 {

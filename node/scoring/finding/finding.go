@@ -104,7 +104,8 @@ var (
 	AllAbstain  = Kind{"all_abstain", notMeasured + "your teammates abstain on all of them."}
 	NoTeammate  = Kind{"no_teammate", notMeasured + "no teammate can vote right now."}
 	OneLabel    = Kind{"one_label", "Your rows have only one class, so they cannot show whether the ensemble helps."}
-	Figures     = Kind{"figures", "On your own rows: {{if .number}}MAE {{off .alone}}{{else}}accuracy {{percent .alone}}{{end}} for your model, " +
+	Figures     = Kind{"figures", "On {{.rows}} of your own rows: " +
+		"{{if .number}}MAE {{off .alone}}{{else}}accuracy {{percent .alone}}{{end}} for your model, " +
 		"{{if .number}}{{off .team}}{{else}}{{percent .team}}{{end}} for the ensemble{{if .anyone}} without self weight{{end}}."}
 	Better      = Kind{"better", "The ensemble beats your model on your rows."}
 	Worse       = Kind{"worse", "The ensemble is worse than your model on your rows{{with .way}}: its predictions of {{$.target}} are {{.}} than yours{{end}}."}

@@ -112,7 +112,8 @@ func figures(w api.Worth, better int) (_ api.EvaluationFinding, verdict int) {
 	if better != 0 && (gain*float64(better) <= 0 || shown(team) == shown(w.Alone)) {
 		return figures(w, 0)
 	}
-	return finding.Figures.With("number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0), better
+	sentence := finding.Figures.With("rows", w.Rows, "number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0)
+	return sentence, better
 }
 
 // bias returns "higher" or "lower" if the team's predictions mostly err in that direction, and "" otherwise.

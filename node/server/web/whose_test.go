@@ -68,7 +68,7 @@ func TestWhoseRowItIs(t *testing.T) {
 func TestAloneAndTogetherAtANodeForAnyone(t *testing.T) {
 	p := open(t, towns(t, api.ForAnyone, true).PageLink())
 	p.wait(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
-	p.see("#worth", "On your own rows: MAE 1,")
+	p.see("#worth", "of your own rows: MAE 1,")
 	p.pick("#for", api.ForMe)
 	p.see("#decided", "price: 15")
 	p.clean()
