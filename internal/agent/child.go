@@ -89,11 +89,10 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	ctx = n.parent.follow(ctx, stdin, c.Parent.HeldOut, cleanUp)
 	c.Change.Typed = n.parent.arguments(c.Change.Typed)
 	n.parent.person = c.Change.Typed.Person
-	if given.Name != "" && !c.Parent.Unnamed && !strings.EqualFold(folder.Name(), given.Name) { // another kernel runs that node
-		namesake := settings.ReadLast(filepath.Join(given.StateRoot, given.Name))
-		c.Change.SameTable = []settings.Settings{namesake.Effective.Restrictions()}
-	}
 	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
+	if !c.Parent.Unnamed {
+		c.Change.Related = []settings.Settings{last.Namesake(given.StateRoot, given.Name)}
+	}
 	return n.run(ctx, resume.Decide(folder, last, c.Change))
 }
 

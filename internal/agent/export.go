@@ -23,10 +23,13 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 		return nil, terminal.UsageError("pass your table, for example: caucus export site.csv --save north.caucus")
 	}
 	var none settings.Last
-	c.SameTable = none.OthersWithTable(given, h.savedNodes())
+	c.Related = none.OthersWithTable(given, h.savedNodes())
+	if root, err := h.Machine.Folder("nodes"); err == nil {
+		c.Related = append(c.Related, none.Namesake(root, cmp.Or(given.Name, defaultName)))
+	}
 	decided := resume.Decide(nil, &none, c)
 	if !decided.Inherited.IsEmpty() {
-		h.Terminal.Say("Using the settings of your node with this table:%s", decided.Inherited.Flags())
+		h.Terminal.Say("Using the settings of your node with this table or name:%s", decided.Inherited.Flags())
 	}
 	wanted := specOf(decided)
 	wanted.Model = cmp.Or(given.Model, train.Auto)

@@ -145,6 +145,7 @@ func (p *plan) shownSettings() api.Settings {
 	s.Drop = slices.Concat(p.dropped(), p.notDropped())
 	s.Ignore = p.ignored()
 	s.Name = p.config.DisplayName
+	s.Listen = p.Stored.Effective.Listen // a restart runs without the port, which it merely prefers
 	s.For = p.config.For
 	s.Model = card.Kind
 	if s.IsPretrained() {
@@ -168,6 +169,7 @@ func (p *plan) values() (values []api.SettingValue) {
 	if s.Source(settings.Upstream) == settings.FromShare { // the notebook's own address, which is secret
 		s = s.Without(settings.Upstream)
 	}
+	s.Listen = p.Stored.Effective.Listen // a restart runs without the port, which it merely prefers
 	s.For = p.config.For
 	s.Model = p.config.Model.Card().Kind
 	s = s.Stating(settings.Implied, slices.DeleteFunc(settings.KeysOf("set"), s.Has)...)

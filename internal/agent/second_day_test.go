@@ -72,6 +72,7 @@ func TestAModelFileKeepsDropAndPerson(t *testing.T) {
 				t.Errorf("after %v, bo has %s", args, sent)
 			}
 		}
+		ana.has(ana.send("GET /privacy", ""), "occur in at least 5 persons", "--person, --groups")
 		ana.shows("To lift these restrictions, restart with --drop= --person=")
 	})
 }
@@ -184,5 +185,21 @@ func TestYesterdaysLineSaysThatItUndoesSet(t *testing.T) {
 		ana := newPerson(t, "ana").serve("--groups=10")
 		ana.want(200, "", "PATCH /settings?lasting=true", `{"groups":0}`)
 		ana.serve("--groups=10").shows("lets more leave than your saved --groups 0")
+	})
+}
+
+func TestAChangeOnANearlyFullDiskLeavesTheNodeRunning(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
+		ana.serve("--join", bo.link().String())
+		time.Sleep(time.Minute)
+		ana.beforeWrite.Store(new(func(path string) error {
+			if strings.HasSuffix(path, ".tmp") { // the staged settings take the last free block
+				return nil
+			}
+			return errors.New("disk full")
+		}))
+		ana.want(200, "", "PATCH /settings", `{"model":"tree"}`)
+		bo.eventually("GET /members", `"model":"tree"`)
 	})
 }

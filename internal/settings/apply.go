@@ -25,7 +25,7 @@ type Result struct {
 
 	Kept      Settings // the saved settings that the change has omitted
 	Invited   Settings // what an invitation has tightened
-	Inherited Settings // what Change.SameTable has tightened
+	Inherited Settings // what Change.Related has tightened
 	Optional  []string // the names in Drop and Person that the table may lack, since the owner has not just typed them
 	Notes     []string
 }
@@ -82,7 +82,7 @@ func apply(stored Stored, c Change) (r Result) {
 	r.Kept = Stored{Effective: now}.Saved().Without(given.Keys()...).Where(now.IsOn)
 
 	now = now.tightened(added)
-	r.Inherited = now.inherited(c.SameTable).Without(given.Keys()...)
+	r.Inherited = now.inherited(c.Related).Without(given.Keys()...)
 	now = now.Merge(r.Inherited)
 	r.Invited = now.tighteningBy(invited)
 	now = now.Merge(r.Invited)
@@ -149,10 +149,10 @@ func (s Settings) saving(stated Settings) Settings {
 	return s
 }
 
-// inherited returns what the restrictions of other nodes with the same table change.
+// inherited returns what the restrictions of related nodes change.
 func (s Settings) inherited(others []Settings) (taken Settings) {
 	for _, other := range others {
-		if other.Sheet != s.Sheet {
+		if other.HasTable() && other.Sheet != s.Sheet {
 			other = other.Without(Drop)
 		}
 		taken = taken.Merge(s.Merge(taken).tighteningBy(other))

@@ -26,7 +26,7 @@ type Change struct {
 
 	// The caller finds these out, since that means reading tables.
 	OtherTask bool       // the node may predict something else afterwards
-	SameTable []Settings // those of the user's other nodes with the same table, if that is new to this node
+	Related   []Settings // those of the user's other nodes with the same table or name; see OthersWithTable and Namesake
 }
 
 // Given returns all that the change states.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
@@ -114,6 +115,22 @@ func (l *Last) OthersWithTable(given Settings, others []*Last) (found []Settings
 		}
 	}
 	return found
+}
+
+// Namesake returns the restrictions of the node in root that a name selects, unless that is l. They also hold for an export
+// under its name, and for the second node that starts because it still runs.
+func (l *Last) Namesake(root, name string) Settings {
+	if state.CheckName(name) != nil || strings.EqualFold(name, l.Folder) {
+		return Settings{}
+	}
+	named := Choose(ReadAll(root), Request{Given: Settings{Name: name}})
+	if named == nil { // only notebooks have started it, if it exists
+		named = ReadLast(filepath.Join(root, name))
+	}
+	if named.Folder == l.Folder {
+		return Settings{}
+	}
+	return named.Effective.Restrictions()
 }
 
 // readTeam loads the token, the teammates and whether there are labelled rows. node.Start reports damaged files.

@@ -17,7 +17,7 @@ const (
 	FromSet         Source = "set" // "caucus set", node.set or the web UI
 	FromShare       Source = "share"
 	FromInvitation  Source = "invitation"
-	FromOtherNode   Source = "other node" // one of the user's, with the same table
+	FromOtherNode   Source = "other node" // one of the user's, with the same table or name
 	FromLastStart   Source = "saved"      // the first source is unknown, or gone
 	Implied         Source = "default"    // Caucus has chosen the value, and chooses again at the next start
 )

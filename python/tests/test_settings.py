@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import sys
 import urllib.request
 from collections.abc import Callable
 from typing import Any
@@ -58,6 +59,12 @@ def test_a_second_kernel_has_the_restrictions_of_the_first(share: Share) -> None
             assert has(share(LINEAR, X, y, name="a"), name="a-2", here=True)
         finally:
             first.terminate()
+
+
+def test_a_script_has_stopped_its_node_when_it_ends(share: Share) -> None:
+    script = "import caucus; caucus.share(lambda x: 'no', columns=['a'], labels=['no', 'yes'], name='a', join=input())"
+    subprocess.run([sys.executable, "-c", script], input=share(LINEAR, X, y).join_link, text=True, check=True)
+    assert serve("--name=a")["name"] == "a"
 
 
 def test_serve_and_share_have_the_same_restrictions(share: Share) -> None:

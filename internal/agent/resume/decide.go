@@ -69,14 +69,14 @@ func (s *Selection) Decide(c settings.Change, request settings.Request) Decision
 	if !s.isNew {
 		_, c.OtherTask = request.ChangesTask(s.Last)
 	}
-	c.SameTable = s.Last.OthersWithTable(request.Given, s.others)
+	c.Related = append(s.Last.OthersWithTable(request.Given, s.others), s.Last.Namesake(s.root, request.Given.Name))
 	d := Decide(s.Folder, s.Last, c)
 	d.Record.Script = s.script
 	if name := c.Typed.Name; d.Record.KeepsName && name == s.Last.Folder && name != d.Record.Name {
 		d.Notes = append(d.Notes, fmt.Sprintf("%s keeps the name %s, which was set while it ran", name, d.Record.Name))
 	}
 	s.say("As last time:", d.Kept.Where(func(k settings.Key) bool { return !d.Kept.HasSecrets(k) }))
-	s.say("As your other node with this table:", d.Inherited)
+	s.say("As your other node with this table or name:", d.Inherited)
 	s.say("To lift these restrictions, restart with", d.Kept.Merge(d.Inherited).Restrictions().Reset())
 	s.say("As the invitation asks:", d.Invited.Without(c.Typed.Keys()...))
 	if len(d.Record.Joining) > 0 && !request.Given.Has(settings.Join) {
