@@ -1,4 +1,4 @@
-"""Rewrites the table of docs/concepts/comparison.md and its plot from the cached results."""
+"""Rewrites the tables of docs/concepts/comparison.md and its plot from the cached results."""
 import re
 from typing import Any
 
@@ -69,22 +69,25 @@ def wins(error: Frame, method: str, caucus: str) -> str:
     return "" if method == caucus else f"{(logs < 0).sum()} of {len(logs)}"
 
 
-def heading(*cells: str) -> list[str]:
-    return [f"**{cell}**" if cell else "" for cell in cells]
+def markdown(rows: list[list[str]]) -> str:
+    """Return a table whose heading is the first row."""
+    heading, *body = rows
+    return "".join(f"| {' | '.join(row)} |\n" for row in [heading, ["---"] * len(heading), *body])
 
 
 def site_rows(error: Frame) -> list[list[str]]:
     rows = [["Sites with different data", "Error ÷ Caucus's", "Tables won", "Error ÷ alone",
-             f"Owners over {LOSS}, of {len(error)}; worst"]]
+             f"Owners above {LOSS} × alone, of {len(error)}", "Worst owner's error ÷ alone"]]
     for method, name in SITES.items():
         ratio, mean = error[method] / error["alone"], np.exp(log_ratios(error, "alone")[method].mean())
         rows.append([name, against_caucus(error, method, "caucus"), wins(error, method, "caucus"), f"{mean:.2f}",
-                     "" if method == "alone" else f"{(ratio > LOSS).sum()}; {ratio.max():.2f}"])
+                     "" if method == "alone" else f"{(ratio > LOSS).sum()}",
+                     "" if method == "alone" else f"{ratio.max():.2f}"])
     return rows
 
 
 def contest_rows(error: Frame) -> list[list[str]]:
-    rows = [heading("Competition team", "Error ÷ Caucus's", "Tables won", "Error ÷ stacking", "Worst table")]
+    rows = [["Competition team", "Error ÷ Caucus's", "Tables won", "Error ÷ stacking", "Worst table's error ÷ stacking"]]
     for method, name in CONTEST.items():
         logs = log_ratios(error, "stacking")[method]
         rows.append([name, against_caucus(error, method, "contest"), wins(error, method, "contest"),
@@ -95,7 +98,8 @@ def contest_rows(error: Frame) -> list[list[str]]:
 def training_rows(error: Frame, chosen: list[Split]) -> list[list[str]]:
     cpu = {method: np.array([results.load(step, results.file_name(split))["cpu"] for split in chosen])
            for method, step in zip(TRAINING, ["caucus", "autogluon"])}
-    rows = [heading("Training on pooled rows", "Error ÷ Caucus's", "Tables won", "CPU seconds", "CPU ÷ Caucus's")]
+    rows = [["Training on pooled rows", "Error ÷ Caucus's", "Tables won", "Median CPU time, s",
+             "Median of CPU time ÷ Caucus's"]]
     for method, name in TRAINING.items():
         rows.append([name, against_caucus(error, method, "caucus-pooled"), wins(error, method, "caucus-pooled"),
                      f"{np.median(cpu[method]):.1f}", f"{np.median(cpu[method] / cpu['caucus-pooled']):.0f}"])
@@ -144,9 +148,8 @@ def main() -> None:
     chosen = results.arguments()
     sites = errors(chosen, ["caucus", "autogluon", "flower"], by_owner=True)
     contest = errors(chosen, ["contest", "stacking"], by_owner=False)
-    rows = site_rows(sites) + contest_rows(contest) + training_rows(sites, chosen)
-    rows.insert(1, ["---"] * len(rows[0]))
-    text = "".join(f"| {' | '.join(row)} |\n" for row in rows)
+    tables = [site_rows(sites), contest_rows(contest), training_rows(sites, chosen)]
+    text = "\n".join(markdown(rows) for rows in tables)
     text += f"\n{len(contest)} tables; splits per table: {len(SEEDS)}. Versions: {versions()}.\n"
     page = DOCS / "concepts/comparison.md"
     page.write_text(GENERATED.sub(lambda _: text, page.read_text(encoding="utf-8")), encoding="utf-8")

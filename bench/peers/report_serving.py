@@ -30,8 +30,8 @@ def table() -> list[list[str]]:
         ratio = max(min(paired(name, rival, measure) for rival in rivals) for name in medians(method, measure))
         return f"{ratio:.0f}" if ratio >= 10 else f"{ratio:.2f}"
 
-    rows = [["Server", "Requests/s ÷ MLServer's best, 1 connection", "The same, 32 connections", "CPU ms per request",
-             "Memory, MiB"], ["---"] * 5]
+    rows = [["Server", "Throughput as a multiple of MLServer's best, 1 connection", "The same, 32 connections",
+             "CPU ms per request", "Memory, MiB"], ["---"] * 5]
     for method, name in METHODS.items():
         rows.append([name, speed(method, "single"), speed(method, "many"),
                      f"{min(medians(method, 'cpu ms').values()):.2f}", f"{min(medians(method, 'MiB').values()):.0f}"])
