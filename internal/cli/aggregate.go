@@ -52,7 +52,7 @@ For a file, every row is predicted. If it has the target, this prints the score
 of each server and of the vote, and --save writes the predictions.
 
 Four numbers are an Iris flower. Without arguments, it prompts for three URLs
-and those numbers. To enter the numbers first, type one at the first prompt.`,
+and those numbers. If you answer the first prompt with a number, the URLs come last.`,
 		Example: `  caucus aggregate localhost:5001 localhost:5002 localhost:5003 5.1 3.5 1.4 0.2
   caucus aggregate localhost:5001 localhost:5002 Sex=female Age=29
   caucus aggregate localhost:5001 localhost:5002 test.csv --weights 2,1`,

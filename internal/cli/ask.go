@@ -116,7 +116,8 @@ func ask[T any](cmd *cobra.Command, a *asker, request func(context.Context, *api
 
 // countingFlags declares the flags that say how votes are combined into one prediction.
 func countingFlags(cmd *cobra.Command, o *api.Options) {
-	cmd.Flags().StringVar(&o.Method, "method", "", "Voting `METHOD`: auto, majority, soft or learnt (default: auto)")
+	cmd.Flags().StringVar(&o.Method, "method", "", "Voting `METHOD`: majority (count the classes), soft (average the probabilities), "+
+		"learnt (use weights from validation) or auto (the default weighting)")
 	cmd.Flags().Func("for", "`WHOSE` rows these are: me (your model may get extra weight) or anyone (default: the node's setting)", func(whom string) error {
 		if o.For = whom; whom != api.ForMe && whom != api.ForAnyone {
 			return errors.New("use --for me or --for anyone")

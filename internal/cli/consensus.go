@@ -91,7 +91,7 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 	cmd.Flags().BoolVar(&o.Here, "here", false, "Predict locally, with your model and lent models; never send the input to peers")
 	cmd.Flags().BoolVar(&o.Why, "why", false, "Also explain the prediction with Shapley values")
 	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "Fail if fewer than `N` members vote")
-	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "How long to wait for votes, such as `2s` (default for a file: until all members have voted)")
+	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "How long to wait for votes, such as `2s` (default for a file: an hour, or a minute without the password)")
 	return cmd
 }
 

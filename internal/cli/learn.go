@@ -48,7 +48,8 @@ func labelCommand(a *asker) *cobra.Command {
 		Aliases: []string{"feedback"},
 		Short:   "Add labelled rows, to fit the voting weights",
 		Long: `Add labelled rows, on which the node fits the voting weights. The rows are sent to the members.
-For a row that it was trained on, a model gives its out-of-fold prediction. If it has none, only its errors count.`,
+For a row that it was trained on, a model gives its out-of-fold prediction. If it has none, such a row can lower its
+weight, but never raise it.`,
 		Example: `  caucus label labelled.csv
   caucus label 5.1 3.5 1.4 0.2 --answer setosa
   caucus label --undo`,

@@ -148,7 +148,7 @@ A setting comes from the first of these that has it:
 
 1. The command line.
 2. The environment. An empty variable counts as unset.
-3. The --config file.
+3. The --config file, if the command names it. A plain restart reads that file too, but prefers the saved flags.
 4. The node's last start, which is saved in its state directory.
 5. The default, which is empty or false unless stated.
 
@@ -157,13 +157,29 @@ A setting comes from the first of these that has it:
 ## What is saved
 
 - Flags are saved, and so are changes by "caucus set" or the web UI. An empty flag, as in --tunnel=, clears a value.
-- The file and the environment are read again at each start, so deleting an entry ends it. Of the variables, only those for the name, table and model are saved.
-- These last for one start: %s. A join that has not succeeded yet [stays pending](../guides/team.md).
+- The file and the environment are read again at each start, so deleting an entry ends it, even "here: true". Of the variables, only those for the name, table and model are saved.
+- These flags apply to one start, though the team that you join or found stays: %s. A join that has not succeeded yet [stays pending](../guides/team.md#if-the-inviter-is-not-online-yet).
 - Changing --data resets %s.
-- **Omitting a restriction never lifts it:** %s. The one exception: a non-interactive "serve" or a "PATCH /settings" that replaces one table by another ends --drop, with a warning.
-- A kept column that the table lacks stays saved. If that is --person, no centroids or categories leave until you name another column, or clear it.
-- An invitation only tightens restrictions. It never replaces your --person, or your --groups 20 by 0. Restrictions beside --join count as invited, except for a --drop without "+".
 - "caucus.share" saves and restores only the restrictions, and the weighting that "set" or the web UI has changed. Its other arguments last for one call.
+
+### Restrictions
+
+**Omitting a restriction never lifts it:** %s. Suppose that your node ran with "a.csv --drop name --groups 20":
+
+| Next, "caucus serve" with | Drops | Minimum group | Why |
+| --- | --- | --- | --- |
+| "b.csv" | name | 20 | Both are kept, even if b.csv has no such column |
+| "--drop +age" | name, age | 20 | "+" adds to the list |
+| "--drop age --groups 10" | age | 10 | What you state replaces the saved value. A note warns of the name |
+| "--groups 10 --join LINK" | name | 20 | Flags beside a link may be the inviter's, so they only tighten |
+| "b.csv", in a script | nothing | 20 | The one exception, with a warning |
+
+That exception holds if a "PATCH /settings", or a "serve" without a terminal, replaces one table by another. Scripts, systemd and Docker usually have no terminal.
+
+Rerunning an old command states its values again, and so undoes a later "caucus set", with a note. A plain "caucus serve" keeps everything.
+
+An invitation never replaces your --person. Nor does its "--groups 0" replace your 20: that would send no centroids, but list categories of only 5 rows.
+If a new table lacks the column of --person, no centroids or categories leave until you name another column, or clear it.
 
 ## Formats
 

@@ -35,7 +35,7 @@ var (
 	roundsMetric = metric{
 		"caucus_rounds_total", "counter",
 		"Voting rounds for this node's clients, by status: ok, partial, minority, single, tie or unsure. " +
-			"Unlike in a reply, it ignores members that were left out on purpose, as by here.",
+			"Unlike in a reply, it ignores members that were left out on purpose, as with the option here.",
 		[]string{"status"},
 	}
 	roundSecondsMetric = metric{
