@@ -47,7 +47,9 @@ func TestParquetOutputResumes(t *testing.T) {
 	caucus(1, command)
 	caucus(1, command) // it needs --resume
 	putParts(t, 1, 2800)
-	caucus(1, command+" --resume") // other rows
+	if out := caucus(1, command+" --resume"); !strings.Contains(out, "at row 1: restore the input") {
+		t.Error(out)
+	}
 	putParts(t, 0, 2800)
 	caucus(0, command+" --resume")
 	caucus(0, command+" --resume")
@@ -99,5 +101,17 @@ func TestASubmissionWithoutIDsResumesOnlyInAKnownOrder(t *testing.T) {
 	rows := strings.Count(string(must(os.ReadFile("out.csv"))), "yes")
 	if files := must(filepath.Glob("out*")); rows != 5600 || requests.Load() != 3 || len(files) != 2 {
 		t.Errorf("%d rows from %d requests, and the files %v", rows, requests.Load(), files)
+	}
+}
+
+func TestSavingAmongThePartsGivesANote(t *testing.T) {
+	for save, spoils := range map[string]bool{"parts/out.parquet": true, "parts/_out.parquet": false, "parts.csv": false} {
+		t.Run(save, func(t *testing.T) {
+			caucus := playNode(t, "", sayYes)
+			putParts(t, 0, 1)
+			if out := caucus(0, "consensus parts/ --save "+save); strings.Contains(out, "Move the output") != spoils {
+				t.Error(out)
+			}
+		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/xuri/excelize/v2"
@@ -102,6 +103,41 @@ func TestResumeRecomputesWhat070ReadFromParquet(t *testing.T) {
 			caucus(0, "consensus new.parquet --save fresh.csv")
 			wantFile(t, "out.csv", string(must(os.ReadFile("fresh.csv"))))
 			wantFile(t, "out.csv.old", old)
+		})
+	}
+}
+
+func TestResumeNotesThatSavedRowsWouldChange(t *testing.T) {
+	const header, like = "id,x,probability_no,probability_yes,prediction,agreement,ana\n", " --like sample.csv"
+	for name, c := range map[string]struct {
+		version, flags, old string
+		requests            int32
+		hasNote             bool
+	}{
+		"only another spelling":      {"0.10.0", "", header + "7,a,.250,0.75,YES,1,yes\n", 2, false},
+		"another threshold":          {"0.10.0", "", header + "7,a,0.25,0.75,no,0,yes\n", 2, true},
+		"other probabilities":        {"0.10.0", "", header + "7,a,0.4,0.6,yes,1,yes\n", 2, true},
+		"the same submission":        {"0.10.0", like, "id,sold\n7,yes\n", 2, false},
+		"another submission":         {"0.10.0", like, "id,sold\n7,no\n", 2, true},
+		"a finished file":            {"0.10.0", like, "id,sold\n7,no\n8,no\n", 0, false},
+		"a team that may be metered": {"0.7.0", like, "id,sold\n7,no\n", 1, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var requests atomic.Int32
+			caucus := playNode(t, c.version, func(q api.Table) any {
+				requests.Add(1)
+				return sayYes(q)
+			})
+			putFile(t, "new.csv", "id,x\n7,a\n8,b\n")
+			putFile(t, "sample.csv", "id,sold\n7,no\n8,no\n")
+			putFile(t, "out.csv", c.old)
+			out := caucus(0, "consensus new.csv --save out.csv --resume"+c.flags)
+			if strings.Contains(out, "1 would now be predicted differently") != c.hasNote || requests.Load() != c.requests {
+				t.Errorf("after %d requests: %s", requests.Load(), out)
+			}
+			if got := string(must(os.ReadFile("out.csv"))); !strings.HasPrefix(got, c.old) || strings.Count(got, "\n") != 3 {
+				t.Errorf("the output is %q", got)
+			}
 		})
 	}
 }

@@ -62,6 +62,7 @@ type job struct {
 	summary summary
 
 	resumeAt  resumePoint
+	saved     savedRows
 	skipped   ml.Row    // the input row that nextCopied has read last
 	waitShown time.Time // when showWaiting last printed
 
@@ -76,6 +77,7 @@ func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), 
 		return err
 	}
 	defer in.close()
+	defer f.noteSpoiledFolder(f.parts())
 	f.Layout.Streamed = true
 	fresh := job{File: f, input: in, format: f.chooseFormat(), options: o}
 	for {
@@ -217,7 +219,7 @@ func (j *job) saveDoubts() error {
 func (j *job) predictChunks(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var last chan reply
+	var last, next <-chan reply
 	chunks, done := newChunker(j.in, j.card, j.forms), j.summary.resumed+j.summary.rows
 	for {
 		chunk, err := chunks.next()
@@ -225,20 +227,19 @@ func (j *job) predictChunks(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", j.Data, err)
 		}
 		rows := chunk.rows
-		next, question := make(chan reply, 1), api.Table{
-			Forms: j.forms, Members: j.summary.members, Labels: j.labels, Options: j.options,
-			Probabilities: j.Probabilities, Sure: j.Sure, Exact: j.sample != nil,
+		if rows > 0 {
+			if err := j.recheckSaved(ctx); err != nil {
+				return err
+			}
 		}
+		question := j.newRequest()
 		chunks.fill(&question, chunk)
 		if j.pictures != nil {
 			question.Pictures = j.nextPictures(ctx, done, rows)
 			done += rows
 		}
 		if rows > 0 {
-			go func() {
-				result, err := j.client.PredictTable(ctx, question)
-				next <- reply{ScoredTable: result, raw: chunk.raw, isBrief: question.Raw != nil, err: err}
-			}()
+			next = j.send(ctx, question, chunk.raw)
 		}
 		if last != nil {
 			if err := j.writeReply(j.await(ctx, last)); err != nil {
@@ -258,4 +259,22 @@ func (j *job) predictChunks(ctx context.Context) error {
 			last = nil
 		}
 	}
+}
+
+// newRequest returns a request without rows.
+func (j *job) newRequest() api.Table {
+	return api.Table{
+		Forms: j.forms, Members: j.summary.members, Labels: j.labels, Options: j.options,
+		Probabilities: j.Probabilities, Sure: j.Sure, Exact: j.sample != nil,
+	}
+}
+
+// send starts a request, and returns the channel for its reply. raw becomes reply.raw.
+func (j *job) send(ctx context.Context, request api.Table, raw []ml.Row) <-chan reply {
+	pending := make(chan reply, 1)
+	go func() {
+		result, err := j.client.PredictTable(ctx, request)
+		pending <- reply{ScoredTable: result, raw: raw, isBrief: request.Raw != nil, err: err}
+	}()
+	return pending
 }

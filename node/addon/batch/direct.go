@@ -18,6 +18,7 @@ func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Ta
 		return err
 	}
 	defer in.close()
+	defer f.noteSpoiledFolder(f.parts())
 	f.Layout.Streamed = true
 	j := &job{File: f, input: in, format: f.chooseFormat(), card: api.Card{Card: card}}
 	j.summary = summary{File: &j.File, reasons: map[string]string{}, silent: map[string]int{}}

@@ -8,6 +8,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"caucus/ml"
@@ -146,4 +148,17 @@ func (j *job) scanInput() error {
 		j.bom = utf8BOM
 	}
 	return err
+}
+
+// parts returns the input's Parquet parts, or nil if it is no such folder.
+func (f File) parts() []string { return tablefile.Layout{Partitioned: true}.Parts(f.Data) }
+
+// noteSpoiledFolder warns if the output has changed the table in the input's folder. Earlier releases allow saving there.
+func (f File) noteSpoiledFolder(partsBefore []string) {
+	folder, _ := filepath.Abs(f.Data) // fails only without a working directory
+	saved, _ := filepath.Abs(f.Save)
+	isInside := f.Save != "" && strings.HasPrefix(saved, folder+string(filepath.Separator))
+	if isInside && !slices.Equal(partsBefore, f.parts()) {
+		f.Say("Note: the output is inside %s, so that folder no longer reads as the same table. Move the output out of it.", f.Data)
+	}
 }

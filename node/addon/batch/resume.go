@@ -55,7 +55,7 @@ func (j *job) prepareOutput() error {
 		return err
 	}
 	if j.summary.resumed > 0 && j.hidesOrder() && !j.hasOrderMarker() {
-		return j.restartOutput("without an id that shows their order, and Caucus up to 0.9.0 read part 10 before part 2")
+		return j.restartOutput("without an id, so nothing shows whether part 2 or part 10 came first")
 	}
 	if j.journal == nil {
 		j.removeJournal() // this run keeps no journal, so one from an earlier run would miss this run's uncertain rows
@@ -121,14 +121,26 @@ func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, 
 			return at, err
 		case err != nil:
 			return at, fmt.Errorf("cannot resume %s: %w. Correct that line, or choose another name", path, err)
-		case !skipInput(nextInput, cells, copied):
-			const text = "the rows of %s differ from those in %s, at line %d: correct that line, or choose another name"
-			line, _ := answered.FieldPos(0)
-			return at, mismatchError{fmt.Errorf(text, j.Data, path, line)}
 		}
+		input, ok := skipInput(nextInput, cells, copied)
+		if !ok {
+			line, _ := answered.FieldPos(0)
+			return at, j.otherRowsError(line)
+		}
+		j.keepForRecheck(input, cells)
 		at.end = end
 		j.countEarlier(cells)
 	}
+}
+
+// otherRowsError says that a line of the CSV output is no copy of its input row.
+func (j *job) otherRowsError(line int) error {
+	detail := fmt.Sprintf("line %d: undo the change in either file", line)
+	if j.isCompact() { // its lines have only checksums
+		detail = fmt.Sprintf("row %d: restore the input", line-1)
+	}
+	const text = "the rows of %s differ from those in %s, at %s, or save under another name to predict all rows again"
+	return mismatchError{fmt.Errorf(text, j.Data, j.csvPath(), detail)}
 }
 
 // endOf returns the size of a file that is not empty, and whether it ends with a line break.
@@ -142,13 +154,13 @@ func endOf(file *os.File) (size int64, hasLineBreak bool, err error) {
 	return info.Size(), last[0] == '\n', err
 }
 
-// skipInput reads the next input row, and reports whether an output row is a copy of it.
-func skipInput(next func() ([]string, error), answered []string, copied []int) bool {
+// skipInput returns the next input row, and reports whether an output row is a copy of it.
+func skipInput(next func() ([]string, error), answered []string, copied []int) ([]string, bool) {
 	asked, err := next()
 	for err == nil && strings.Join(asked, "") == "" && !isCopy(answered, asked, copied) { // 0.7.0 skipped empty rows
 		asked, err = next()
 	}
-	return err == nil && isCopy(answered, asked, copied)
+	return asked, err == nil && isCopy(answered, asked, copied)
 }
 
 // finishWithoutReply ends a run that had no row to predict, as when the earlier run had finished.
