@@ -48,11 +48,18 @@ func (t Thresholds) Choose(probabilities []float64) int {
 			named = l
 		}
 	}
-	isReached := named >= 0 && ratio(named) >= 1-Epsilon
+	isReached := named >= 0 && reaches(probabilities[named], t[named])
 	if isReached || other < 0 {
 		return named
 	}
 	return other
+}
+
+// reaches reports whether a probability is at least the threshold. A lent forest computes in float32, where 7 of 10 trees
+// give just under 0.7. The allowance for that stays small beside a tiny threshold.
+func reaches(probability, threshold float64) bool {
+	const float32Epsilon = 0x1p-23
+	return probability >= threshold-min(float32Epsilon, threshold/1000)
 }
 
 // Apply returns the result of counting the ballots with the class that t chooses. Shares and weights do not change. A nil t

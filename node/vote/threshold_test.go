@@ -24,3 +24,17 @@ func TestThresholdsChooseAClass(t *testing.T) {
 		})
 	}
 }
+
+func TestThresholdsAllowForFloat32(t *testing.T) {
+	for trees := 1.0; trees < 100; trees++ {
+		threshold := trees / 100
+		for p, want := range map[float64]int{float64(float32(threshold)): 1, 1 - float64(float32(1-threshold)): 1, threshold - 1e-6: 0} {
+			if got := (vote.Thresholds{0, threshold}).Choose([]float64{1 - p, p}); got != want {
+				t.Errorf("%v at the threshold %v: got class %d", p, threshold, got)
+			}
+		}
+	}
+	if (vote.Thresholds{0, 1e-8}).Choose([]float64{1, 0}) != 0 {
+		t.Error("a probability of 0 reaches a tiny threshold")
+	}
+}
