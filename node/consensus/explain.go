@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"caucus/ml"
@@ -57,6 +58,29 @@ func (r *Round) explain(ctx context.Context) {
 		c.Notes = append(c.Notes, r.roughExplanationNote())
 	}
 	c.Because = because(c.Explanation)
+	if missing := r.missingFeatures(varied); len(missing) > 0 {
+		const text = "Missing values (%s) may decide this: their effect is part of the base value. Apart from them, %s"
+		c.Because = fmt.Sprintf(text, question.ListNames(missing), strings.ToLower(c.Because[:1])+c.Because[1:])
+	}
+}
+
+// missingFeatures returns the features that an explained model reads and the row lacks. A stranger is told only names
+// that are in the request or in this node's card.
+func (r *Round) missingFeatures(varied *Round) []string {
+	given := r.Rows.Filled()
+	missing := question.NewNames(nil)
+	for _, v := range varied.voters {
+		if !v.voted(0) {
+			continue
+		}
+		for _, c := range v.Columns {
+			mayName := r.options.IsOwner || r.Rows.Has(c.Name) || r.Self.Names.Has(c.Name)
+			if mayName && !given.Has(c.Name) && !missing.Has(c.Name) {
+				missing.Add(c.Name)
+			}
+		}
+	}
+	return missing.List
 }
 
 // explainedFeatures returns the values that some model reads. A missing value stays missing: filling it in would change the

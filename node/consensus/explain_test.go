@@ -86,3 +86,24 @@ func TestTheSentenceNamesWhatSpeaksAgainstACommonClass(t *testing.T) {
 		t.Error(reply.Because)
 	}
 }
+
+// withIncome has a second feature, which the requests lack.
+type withIncome struct{ ml.Model }
+
+func (m withIncome) Card() ml.Card {
+	card := m.Model.Card()
+	card.Columns = append(card.Columns, ml.Column{Name: "income", Max: 100})
+	return card
+}
+
+func TestTheSentenceNamesMissingValues(t *testing.T) {
+	const want = "Missing values (income) may decide this: their effect is part of the base value. " +
+		"Apart from them, mostly because x is 80."
+	v := viewOf[ml.Model](0, &line{slope: 1, rows: 99}, withIncome{&line{slope: 1, rows: 99}})
+	if got := answer(t, v, 80, consensus.Options{Explain: true, IsOwner: true}).Because; got != want {
+		t.Error(got)
+	}
+	if got := answer(t, v, 80, consensus.Options{Explain: true}).Because; strings.Contains(got, "income") {
+		t.Errorf("a stranger learns of a teammate's feature: %s", got)
+	}
+}
