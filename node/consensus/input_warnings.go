@@ -23,6 +23,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	var unused []string
 	for j, name := range asked.List {
 		switch {
+		case asked.IsTarget(j):
 		case view.Self.RowIDs != nil && j == asked.Find(view.Self.IDColumn()): // new ids are expected
 		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip empty columns, except a file's that no model uses
 		case view.HasColumn(name):

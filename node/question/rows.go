@@ -261,6 +261,9 @@ func (r Rows) HasValue(j int) bool {
 	return slices.ContainsFunc(r.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
 }
 
+// IsTarget reports whether column j is the target column of a file.
+func (r Rows) IsTarget(j int) bool { return r.cells != nil && j == r.target }
+
 // Filled returns the names of the columns in which some row has a value.
 func (r Rows) Filled() Names {
 	filled := NewNames(nil)
