@@ -21,6 +21,8 @@ def why_not_convertible(booster: Any) -> str:
     for name in UNSUPPORTED:
         if booster.params.get(name):
             return f"onnxmltools cannot convert LightGBM's {name}. Refit without it"
+    if float(booster.params.get("sigmoid") or 1) != 1:
+        return "onnxmltools cannot convert LightGBM's sigmoid. Refit without it"
     return ""
 
 

@@ -352,11 +352,15 @@ def test_binary_lightgbm_is_packed(share: Share, form: str) -> None:
 
 
 @pytest.mark.current
-@pytest.mark.parametrize("reason", ["category columns", "linear_tree", "predicts differently", "install onnxmltools"])
+@pytest.mark.parametrize(
+    "reason", ["category columns", "linear_tree", "sigmoid", "predicts differently", "install onnxmltools"]
+)
 def test_share_and_pack_say_why_lightgbm_is_not_lent(share: Share, monkeypatch: Any, reason: str) -> None:
     X = COMPLETE.astype({"city": "category"}) if reason == "category columns" else COMPLETE[NUMERIC]
     model = pytest.importorskip("lightgbm").LGBMClassifier(n_estimators=10, n_jobs=1, verbose=-1)
-    model.set_params(linear_tree=reason == "linear_tree", sigmoid=5 if reason == "predicts differently" else 1)
+    model.set_params(linear_tree=reason == "linear_tree", sigmoid=1.2 if reason == "sigmoid" else 1)
+    if reason == "predicts differently":
+        model.set_params(boosting_type="rf", subsample=0.7, subsample_freq=1)
     if reason == "install onnxmltools":
         monkeypatch.setitem(sys.modules, "onnxmltools", None)
     with pytest.warns(UserWarning, match=f"not lent: .*{reason}"):
