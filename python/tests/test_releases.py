@@ -53,3 +53,9 @@ def test_a_classifier_pickled_by_the_first_release_keeps_its_class_types(share: 
     team = pickle.loads(pickle.dumps(old))
     assert list(team.predict(rows)) == classes
     assert list(team.classes_) == [0, 1]
+
+
+def test_share_warns_that_an_old_binary_forgets_restrictions(share: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("caucus._share.version_of", lambda card: (0, 9))
+    with pytest.warns(UserWarning, match="may not keep restrictions"):
+        share(lambda rows: [int(row[0] > 9) for row in rows], [[i] for i in range(20)], [0] * 10 + [1] * 10)
