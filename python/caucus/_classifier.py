@@ -4,9 +4,10 @@ from array import array as typed_array
 from collections.abc import Mapping
 from typing import Any
 
+from ._advice import warn_once
 from ._answers import answers_of
 from ._cells import Columns
-from ._labels import values_of
+from ._labels import guessed_type_warning, values_of
 from ._overrule import checked_threshold
 from ._team import SETTINGS, Team, array, matrix, weights_of
 
@@ -147,6 +148,8 @@ class Classifier(Team):
         for node, reply, columns in self._replies(X):
             values = dict(enumerate(self._values(node, reply["classes"])))
             labels += map(values.get, columns[0])
+            if not self.labels_ and not node.labels and (warning := guessed_type_warning(reply["classes"])):
+                warn_once(node.url, "class type", warning)
         return labels
 
     def _probabilities(self, X):

@@ -14,8 +14,10 @@ def values_of(team: list[str], y: list[Any], own: dict[str, Any]) -> list[Any]:
     own: what a model of this notebook calls its labels, and their values
     """
     numbers = all(label.lstrip("-").isdigit() for label in team)
+    numbers = numbers and len(set(map(int, team))) == len(team)  # 01 and 1 may be two classes
     plain: list[Any] = [int(label) if numbers else label for label in team]
     by_name = {**{label.casefold(): label for label in team}, **{label: label for label in team}}
+    by_name.update(zip(map(str, plain), team))
     by_name.update({f"iris-{label}": label for label in FLOWERS if label in team})
     by_value = {value: label for label, value in own.items() if label in team}
     found = {}
@@ -30,6 +32,18 @@ def values_of(team: list[str], y: list[Any], own: dict[str, Any]) -> list[Any]:
         raise ValueError(f"{kind}y has the classes {_some(y)}, but the team has {_some(team)}: use the same names")
     values = {label: value for value, label in found.items()}
     return [values.get(label, value) for label, value in zip(team, plain)]
+
+
+def guessed_type_warning(team: list[str]) -> str:
+    """Return a warning if the classes, without a y to follow, may not compare equal to the target. Otherwise ""."""
+    values = values_of(team, [], {})
+    if sorted(label.casefold() for label in team) == ["false", "true"]:
+        got, wanted = "strings", "Booleans, first call fit(None, [False, True])"
+    elif list(map(str, values)) != team:
+        got, wanted = "integers", "strings, first call fit(None, y)"
+    else:
+        return ""
+    return f"The classes {_some(team)} are predicted as {got}. For {wanted} on this estimator"
 
 
 def _some(labels: list[Any]) -> str:

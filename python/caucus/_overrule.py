@@ -53,7 +53,9 @@ def checked_threshold(threshold: Any, card: dict[str, Any], values: list[Any]) -
         return threshold
     if not isinstance(threshold, Mapping):
         raise ValueError(f'threshold is {threshold!r}: pass "balanced", or a dict such as {{RARE_CLASS: 0.2}}')
-    classes = {name: name for name in card["classes"]} | dict(zip(values, card["classes"]))
+    names = card["classes"]
+    classes = {name.casefold() == "true": name for name in names if name.casefold() in ("false", "true")}
+    classes |= dict(zip(names, names)) | dict(zip(values, names))
     for value, probability in threshold.items():
         if value not in classes:
             raise ValueError(f"threshold names {value!r}, which is not one of the team's classes: {values!r:.200}")
