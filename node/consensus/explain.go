@@ -59,7 +59,7 @@ func (r *Round) explain(ctx context.Context) {
 	}
 	c.Because = because(c.Explanation)
 	if missing := r.missingFeatures(varied); len(missing) > 0 {
-		const text = "Missing values (%s) may decide this: their effect is part of the base value. Apart from them, %s"
+		const text = "The effect of missing values (%s) is part of the base value. Apart from that, %s"
 		c.Because = fmt.Sprintf(text, question.ListNames(missing), strings.ToLower(c.Because[:1])+c.Because[1:])
 	}
 }

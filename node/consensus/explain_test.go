@@ -97,8 +97,8 @@ func (m withIncome) Card() ml.Card {
 }
 
 func TestTheSentenceNamesMissingValues(t *testing.T) {
-	const want = "Missing values (income) may decide this: their effect is part of the base value. " +
-		"Apart from them, mostly because x is 80."
+	const want = "The effect of missing values (income) is part of the base value. " +
+		"Apart from that, mostly because x is 80."
 	v := viewOf[ml.Model](0, &line{slope: 1, rows: 99}, withIncome{&line{slope: 1, rows: 99}})
 	if got := answer(t, v, 80, consensus.Options{Explain: true, IsOwner: true}).Because; got != want {
 		t.Error(got)

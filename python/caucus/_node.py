@@ -126,7 +126,7 @@ class Node(contextlib.AbstractContextManager):
         ----------
         X, y : array-like, optional
             Labelled test rows. `X` is sent to the members, and `y` stays here.
-            By default the node uses its own training and labelled rows, and sends none of them.
+            By default the node uses the votes that it already has for its training and labelled rows.
         for_ : {"me", "anyone"}, optional
             How to weight the ensemble, as in `Classifier`.
         threshold : dict or "balanced", optional
@@ -164,7 +164,7 @@ class Node(contextlib.AbstractContextManager):
         ----------
         **settings
             `here`, `members_only`, `groups`, `drop`, `person`, `weights`, `trust`, `for_` and `labels_from` are
-            saved for the next `share` under this name. `name` and `lend=False` last until then.
+            saved for the next `share` with the same `name` argument. A new `name` and `lend=False` last until then.
             A list or dict replaces the earlier one, and an empty one clears it.
 
         Returns

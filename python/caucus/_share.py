@@ -66,7 +66,8 @@ def share(
     labels : list of str or dict, optional
         Class names, or a dict from the model's classes to their names. A list of the classes or their unique
         prefixes, such as "pos" for "POSITIVE", may have any order. Other lists are paired in order, and that pairing
-        is printed. If `y` has these names, a pairing that it significantly contradicts gives a warning.
+        is printed. If `y` has these names, and the predictions for `X` fit another pairing far better, you get
+        a warning.
     test : tuple (X_test, y_test), optional
         Held-out rows for the score on the model card.
     lend : bool or DataFrame, default=False
@@ -100,7 +101,8 @@ def share(
         Whose row each is, like scikit-learn's `groups`: a column or index of `X`, or one id per row.
         A person stays in one fold, and a centroid has several. "" clears a saved value.
     **settings
-        Other flags of `caucus serve`, such as `public_url="https://..."`. Python keywords end in an underscore:
+        `drop` is a list of private columns. `groups` is the minimum number of rows per centroid, by default 5.
+        Other flags of `caucus serve` work too, such as `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
         With `here` or `members_only`, `id` and lent predictions need `allow_guessing=True`.
 
