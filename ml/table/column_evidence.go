@@ -37,6 +37,8 @@ type evidence struct {
 	hasSymbols bool // some number has a unit, a currency or the like
 
 	anAmbiguous, aDate, aBound, anInfinite, aUnit string // example cells, for messages
+
+	anAmbiguousDate string // the first date that depends on the order of day and month, unlike 1/1/2023
 }
 
 func (e *evidence) known() int { return e.numbers + e.dates + e.odd + e.marks }
@@ -203,6 +205,7 @@ func (e *evidence) seeDate(cell string) bool {
 			}
 		}
 		e.aDate = strings.Clone(cell)
+		e.keepIfAmbiguous(cell)
 		return e.candidates != nil
 	}
 	left := e.candidates[:0]
@@ -219,5 +222,14 @@ func (e *evidence) seeDate(cell string) bool {
 		return ok
 	}
 	e.candidates = left
+	e.keepIfAmbiguous(cell)
 	return true
+}
+
+// keepIfAmbiguous sets anAmbiguousDate. cell is the date that the candidates have parsed last.
+func (e *evidence) keepIfAmbiguous(cell string) {
+	differs := func(o dateCandidate) bool { return isDayFirst(o.layout) && o.last != e.candidates[0].last }
+	if e.anAmbiguousDate == "" && slices.ContainsFunc(e.candidates, differs) {
+		e.anAmbiguousDate = strings.Clone(cell)
+	}
 }

@@ -192,11 +192,11 @@ func (c *Column) notes(to *phrase.ColumnNotes) {
 	if x, ok := c.Form.Number(e.aBound); ok && e.aBound != "" {
 		note(" has cells such as %s: they are read as %v.", e.aBound, Number(x))
 	}
-	if c.unsure && c.Form.Date != "" {
-		read, _ := c.Form.Number(e.aDate)
-		other, _ := Form{Date: e.dateLayout(!isDayFirst(c.Form.Date))}.Number(e.aDate)
-		note(": %s was read as %s, not as %s. If that is wrong, use ISO dates such as 2006-12-31.", e.aDate, Date(read).Format("2 January 2006"), Date(other).Format("2 January 2006"))
-	} else if c.unsure {
+	if cell := e.anAmbiguousDate; c.unsure && c.Form.Date != "" && cell != "" {
+		read, _ := c.Form.Number(cell)
+		other, _ := Form{Date: e.dateLayout(!isDayFirst(c.Form.Date))}.Number(cell)
+		note(": %s was read as %s, not as %s. If that is wrong, use ISO dates such as 2006-12-31.", cell, Date(read).Format("2 January 2006"), Date(other).Format("2 January 2006"))
+	} else if c.unsure && c.Form.Date == "" {
 		read, _ := c.Form.Number(e.anAmbiguous)
 		other, _ := Form{Comma: !c.Form.Comma, Unit: c.Form.Unit}.Number(e.anAmbiguous)
 		note(": %s was read as %v, not as %v. If that is wrong, write numbers without thousands separators.", e.anAmbiguous, Number(read), Number(other))
