@@ -124,7 +124,12 @@ func (e *Executor) vote(ctx context.Context, reply wire.Reply) ml.Prediction {
 // WithoutQuote rewords an error of reading a reply, so that it has no text from that reply.
 func WithoutQuote(err error, reply wire.Reply) error {
 	const advice = `. Its owner can see the reply with "caucus probe"`
+	if class, ok := errors.AsType[unmappedClassError](err); ok {
+		return class
+	}
 	switch {
+	case errors.Is(err, errUnmapped):
+		return errors.New("the server returned a value that --reply-values does not map" + advice)
 	case errors.Is(err, ErrAmbiguous), errors.Is(err, ErrNoClasses):
 		return err
 	case !errors.Is(err, ErrNoMatch):

@@ -50,6 +50,15 @@ func (m Meaning) Vote(a Answer, card ml.Card) (p ml.Prediction, err error) {
 // ErrNoClasses means that a card says neither which classes the model predicts, nor that it predicts a number.
 var ErrNoClasses = errors.New("its classes are unknown: join a team that has them, or use --label-names")
 
+var errUnmapped = errors.New("which --reply-values does not map")
+
+// An unmappedClassError is a prediction that is spelt like a class, but that Meaning.Values lacks. A class is no secret.
+type unmappedClassError string
+
+func (class unmappedClassError) Error() string {
+	return fmt.Sprintf("the server returned %s, %v. It must list every value, even as %[1]s=%[1]s", string(class), errUnmapped)
+}
+
 func (m Meaning) number(a Answer) (float64, error) {
 	if a.Label == "" && a.Named != nil {
 		return 0, fmt.Errorf("the server returned numbers for %.100s", namesOf(a))
@@ -114,8 +123,10 @@ func (m Meaning) class(a Answer, classes []string) (ml.Prediction, error) {
 		label = fmt.Sprintf("%q", label)
 	}
 	switch {
+	case m.Values != nil && slices.Contains(classes, a.Label):
+		return p, unmappedClassError(a.Label)
 	case a.Label != "" && m.Values != nil:
-		return p, fmt.Errorf("the server returned %s, which --reply-values does not map to any of %.200s", label, names)
+		return p, fmt.Errorf("the server returned %s, %w to any of %.200s", label, errUnmapped, names)
 	case a.Label != "":
 		return p, fmt.Errorf("the server returned %s, but the classes are %.200s", label, names)
 	case a.Named != nil:
