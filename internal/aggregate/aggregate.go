@@ -21,13 +21,22 @@ type Poll struct {
 	Apps []*App
 	Task upstream.Options // without classes or a number, each distinct reply is a class
 
-	Unnamed        []ml.Column // the input's features, if the user has not named them: an app with other names gets them in order
-	IsOrderGuessed bool        // the features are in the order of the input, which need not be that of the models
+	Unnamed      []ml.Column // the input's features, if the user has not named them: an app with other names gets them in order
+	GuessedOrder Order       // empty if the features are known to be in the order of the models
 
 	classes        []string // see Classes
 	guessesClasses bool     // those of the task come from a test set, which may lack some
 	sortsTies      bool     // without a task, a tie goes to the first class in sorted order, and not to the first reply
 }
+
+// An Order says where the order of the features comes from, if the user has not stated it.
+type Order string
+
+// The orders of the input, which need not be that of the models.
+const (
+	AsTyped  Order = "as you typed them"
+	AsInFile Order = "in the order of the file's columns"
+)
 
 // A Result is the vote on one row.
 type Result struct {
@@ -95,8 +104,10 @@ func (p *Poll) Ask(ctx context.Context, rows question.Rows) []Result {
 func (p *Poll) Err() error {
 	switch {
 	case p.hasFailedWith(errOtherClass):
-		const text = "the file has only the classes %s, so the scores would be wrong. %s"
-		return fmt.Errorf(text, question.ListNames(p.Task.Labels), NameTheTask)
+		const text = "the file has only the classes %s, so the scores would be wrong.\n" +
+			"If an app spells them differently, map the values of all apps, as in --reply-values healthy=0,ill=1,0=0,1=1.\n" +
+			"If the file lacks a class, name them all with --label-names or --data. For regression, add --as number"
+		return fmt.Errorf(text, question.ListNames(p.Task.Labels))
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 }):
 		return errors.New("none of the servers gave an answer")
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 && a.Weight > 0 }):

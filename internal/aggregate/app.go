@@ -52,8 +52,8 @@ func (p *Poll) Warnings(a *App) (warnings []string) {
 	if a.Voted > 0 {
 		warnings = slices.DeleteFunc(a.server.Notes(), func(note string) bool { return a.Err != nil && note == a.Err.Error() })
 	}
-	if a.Voted > 0 && p.IsOrderGuessed && a.server.IsPositional() {
-		warnings = append(warnings, "it gets the values by position, as you typed them. "+
+	if a.Voted > 0 && p.GuessedOrder != "" && a.server.IsPositional() {
+		warnings = append(warnings, "it gets the values by position, "+string(p.GuessedOrder)+". "+
 			"Confirm or change that order with --feature-names")
 	}
 	if a.missing != nil {

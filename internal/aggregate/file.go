@@ -68,6 +68,8 @@ func (f *File) setTask(known ml.Card) {
 	card := &f.Outline.Card
 	if numberedName.MatchString(card.Columns[0].Name) {
 		f.Unnamed = card.Columns
+	} else if known.Columns == nil {
+		f.GuessedOrder = AsInFile
 	}
 	f.Task.Columns = ml.AsStored(card.Columns)
 	f.Task.Labels = card.Labels
@@ -98,6 +100,7 @@ func (f *File) completeIris(known ml.Card) {
 	case isFlower:
 		card.Columns = flower
 		f.Task.Columns = flower
+		f.GuessedOrder = ""
 	case len(f.Unnamed) == len(iris.Columns):
 		f.Task.Columns = iris.Columns
 	}

@@ -36,7 +36,9 @@ func classicRow(p *aggregate.Poll, row ml.Row) question.Rows {
 // namedRow returns the row of NAME=VALUE pairs, which are the features unless the poll's task has some.
 func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (question.Rows, error) {
 	features := ml.Names(p.Task.Columns)
-	p.IsOrderGuessed = p.Task.Columns == nil
+	if p.Task.Columns == nil {
+		p.GuessedOrder = aggregate.AsTyped
+	}
 	var names []string
 	var row ml.Row
 	for _, pair := range pairs {
@@ -45,7 +47,7 @@ func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (question.R
 		switch {
 		case slices.Contains(names, name):
 			return question.Rows{}, usageError("%s is given twice", name)
-		case p.IsOrderGuessed:
+		case p.GuessedOrder == aggregate.AsTyped:
 			p.Task.Columns = append(p.Task.Columns, upstream.ExampleColumn(name, value))
 		case ml.FindName(features, name) < 0 && !isUnused:
 			return question.Rows{}, usageError("%s is not a feature. The features are %s", name, strings.Join(features, ", "))
