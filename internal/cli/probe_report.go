@@ -39,7 +39,8 @@ func probeError(r upstream.Report, card ml.Card, m loader.Spec) error {
 		return fmt.Errorf("%w\nAll test rows get the same reply, so check the names and values that are sent. "+
 			"If the result needs a second request, use a function in caucus.share", r.Err)
 	case needsSelector:
-		return fmt.Errorf(`%w. Select it with a regular expression, as in --reply 'Result: (\w+)'`, r.Err)
+		return fmt.Errorf("%w. If it shows an error, check the values that are sent. "+
+			`Otherwise select the prediction with a regular expression, as in --reply 'Result: (\w+)'`, r.Err)
 	case r.Status != 0 && m.Data == "" && card.IsIris():
 		const text = "%w\nThe test rows were Iris flowers. For another task, add its training table with --data"
 		return fmt.Errorf(text, r.Err)

@@ -116,3 +116,35 @@ func TestTheVerdictOfAnImperfectModelGetsAFinishedCommand(t *testing.T) {
 }
 
 func mood(leaves bool) string { return map[bool]string{true: "angry", false: "calm"}[leaves] }
+
+func TestAnErrorMessageIsNotOfferedAsAClass(t *testing.T) {
+	const failure = "Error: could not convert string to float: ''"
+	for name, c := range map[string]struct{ low, high, some, want string }{
+		"some rows fail":       {"calm", "angry", failure, "angry=leaves,calm=stays"},
+		"one class fails":      {"calm", failure, failure, ""},
+		"all rows fail":        {"Error: no such shop", "Error: no such shop", "Error: bad day", ""},
+		"Error can be a class": {"Fine", "Error", failure, "Error=leaves,Fine=stays"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			app := serve(t, func(w http.ResponseWriter, r *http.Request) {
+				var wait int
+				fmt.Sscan(r.FormValue("wait"), &wait)
+				text := c.low
+				if wait%5 == 0 {
+					text = c.some
+				} else if wait > 50 {
+					text = c.high
+				}
+				fmt.Fprintf(w, "<h2>Prediction: %s</h2>", text)
+			})
+			r := mustOpen(t, "curl "+app.URL+" -d wait={{wait}}", optionsFor(t, visits())).Inspect(t.Context())
+			var maps []string
+			for _, s := range r.Suggestions {
+				maps = append(maps, s.Settings.Values)
+			}
+			if strings.Join(maps, " ") != c.want {
+				t.Errorf("got %+v, want %q", r.Suggestions, c.want)
+			}
+		})
+	}
+}

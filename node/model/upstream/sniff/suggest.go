@@ -186,7 +186,11 @@ func (d *detector) read(settings contract.Settings) *reading {
 // complete adds the meaning of the values that settings select. It fails if these do not look like predictions.
 func (d *detector) complete(settings contract.Settings) (s Suggestion, ok bool) {
 	r := d.read(settings)
-	if r == nil || !r.varies() || d.isEcho(r) || 4*len(r.labels()) < 3*len(d.Samples) {
+	if r == nil || d.isEcho(r) || 4*len(r.labels()) < 3*len(d.Samples) {
+		return s, false
+	}
+	r.dropErrorMessages()
+	if !r.varies() {
 		return s, false
 	}
 	values := r.distinct()
@@ -202,6 +206,9 @@ func (d *detector) complete(settings contract.Settings) (s Suggestion, ok bool) 
 		likely, certain := d.mapValues(r, values)
 		s.Settings.Values = likely.String()
 		if !slices.Equal(likely, certain) {
+			if isErrorMessage(settings.Prediction) { // it selects the rest of one
+				return s, false
+			}
 			r = cmp.Or(d.read(s.Settings), r) // its votes compare it with other suggestions
 			s.Settings.Values = certain.String()
 			s.ToDo = fmt.Sprintf("Replace each CLASS with one of: %.200s.", strings.Join(d.Card.Labels, ", "))
@@ -222,6 +229,19 @@ func (d *detector) complete(settings contract.Settings) (s Suggestion, ok bool) 
 	}
 	s.Loss = d.meanLoss(s.reading.votes)
 	return s, !d.isScore(s.reading) || s.reading.votesVary() // a confidence is never below a half
+}
+
+// isErrorMessage matches the usual ways in which an app prints an exception. The word "error" alone may be a class.
+var isErrorMessage = regexp.MustCompile(`(?i)(error|exception)( occurr?ed)?( (in|during) \w+)?: |` +
+	`invalid (input|literal)|could not convert|contains NaN|something went wrong`).MatchString
+
+// dropErrorMessages removes the answers that report a failure. Mapped to a class, they would turn failed rows into votes.
+func (r *reading) dropErrorMessages() {
+	for i, a := range r.answers {
+		if a != nil && r.votes[i] == nil && isErrorMessage(a.Label) {
+			r.answers[i] = nil
+		}
+	}
 }
 
 // hasScore matches a text such as "spam (94.6%)". That is no value to map, since other rows get other numbers.
