@@ -142,6 +142,9 @@ func (s *Server) routeHint(ctx context.Context) string {
 	if routes := spec.postRoutes(); routes != nil {
 		return fmt.Sprintf(". It has %.200s", strings.Join(routes, ", "))
 	}
+	if s.stated.isRoot {
+		return ". If the route is /, pass a working curl command in place of the URL"
+	}
 	return ", such as " + s.Origin() + "/api/iris"
 }
 

@@ -146,6 +146,12 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 		commonFormats(spellings, findServing(ctx, s.base)),
 	)
 	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, all), rows)
+	if best == nil && reason.Kind == wire.NoRoute && s.stated.isRoot {
+		if atRoot := findOpenAPIAtRoot(ctx, s.base, columns); atRoot != nil {
+			s.attempts.Store(nil) // they found no route
+			best, retryable, reason = s.choose(ctx, withFixedFields(s.base.URL, atRoot), rows)
+		}
+	}
 	retry := func(form contract.Form) {
 		var no *wire.Refusal
 		best, _, no = s.choose(ctx, withForm(form, retryable), rows)

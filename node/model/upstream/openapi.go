@@ -166,6 +166,13 @@ func findOpenAPI(ctx context.Context, base wire.Endpoint, own []ml.Column) (all 
 	return all
 }
 
+// findOpenAPIAtRoot is like findOpenAPI, for the route "/".
+func findOpenAPIAtRoot(ctx context.Context, base wire.Endpoint, own []ml.Column) []candidate {
+	base.URL = new(*base.URL)
+	base.Path = "/"
+	return findOpenAPI(ctx, base, own)
+}
+
 func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml.Column) []candidate {
 	if content, ok := o.RequestBody.Content[wire.FormType]; ok {
 		s := d.resolve(content.Schema)

@@ -69,6 +69,21 @@ func TestAnUnusualRouteIsNamedButNotTried(t *testing.T) {
 	}
 }
 
+func TestATrailingSlashIsTheRouteIfNoOtherExists(t *testing.T) {
+	for name, c := range map[string]struct{ route, typed, want string }{
+		"it is named, but not tried":   {"/", "", "It has /"},
+		"it is tried once it is typed": {"/", "/", "leaves"},
+		"it does not hide /predict":    {"/predict", "/", "leaves"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := mustOpen(t, serve(t, schemaApp(c.route, false)).URL+c.typed, optionsFor(t, visits()))
+			if got := says(t, m, "items=1 wait=90 spend=1"); !strings.HasSuffix(got, c.want) {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
 func TestOnlyTheOwnerSeesWhyAStatedRequestIsRefused(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if len(r.FormValue("wait")) < 2 {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
@@ -23,6 +24,7 @@ type statement struct {
 	reply    contract.Shape // the parsed settings
 	secrets  wire.Secrets   // hidden in errors, notes and reports
 	notes    []string
+	isRoot   bool // the URL's path is "/", which may be the route, or just how a browser writes the host
 }
 
 // parseStatement parses a URL or a curl command, and the settings for replies. It also returns the server's URL.
@@ -38,6 +40,8 @@ func parseStatement(text string, o Options) (st statement, base *url.URL, err er
 		if base, err = wire.ParseURL(text); err != nil {
 			return st, nil, err
 		}
+		address, _, _ := strings.Cut(strings.TrimSpace(text), "?")
+		st.isRoot = base.Path == "" && strings.HasSuffix(address, "/")
 		removeExampleRow(base, o.Columns)
 		st.secrets = wire.NewSecrets(curl.SecretsIn(base))
 		if curl.IsTemplate(text) {
