@@ -232,7 +232,10 @@ func isSpelling(name string) func(string) bool {
 // that contains commas are joined again. "a and b" counts as two names, since users may copy a list that Caucus printed.
 func (f *file) drop() error {
 	unwanted := map[*table.Column]bool{}
-	optional := slices.Clone(f.options.Optional)
+	optional := map[string]string{} // gives the whole name for a part of "a and b", which may be one column of another table
+	for _, name := range f.options.Optional {
+		optional[name] = name
+	}
 	known := append(f.names(), slices.Sorted(maps.Keys(f.LegacyNames))...)
 	for names := f.options.Drop; len(names) > 0; {
 		name := names[0]
@@ -251,16 +254,19 @@ func (f *file) drop() error {
 			name = joined
 		}
 		c, err := f.find(name)
+		whole, isOptional := optional[names[0]]
 		switch two := strings.SplitN(names[0], " and ", 2); {
 		case err == nil || names[0] == "":
 			unwanted[c], names = true, names[pieces:]
 		case len(two) == 2:
-			if slices.Contains(optional, names[0]) {
-				optional = append(optional, two...)
+			for _, part := range two {
+				if isOptional && optional[part] == "" {
+					optional[part] = whole
+				}
 			}
 			names = append(two, names[1:]...)
-		case slices.Contains(optional, names[0]) && !slices.ContainsFunc(known, isSpelling(names[0])):
-			f.absent = append(f.absent, names[0])
+		case isOptional && !slices.ContainsFunc(known, isSpelling(names[0])):
+			f.absent = slices.Compact(append(f.absent, whole))
 			names = names[1:]
 		default:
 			return err
