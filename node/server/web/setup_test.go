@@ -136,20 +136,48 @@ func TestANodeThatCannotBeChangedSaysWhy(t *testing.T) {
 	p.clean()
 }
 
-func TestTicksStayInANewFile(t *testing.T) {
+func TestTicksAndTheTargetStayInANewFile(t *testing.T) {
 	p := newPerson(t)
-	p.press("#welcome-data", kb.Enter)
-	p.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
-	p.wait(hasFocus("#preview-title"))
-	p.press(`[aria-label="Use Name"]`, " ")
-	p.see("#preview-rows th.dropped", "Name")
-	p.press("#learn", kb.Enter)
-	p.seeAfterReload("predicts Survived")
-	p.wait(hasFocus("#data-outcome"))
-	p.press("#data-other", kb.Enter)
-	p.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
+	upload := func(button, name, rows string) {
+		p.press(button, kb.Enter)
+		p.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), name), rows))
+		p.wait(hasFocus("#preview-title"))
+	}
+	train := func(target string) {
+		p.pick("#preview-label", target)
+		p.see("#preview-rows th.predicted", target)
+		p.press("#learn", kb.Enter)
+		p.seeAfterReload("predicts " + target)
+		p.wait(hasFocus("#data-outcome"))
+	}
+	const private = "Fare, tax and tip" // --drop also takes this for a list
+	const isFeature = `document.getElementById("fields").textContent.includes("Fare")`
+	ship := strings.Replace(passengers(), "Fare", `"`+private+`"`, 1)
+
+	upload("#welcome-data", "ship.csv", ship)
+	p.press("#keep-5", " ")
+	train("Sex")
+	upload("#data-other", "ship.csv", ship)
 	p.see("#preview-title", "ship-2.csv")
-	p.see("#preview-rows th.dropped", "Name")
+	p.see("#preview-rows th.dropped", private)
+	p.see("#preview-rows th.predicted", "Sex")
+	p.press("#preview .cancel", kb.Enter)
+
+	// The column stays dropped after a table that lacks it, and after being the target for a moment.
+	upload("#data-other", "pay.csv", "pay,kind\n"+strings.Repeat("1,low\n2,low\n8,high\n9,high\n", 10))
+	train("kind")
+	upload("#data-other", "ship.csv", ship)
+	p.see("#preview-rows th.dropped", private)
+	p.look("dropped-before")
+	p.pick("#preview-label", private)
+	train("Sex")
+	p.holds("!" + isFeature)
+
+	p.press("#data-edit", kb.Enter)
+	p.wait(hasFocus("#preview-title"))
+	p.press("#keep-5", " ")
+	train("Survived")
+	p.holds(isFeature)
 }
 
 func TestTheSwitchesShowHowItIs(t *testing.T) {

@@ -3,7 +3,7 @@ import { call } from "./api.js";
 import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
 import { columns as features } from "./form.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
-import { change, watchSetup } from "./settings.js";
+import { change } from "./settings.js";
 import { teamTarget } from "./teamtask.js";
 import { term } from "./terms.js";
 import { pathOf } from "./upload.js";
@@ -22,12 +22,16 @@ import { pathOf } from "./upload.js";
  * @property {string} problem
  */
 
-/** @typedef {{data: string, label: string, as: string, sheet: string, drop: string[], "hand-out"?: boolean}} Reading */
+/** @typedef {{data: string, label: string, as: string, sheet: string, "hand-out"?: boolean}} Reading */
 
 const mostLabels = 6; // in the line beside the column
 
 /** @type {Reading} */
 let reading; // what the person has chosen
+/** @type {string[]} the node's dropped names, which may be those of an earlier table or an invitation */
+let savedDrop = [];
+/** @type {Map<string, boolean>} the boxes that the person has changed, by column */
+const ticks = new Map();
 let requests = 0;
 /** @type {string[]} */
 let shownColumns = [];
@@ -35,8 +39,7 @@ let shownCells = ""; // the columns and first rows, as JSON
 /** @type {HTMLElement | undefined} */
 let opener;
 
-const label = el("select", { id: "preview-label", onchange: () =>
-  read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }) });
+const label = el("select", { id: "preview-label", onchange: () => read({ label: label.value, as: "" }) });
 const as = el("select", { id: "preview-as", onchange: () => read({ as: as.value }) },
   el("option", { value: "" }, "Automatic"), el("option", { value: "labels" }, "Classification"), el("option", { value: "number" }, "Regression"));
 const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", onchange: readSheet, onkeydown: (/** @type {KeyboardEvent} */ event) => {
@@ -74,9 +77,10 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
       el("span", { id: "preview-stays", class: "muted small" })),
     outcome("preview-outcome")));
 
-/** @type {string[]} dropped names that the node's table lacks, such as those of an invitation */
-let notDropped = [];
-watchSetup((setup) => { notDropped = setup.not_dropped ?? []; });
+/** @param {string} column */
+const isTicked = (column) => column === reading.label || (ticks.get(column) ?? !isAmong(savedDrop, column));
+
+const untickedColumns = () => shownColumns.filter((column) => !isTicked(column));
 
 /**
  * isAmong compares names as the node does: without case and punctuation, unless they are two columns of this table.
@@ -97,22 +101,21 @@ function isAmong(names, name) {
 export async function openPreview(name, settings) {
   /** @type {import("./settings.js").Settings} */
   const from = name === settings.data ? settings : {};
-  reading = { data: name, label: from.label ?? "", as: from.as ?? "", sheet: from.sheet ?? "", drop: (from.drop ?? []).filter((column) => !notDropped.includes(column)) };
+  reading = { data: name, label: from.label ?? "", as: from.as ?? "", sheet: from.sheet ?? "" };
+  savedDrop = settings.drop ?? [];
+  ticks.clear();
   if (settings["hand-out"] && name !== settings.data) reading["hand-out"] = false; // nobody has agreed to hand out another file
   if (byId("preview").hidden && document.activeElement instanceof HTMLElement) opener = document.activeElement;
   byId("preview").hidden = true;
   showProgress("data-outcome", `Reading ${name}`);
   const named = reading.label, replaces = reading["hand-out"] === false;
-  if (!await read({}, "data-outcome")) return;
+  if (!await read({}, "data-outcome", [])) return;
   // A file with most of the model's features is a corrected table, so its hidden test goes on by default.
   const isCorrection = replaces && 2 * features.filter((feature) => shownColumns.includes(feature.name)).length > features.length;
   if (isCorrection) reading["hand-out"] = true;
-  if (isCorrection && shownColumns.includes(settings.label ?? "")) Object.assign(reading, { label: settings.label, as: settings.as ?? "" });
-  const target = teamTarget();
-  if (target && !named) reading.label = shownColumns.find((column) => isAmong([target], column)) ?? reading.label;
-  const drop = shownColumns.filter((column) => isAmong(settings.drop ?? [], column) && column !== reading.label); // ticks stay in a new file
-  const isNew = reading.label !== named || drop.length > reading.drop.length; // the notes of a guess tell how to name a column in a terminal
-  if (isNew && !await read({ drop }, "data-outcome")) return;
+  if (!named) preselectTarget(settings);
+  const isNew = reading.label !== named || untickedColumns().length > 0; // the notes of a guess tell how to name a column in a terminal
+  if (isNew && !await read({}, "data-outcome")) return;
   clearOutcome("data-outcome");
   fill("preview-title", name);
   goesOn.checked = isCorrection;
@@ -121,6 +124,18 @@ export async function openPreview(name, settings) {
   byId("preview").hidden = false;
   byId("preview-title").focus({ preventScroll: true });
   scrollTo(0, 0);
+}
+
+/**
+ * preselectTarget replaces the guessed target by the team's, or else the node's own, if the table has that column.
+ * @param {import("./settings.js").Settings} settings of the node
+ */
+function preselectTarget(settings) {
+  const find = (name = "") => name && shownColumns.find((column) => isAmong([name], column));
+  const ofTeam = find(teamTarget());
+  const own = settings.data && find(settings.label); // not that of the Iris example
+  reading.label = ofTeam || own || reading.label;
+  if (reading.label === own) reading.as = settings.as ?? "";
 }
 
 /** @param {import("./settings.js").Settings} settings as they would be */
@@ -141,11 +156,13 @@ export const whereItStays = (settings) =>
  * read asks the node how it reads the upload after one more choice. It reports whether the reply is shown.
  * @param {Partial<Reading>} choice
  * @param {string} [problems] the id of the element for them
+ * @param {string[]} [drop] by default the unticked columns; empty for a file or sheet whose columns are not known yet
  */
-async function read(choice, problems = "preview-outcome") {
+async function read(choice, problems = "preview-outcome", drop) {
   reading = { ...reading, ...choice };
+  drop ??= untickedColumns();
   const mine = ++requests;
-  const query = new URLSearchParams({ label: reading.label, as: reading.as, sheet: reading.sheet, drop: reading.drop.map(quoted).join(",") });
+  const query = new URLSearchParams({ label: reading.label, as: reading.as, sheet: reading.sheet, drop: drop.map(quoted).join(",") });
   byId("preview-rows").ariaBusy = "true";
   try {
     /** @type {Preview} */
@@ -160,8 +177,10 @@ async function read(choice, problems = "preview-outcome") {
   }
 }
 
-function readSheet() {
-  if (sheet.value !== reading.sheet) read({ sheet: sheet.value, label: "", drop: [] });
+async function readSheet() {
+  if (sheet.value === reading.sheet) return;
+  const isShown = await read({ sheet: sheet.value, label: "" }, "preview-outcome", []);
+  if (isShown && untickedColumns().length > 0) await read({});
 }
 
 /**
@@ -211,8 +230,10 @@ function labelLine(labels) {
  */
 function firstRows(columns, rows) {
   const heads = columns.map((name, i) => {
-    const box = el("input", { id: `keep-${i}`, type: "checkbox", "aria-label": `Use ${name}`, onchange: () =>
-      read({ drop: box.checked ? reading.drop.filter((other) => other !== name) : [...reading.drop, name] }) });
+    const box = el("input", { id: `keep-${i}`, type: "checkbox", "aria-label": `Use ${name}`, onchange: () => {
+      ticks.set(name, box.checked);
+      read({});
+    } });
     return el("th", { scope: "col" }, el("span", { class: "whole", title: name }, name), el("label", null, box, " use"), el("small", null));
   });
   return el("table", null,
@@ -229,7 +250,7 @@ function firstRows(columns, rows) {
 function markColumns(columns, unused) {
   const uses = columns.map((name) => {
     if (name === reading.label) return "predicted";
-    if (reading.drop.includes(name)) return "dropped";
+    if (!isTicked(name)) return "dropped";
     return unused.includes(name) ? "unused" : "used";
   });
   const rows = byId("preview-rows");
@@ -244,7 +265,8 @@ function markColumns(columns, unused) {
 function learn(event) {
   event.preventDefault();
   const { data } = reading;
-  const drop = [...reading.drop, ...notDropped.filter((column) => !isAmong(shownColumns, column))];
+  const absent = savedDrop.filter((name) => !isAmong(shownColumns, name)); // a later table may have them again
+  const drop = [...untickedColumns(), ...absent];
   change({ ...reading, drop }, "preview-outcome", ({ about, table_edits: edits }) => {
     byId("preview").hidden = true;
     const text = edits ? `You now hand out ${data}.\n${edits}` : `Your model is trained on ${data}.`;

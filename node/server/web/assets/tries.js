@@ -105,7 +105,14 @@ function drawTry(one, fullBar, bestLabel) {
       : el("button", { id: `back-${number}`, class: "chip", "aria-label": `Restore submission ${number}`, onclick: () => goBack(one) }, "Restore")));
 }
 
+/** @type {string[]} dropped names that the table lacks: they are no part of a submission, and must stay stored */
+let notDropped = [];
+watchSetup((setup) => { notDropped = setup.not_dropped ?? []; });
+
 /** @param {Try} one */
-const goBack = ({ number, settings, is_outdated: isOutdated }) => change(settings, "tries-outcome", () =>
-  ({ outcome: "tries-outcome", focus: "tries-outcome", text: isOutdated
-    ? `Retrained submission ${number} on the current table. Its new score replaces the outdated one.` : `Restored submission ${number}.` }));
+function goBack({ number, settings, is_outdated: isOutdated }) {
+  const text = isOutdated
+    ? `Retrained submission ${number} on the current table. Its new score replaces the outdated one.` : `Restored submission ${number}.`;
+  const drop = [...settings.drop, ...notDropped];
+  change({ ...settings, drop }, "tries-outcome", () => ({ outcome: "tries-outcome", focus: "tries-outcome", text }));
+}
