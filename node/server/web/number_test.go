@@ -50,6 +50,8 @@ func TestANumber(t *testing.T) {
 		const [plot, own] = [name.parentElement, name].map((element) => element.getBoundingClientRect());
 		return own.left > plot.left - 1 && own.right < plot.right + 1;
 	})`)
+	p.eval(`document.getElementById("code").open = true`)
+	p.see("#snippet p code", "prediction")
 	p.click("#why summary")
 	p.see("#reasons", "Mostly because area is 100")
 	p.wait(`document.querySelector("#reasons tbody tr:nth-child(2) rect.lowers").width.baseVal.valueAsString === "50%"`)

@@ -101,7 +101,22 @@ func TestKeepingRowsHereOnThePage(t *testing.T) {
 	p.see("#answer", "bo was not queried")
 	p = open(t, n.URL()) // the browser remembers the choice of #here
 	p.see("#answer", "bo was not queried")
+
+	p = open(t, n.PageLink())
+	p.see("#answer", "bo was not queried")
+	p.drop("weight,pulse,doctor\n60,70,Adams\n")
+	p.see("#scored .headline", "1 row")
+	p.holds(`/Predict locally. is on/.test(document.body.innerText) && !/offline/.test(document.body.innerText)`)
+	p.look("local-batch")
+	p.click("#to-test")
+	p.drop("weight,pulse,doctor,diagnosis\n60,70,Adams,well\n99,70,Adams,ill\n")
+	p.see("#tested", "Confusion matrix")
+	p.holds(`/Predict locally. is on/.test(document.body.innerText) && !/offline|go to the members/.test(document.body.innerText)`)
+	p.look("local-evaluation")
+	p.click("#to-ask")
 	p.click("#here")
+	p.click("#to-test")
+	p.holds(`!/Predict locally. is on/.test(document.body.innerText) && /go to the members/.test(document.body.innerText)`)
 	p.clean()
 
 	p = open(t, labs(t, privacy.Switches{Here: true}).URL())

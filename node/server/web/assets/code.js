@@ -1,5 +1,5 @@
 // The part of the tab "Ask" that shows the form's request as code.
-import { byId, copyBox, el, fill, prose } from "./dom.js";
+import { byId, copyBox, el, fill, prose, task } from "./dom.js";
 import { columns, row } from "./form.js";
 import { languages } from "./snippets.js";
 
@@ -44,7 +44,7 @@ export function showCode() {
   fill("snippet",
     el("div", { class: "picker", role: "group", "aria-label": "Language" }, languages.map(languageButton)),
     copyBox(code),
-    el("p", { class: "muted small" }, prose(language.hint), " The reply has the prediction in ", el("code", null, "label"), "."),
+    el("p", { class: "muted small" }, prose(language.hint), " The reply has the prediction in ", el("code", null, task.isNumber ? "prediction" : "label"), "."),
     needsPassword && el("p", { class: "small" }, "Some votes are for members only. Set ", el("code", null, "CAUCUS_PASSWORD"),
       " to the output of ", el("code", null, "caucus invite --password"), ", and keep it out of web pages."));
 }

@@ -55,7 +55,8 @@ function add(result, { header, rows, preview, members, votes, notes, doubts, num
   result.toCheck += doubts.length;
   result.differ += differ;
   preview.unvoted.forEach((n, i) => {
-    if (n > 0) result.silent.set(members[i], (result.silent.get(members[i]) ?? 0) + n);
+    const isAsked = !votes.some(({ name, outcome }) => name === members[i] && outcome === "not asked");
+    if (n > 0 && isAsked) result.silent.set(members[i], (result.silent.get(members[i]) ?? 0) + n);
   });
   for (const { name, reason } of votes) if (reason) result.reasons[name] = reason;
 }

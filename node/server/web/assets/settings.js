@@ -191,7 +191,7 @@ function agrees(question) {
     el("h2", { id: "confirm-title" }, "Are you sure?"),
     el("p", { id: "confirm-text" }, sentence(question)),
     el("form", { method: "dialog", class: "actions" },
-      el("button", { class: "primary", value: "yes" }, "Yes, change it"),
+      el("button", { class: "primary", value: "yes" }, "Yes, continue"),
       el("button", { autofocus: true }, "Cancel")));
   document.body.append(dialog);
   dialog.showModal();
