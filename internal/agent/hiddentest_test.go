@@ -151,6 +151,8 @@ func testARemovalTakesOnlyOneMarkOffTheBoard(t *simulation.T) {
 		t.Errorf("the board is %s", board)
 	}
 	teacher.has(teacher.send("GET /marks/1.csv", ""), `\n,bo,bayes,,1,it was removed from the team; its score was \d`)
+	teacher.serve("--drop", "grower,water", "--hand-out")
+	teacher.has(teacher.send("GET /marks/1.csv", ""), `\n,bo,bayes,,1,it was removed from the team; .*had the column water`)
 }
 
 func TestThePageLetsNothingOutUnread(t *testing.T) {

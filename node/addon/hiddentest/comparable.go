@@ -19,16 +19,20 @@ func (r result) whyUnranked() string {
 	switch {
 	case r.Reason != "":
 		return r.Reason
-	case r.HadOtherNumbers:
-		return "it was scored before most target values of the test changed"
-	case r.Mismatch != "":
-		return r.Mismatch
 	case r.IsRemoved && r.IsMailed:
 		return "its model file was replaced or removed"
 	case r.IsRemoved:
 		return "it was removed from the team"
 	}
-	return ""
+	return r.whyIncomparable()
+}
+
+// whyIncomparable says which edit of the test has made r's score incomparable with new ones, or returns "".
+func (r result) whyIncomparable() string {
+	if r.HadOtherNumbers {
+		return "it was scored before most target values of the test changed"
+	}
+	return r.Mismatch
 }
 
 // tolerance is how many test rows may be edited for a score that keeps its rank: 5%, and at least one.
@@ -153,7 +157,8 @@ func (r result) note() string {
 			notes = append(notes, note)
 		}
 	}
-	isComparable := r.Mismatch == "" && !r.HadOtherNumbers
+	isComparable := r.whyIncomparable() == ""
+	add(r.IsRemoved && !isComparable, r.whyIncomparable())
 	add(r.IsTooGood, "suspected leakage: it scores far better on the test than on its own rows")
 	add(r.ByCopy, "its lent model was scored, which cannot report whether it was trained on test rows")
 	add(isComparable && r.IsOutdated, "outdated score from before the test's classes or rows changed, so it is not in the ensemble")
