@@ -156,11 +156,16 @@ func TestTicksAndTheTargetStayInANewFile(t *testing.T) {
 
 	upload("#welcome-data", "ship.csv", ship)
 	p.press("#keep-5", " ")
+	p.press(`[aria-label="Use Embarked"]`, " ")
 	train("Sex")
 	upload("#data-other", "ship.csv", ship)
 	p.see("#preview-title", "ship-2.csv")
 	p.see("#preview-rows th.dropped", private)
 	p.see("#preview-rows th.predicted", "Sex")
+	p.press("#preview .cancel", kb.Enter)
+
+	upload("#data-other", "ports.csv", "size,deck,Embarked\n"+strings.Repeat("1,low,S\n2,low,C\n8,high,S\n9,high,C\n", 10))
+	p.see("#preview-rows th.dropped", "Embarked") // as the last column, it would be the guessed target
 	p.press("#preview .cancel", kb.Enter)
 
 	// The column stays dropped after a table that lacks it, and after being the target for a moment.

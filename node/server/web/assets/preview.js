@@ -134,8 +134,9 @@ function preselectTarget(settings) {
   const find = (name = "") => name && shownColumns.find((column) => isAmong([name], column));
   const ofTeam = find(teamTarget());
   const own = settings.data && find(settings.label); // not that of the Iris example
-  reading.label = ofTeam || own || reading.label;
-  if (reading.label === own) reading.as = settings.as ?? "";
+  const guess = isAmong(savedDrop, reading.label) ? "" : reading.label; // the node then guesses again, without that column
+  reading.label = ofTeam || own || guess;
+  if (own && reading.label === own) reading.as = settings.as ?? "";
 }
 
 /** @param {import("./settings.js").Settings} settings as they would be */
