@@ -208,6 +208,8 @@ func (p *plan) notDropped() []string {
 		return p.Settings.Drop
 	case p.config.Table == nil:
 		return nil
+	case p.config.Table.InFile == nil: // images
+		return p.Settings.Drop
 	}
 	return p.config.Table.NotDropped
 }

@@ -90,6 +90,7 @@ func apply(stored Stored, c Change) (r Result) {
 	r.Notes = append(r.Notes, declinedNotes(now, invited)...)
 	r.Notes = append(r.Notes, liftedNotes(stored.Saved(), now)...)
 	typed := withoutColumns(slices.Concat(given.columns(), added.Drop, c.OwnDrop), before.columns()...)
+	typed = slices.DeleteFunc(typed, before.Drops) // the web UI repeats them as the last table spelled them
 	r.Optional = withoutColumns(now.columns(), typed...)
 
 	now = now.withDefaultModel(before, c.OtherTask)

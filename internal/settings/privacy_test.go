@@ -3,6 +3,8 @@ package settings_test
 import (
 	"strings"
 	"testing"
+
+	"caucus/internal/settings"
 )
 
 func TestSwitchesOutliveDamagedSettings(t *testing.T) {
@@ -70,5 +72,13 @@ func TestAFileThatLiftsAnInvitedRestrictionGetsANote(t *testing.T) {
 	start(t, root, "--config open.yaml --members-only --join http://a:1")
 	if _, notes := start(t, root, "--config open.yaml"); !strings.Contains(strings.Join(notes, ""), "has --members-only=false") {
 		t.Errorf("got %q", notes)
+	}
+}
+
+func TestASavedDropInAnotherSpellingNeedNotBeInTheNextTable(t *testing.T) {
+	first := settings.Apply(settings.Stored{}, command(t, "--data a.csv --drop TOWN"))
+	next := settings.Apply(first.Stored, command(t, "--data b.csv --drop town,age"))
+	if got := strings.Join(next.Optional, ","); got != "town" {
+		t.Errorf("the table may lack %q", got)
 	}
 }

@@ -90,7 +90,8 @@ def share(
     rowwise : bool, optional
         True declares that the model and `prepare` treat each row independently, which is checked on a few rows.
         Then waiting requests are merged into one call, and `prepare` gets only the input rows. By default, only
-        known classes of scikit-learn, XGBoost, LightGBM and CatBoost without `prepare` are; see `Node.rowwise`.
+        common estimators of scikit-learn, XGBoost, LightGBM and CatBoost without `prepare` count as row-wise.
+        `Node.rowwise` tells whether yours does.
     weights : dict, optional
         This node's vote weights by member name, instead of learned ones: see `Classifier`. An unknown name gives a
         warning with the predictions, since that member may join later.
