@@ -71,6 +71,12 @@ func TestAUselessMemberWithManyRowsIsMutedAndNamed(t *testing.T) {
 		if c := reply(t, nodes[0], illPatient+"&method=soft"); strings.Contains(fmt.Sprint(c.Notes), "muted") {
 			t.Errorf("equal weights have the notes %v", c.Notes)
 		}
+		for _, e := range []api.Evaluation{scoreboard(t, nodes[0], 3), onFile(t, nodes[0], patients(10, 9, "0", "1"))} {
+			all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.Notes, e.Notes))))
+			if strings.Count(fmt.Sprint(all), "cy is muted") != 1 || strings.Count(fmt.Sprint(e.Notes), "--trust cy") != 1 {
+				t.Errorf("the weights have the notes %q, and the evaluation %q", w.Notes, e.Notes)
+			}
+		}
 		checkPackVotesAlike(t, nodes[0])
 
 		nodes[0].Close()

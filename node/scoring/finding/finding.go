@@ -56,6 +56,7 @@ var (
 		`{{if .error}}an MAE of {{off .error}}{{else}}an accuracy of {{percent .accuracy}}{{end}}`}
 	Autocorrelated = Kind{"autocorrelated", "these folds are random, but consecutive rows are alike, so the scores may be optimistic. Evaluate on later rows"}
 	Muted          = Kind{"muted", "{{.note}}"}
+	PartOfRows     = Kind{"part_of_rows", `the ensemble's score includes {{.member}} on only {{count .rows}} of its {{rows .of ""}}`}
 	MissingVotes   = Kind{"missing_votes", "some members did not vote on all rows: {{.who}}"}
 	RowsSent       = Kind{"rows_sent", "the rows were sent to the members, without the target column"}
 )

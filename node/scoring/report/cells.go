@@ -26,6 +26,10 @@ const (
 	weightAnyone       = "for anyone"
 )
 
+// minIntervalRows is the fewest rows for which an MAE is shown with its confidence interval. That is a normal
+// approximation, which is too narrow on few rows, and has no width on one.
+const minIntervalRows = 20
+
 // columnLabels has the heading of each column whose title is not shown as it is.
 var columnLabels = map[string]string{
 	accuracy: "accuracy", accuracyDecimal: "accuracy", mae: "MAE", confidenceInterval: "95% CI", weightAnyone: "weight (for anyone)",
@@ -145,7 +149,7 @@ func formatScore(s, joint api.Score) map[string]string {
 	if n := s.Number; n != nil && joint.Number != nil {
 		round := func(x float64) string { return ml.Thousands(ml.Round(x, joint.Number.Error/10)) }
 		text[mae], text[rmse], text[r2] = round(n.Error), round(n.RMSE), strings.Replace(fmt.Sprintf("%.2f", n.R2), "-0.00", "0.00", 1)
-		if n.High != 0 {
+		if n.High != 0 && s.Counted >= minIntervalRows {
 			text[confidenceInterval] = round(n.Low) + " to " + round(n.High)
 		}
 		return text

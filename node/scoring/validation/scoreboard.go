@@ -30,6 +30,7 @@ type Board struct {
 	bounds   []*api.UpperBound     // for each voter, its score on rows that it may have trained on
 	twins    []int                 // for each voter, how many rows have the same features as several of its training rows
 	lastCase int                   // Row.Case of the previous row, to count duplicates or one person's rows as one case
+	hasRows  bool                  // some row was added, even if nobody voted on it
 }
 
 // NewBoard returns an empty leaderboard. An empty method or audience (--for) selects the default.
@@ -68,6 +69,7 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 	}
 	add(row.Answer, b.votes(vote.Rank, row, b.combiner.Method, factors))
 	b.lastCase = row.Case
+	b.hasRows = true
 }
 
 // comparable returns the rows on which members can be compared fairly. For each member, it drops the rows that the member
@@ -92,10 +94,8 @@ func (b *Board) comparable(rows []Row) []Row {
 // Scoreboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
 // ensemble prediction is cross-validated: each of five folds uses the vote weights fitted on the other four.
 func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFinding) *api.Evaluation {
-	rows, onlyLabelled := r.rankingRows()
-	if r.Test != nil {
-		rows, onlyLabelled = r.Test, true
-	}
+	rows, about := r.scoredRows()
+	onTable := about == finding.OnTable || about == finding.OnBoth
 	if r.TableRows == 0 && len(rows) == 0 {
 		none := finding.NoRows.With()
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.EvaluationFinding{none}}
@@ -110,17 +110,26 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFind
 	if b.combiner.IsPersonal() {
 		b.anyone = r.meanShares(method, api.ForAnyone)
 	}
-	about := finding.OnTable
+	byCopy := func(m *team.Member) bool { return m.Lent != nil && (onTable || !m.Online) }
+	return b.finish(about, r.TableRows, onTable, byCopy, notes)
+}
+
+// scoredRows returns the rows for Scoreboard, and the finding that names them. Labelled rows join the table only if
+// they add no member: the ensemble's score would seem to include it, although most rows lack its vote.
+func (r *Result) scoredRows() ([]Row, finding.Kind) {
+	rows, onlyLabelled := r.rankingRows()
+	rankedOnTable := r.countRanked(r.table)
 	switch {
 	case r.Test != nil:
-		about = finding.OnTest
+		return r.Test, finding.OnTest
 	case onlyLabelled:
-		about = finding.OnLabelled
-	case len(r.Labelled) > 0:
-		about = finding.OnBoth
+		return rows, finding.OnLabelled
+	case rankedOnTable == 0 && len(r.Labelled) > 0:
+		return rows, finding.OnBoth
+	case len(r.Labelled) == 0 || r.countRanked(rows) > rankedOnTable:
+		return r.Table, finding.OnTable
 	}
-	byCopy := func(m *team.Member) bool { return m.Lent != nil && (!onlyLabelled || !m.Online) }
-	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
+	return rows, finding.OnBoth
 }
 
 // AddFile scores rows of a test file, using the vote weights learnt so far. It returns a FileResult for each member whose
@@ -165,7 +174,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	if onTable {
 		notes = append(notes, b.tableNotes(e.Members)...)
 	}
-	if muted := b.Trust.MutedNote(v.Voters...); muted != "" {
+	if muted := b.mutedNote(); muted != "" {
 		notes = append(notes, finding.Muted.With("note", muted))
 	}
 	allUnseen, canVote, measured := true, 0, 0
@@ -193,6 +202,9 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		if m.CanVote() && (s.Counted > 0 || hasWeight) {
 			canVote++
 		}
+		if hasWeight && s.Counted > 0 && s.Rank == 0 {
+			notes = append(notes, finding.PartOfRows.With("member", m.Name, "rows", s.Counted, "of", e.Joint.Counted))
+		}
 		allUnseen = allUnseen && s.AtMost == nil
 		if s.Counted > 0 {
 			measured++
@@ -216,6 +228,13 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
 	e.Method, e.Target = b.combiner.Method, v.Self.Target
 	return &e
+}
+
+// mutedNote names the muted members, with the same advice as the notes on predictions and weights.
+func (b *Board) mutedNote() string {
+	v := *b.View
+	v.Trust = b.Trust // the view is older than this validation
+	return v.MutedWarning(v.Voters...).ForOwner()
 }
 
 // addCounts sets Score.Counts, each voter's share of the vote weight. It also sets CountsAnyone, the share when this node's
@@ -306,7 +325,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.MissedTest, nil
 	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
 		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers(), "swapped", b.Own.Doubts[m.ID].Swapped}
-	case OnTable(m) == vote.Learnt && b.Table == nil:
+	case OnTable(m) == vote.Learnt && !b.hasRows:
 		return finding.Untestable, nil
 	}
 	return finding.NoAnswer, nil

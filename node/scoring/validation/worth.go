@@ -59,7 +59,7 @@ func (r *Result) worth(
 	score := func(answers []vote.Result) float64 { return stat.Mean(set.Scores(answers), nil) }
 	var found []api.EvaluationFinding
 	better := 0
-	if len(set) >= weight.MinRows {
+	if countTeamRows(set) >= weight.MinRows {
 		scored := w
 		scored.Rows, scored.Number = len(set), v.Self.Number != nil
 		scored.Alone, scored.Together, scored.Anyone = score(set.OwnAnswers()), score(personal), score(anyone)
@@ -96,6 +96,17 @@ func (r *Result) worth(
 	}
 	w.Text = finding.Join(found...)
 	return w
+}
+
+// countTeamRows returns the number of rows on which a teammate has voted. The others show only this node's model.
+func countTeamRows(set weight.ValidationSet) (rows int) {
+	isReal := func(b vote.Ballot) bool { return b.Abstain == "" && b.Origin != vote.StandIn }
+	for _, row := range set {
+		if slices.ContainsFunc(row.Votes[1:], isReal) {
+			rows++
+		}
+	}
+	return rows
 }
 
 // figures returns the sentence with the scores behind a verdict (positive: the team is better, negative: worse). It resets

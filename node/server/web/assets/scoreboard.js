@@ -68,7 +68,7 @@ function scores({ cells, joint, anyone }, titles) {
     const figures = titles.map((title) => (title === "likely" ? likely : text[title]) ?? "");
     return [
       el("span", { class: COLOURS[kind] }, whole(`${label ?? name}${anyone && kind === "joint" ? " (for your rows)" : ""}`), model && model !== name && el("small", { class: "muted" }, whole(model)),
-        answered !== joint.counted && el("small", { class: "muted" }, `${count(answered)} rows`)),
+        answered !== joint.counted && el("small", { class: "muted" }, answered === 1 ? "1 row" : `${count(answered)} rows`)),
       bar([[length, COLOURS[kind]]], likely ? [line(low, 0.5, high, 0.5)] : []),
       ...figures.map((figure) => (figure === "-" ? "\u2013" : figure)),
     ];
