@@ -7,7 +7,8 @@
 //
 //  1. It is beaten: another model is significantly better, and has more than four times its gain. In classification,
 //     the member also has at most 90% of that model's balanced accuracy above chance. So nobody is muted
-//     for poor calibration alone, such as balanced class weights cause.
+//     for poor calibration alone, such as balanced class weights cause. The Brier score of a member without
+//     probabilities rests on made-up ones, so there the factor of four must hold for that accuracy, too.
 //  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's. That may be
 //     counted with or without copies: in a class, all the honest members may have the same model.
 //
@@ -64,12 +65,6 @@ type Skill struct {
 	Accuracy float64 // balanced accuracy above chance; 0 in regression
 }
 
-// IsFarBelow reports whether the gap to a rival is large enough to mute a member.
-func (s Skill) IsFarBelow(rival Skill) bool {
-	isInaccurate := s.Accuracy <= minAccuracyShare*max(rival.Accuracy, 0)+vote.Epsilon
-	return isInaccurate && s.Gain < minGainShare*max(rival.Gain, 0)
-}
-
 // A Verdict is the result for one member. It is the zero value if too few rows could be used.
 type Verdict struct {
 	IsBeaten  bool
@@ -82,6 +77,18 @@ type Verdict struct {
 	Baseline float64 // that of the best constant prediction
 	Best     int     // the other voter with the lowest loss
 	BestLoss float64
+
+	isLabelOnly bool // it gave no probabilities
+}
+
+// IsFarBelow reports whether the gap to a rival is large enough to mute the member.
+func (v Verdict) IsFarBelow(rival Skill) bool {
+	accuracyShare := minAccuracyShare
+	if v.isLabelOnly {
+		accuracyShare = minGainShare
+	}
+	isInaccurate := v.Skill.Accuracy <= accuracyShare*max(rival.Accuracy, 0)+vote.Epsilon
+	return isInaccurate && v.Skill.Gain < minGainShare*max(rival.Gain, 0)
 }
 
 // Run returns a verdict for each voter.
@@ -109,6 +116,7 @@ func (e Evidence) verdict(voter int) Verdict {
 	v := Verdict{Rows: len(own), Loss: stat.Mean(own, nil), Baseline: stat.Mean(baseline, nil), Best: -1}
 	gain := func(loss float64) float64 { return (v.Baseline - loss) / cmp.Or(v.Baseline, 1) }
 	v.Skill = Skill{gain(v.Loss), accuracyAboveChance(audited, voter)}
+	v.isLabelOnly = !slices.ContainsFunc(audited, func(row weight.Row) bool { return !row.Votes[voter].LabelOnly })
 	isAhead := make([]bool, len(e.Seats)) // whether a voter beats both the member and the baseline
 	for i := range e.Seats {
 		if i == voter {
@@ -122,7 +130,7 @@ func (e Evidence) verdict(voter int) Verdict {
 		}
 		isAhead[i] = loss < min(v.Loss, v.Baseline)
 		rival := Skill{gain(loss), accuracyAboveChance(witnesses, i)}
-		if v.Skill.IsFarBelow(rival) && weight.ZScore(floats.SubTo(other, own, other)) > significantZ {
+		if v.IsFarBelow(rival) && weight.ZScore(floats.SubTo(other, own, other)) > significantZ {
 			if !v.IsBeaten || rival.Gain > v.Rival.Gain {
 				v.Rival = rival
 			}

@@ -90,6 +90,8 @@ func TestWhoIsMuted(t *testing.T) {
 	knowsOneClass := func(*rand.Rand, weight.Row) vote.Ballot {
 		return vote.Ballot{Probabilities: []float64{1, 0}, Unseen: []int{1}}
 	}
+	labelOnly := func(b *vote.Ballot) { *b, _ = vote.New(b.Label, nil, 0, []int{0, 1}, 2) }
+	modest := withAccuracy(0.7)
 	weak := withAccuracy(0.6)
 	unsure := good.with(func(b *vote.Ballot) { b.Probabilities = vote.FromLabel(b.Label, 0.52, 2) })
 	constant := func(*rand.Rand, weight.Row) vote.Ballot { return vote.Ballot{Probabilities: []float64{0.5, 0.5}} }
@@ -105,6 +107,9 @@ func TestWhoIsMuted(t *testing.T) {
 		{"not a model that is merely weaker", 300, []model{good, good, withAccuracy(0.8)}, nil},
 		{"a model that has learned only the class frequencies", 100, []model{good, good, constant}, []int{2}},
 		{"not an accurate model with timid probabilities", 300, []model{good, good, unsure}, nil},
+		{"not for made-up probabilities", 1000, []model{modest, modest, withAccuracy(0.63).with(labelOnly)}, nil},
+		{"guesses without probabilities", 1000, []model{modest, modest, withAccuracy(0.5).with(labelOnly)}, []int{2}},
+		{"swapped classes without probabilities", 100, []model{good, good, swapped.with(labelOnly)}, []int{2}},
 		{"not on 19 rows", 19, []model{good, good, swapped}, nil},
 		{"not by half of the team", 100, []model{good, swapped}, nil},
 		{"not by a minority", 100, []model{good, swapped, swapped}, nil},

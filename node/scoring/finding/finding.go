@@ -131,7 +131,8 @@ var (
 
 	AuditFigures = Kind{"audit", `on {{rows .rows ""}}{{if .centroids}} or their centroids{{end}}, {{.member}} has ` +
 		"{{if .number}}an MAE{{else}}a Brier loss{{end}} of " +
-		"{{off .loss}}, against {{off .best_loss}} for {{.best}} and {{off .baseline}} for the baseline"}
+		"{{off .loss}}, against {{off .best_loss}} for {{if .stand_in}}a built-in model on the table of {{end}}" +
+		"{{.best}} and {{off .baseline}} for the baseline"}
 )
 
 const (

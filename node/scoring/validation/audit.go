@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/scoring/audit"
 	"caucus/node/scoring/finding"
@@ -118,7 +119,7 @@ func (r *Result) stands(m *team.Member, earlier team.Verdict, now audit.Verdict)
 		return true
 	}
 	othersAreMajority := 2*(present-1) > present+absent
-	return (lacksVotes || !othersAreMajority) && now.Skill.IsFarBelow(audit.Skill(earlier.Rival))
+	return (lacksVotes || !othersAreMajority) && now.IsFarBelow(audit.Skill(earlier.Rival))
 }
 
 // attendance counts the members with this node's task that can vote now, and those that cannot.
@@ -143,10 +144,12 @@ func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
 		if !r.Trust.FailsAudit(m) || verdict.Rows == 0 {
 			continue
 		}
+		onCentroids := j > 0 && len(r.Means) > 0
+		isStandIn := onCentroids && verdict.Best == 0 && !ml.IsBuiltIn(r.View.Self.Model)
 		notes = append(notes, finding.AuditFigures.With(
 			"member", m.Name, "rows", verdict.Rows, "number", r.View.Self.Number != nil, "loss", verdict.Loss,
 			"best", r.View.Voters[verdict.Best].Name, "best_loss", verdict.BestLoss, "baseline", verdict.Baseline,
-			"centroids", j > 0 && len(r.Means) > 0))
+			"centroids", onCentroids, "stand_in", isStandIn))
 	}
 	return notes
 }
