@@ -26,7 +26,7 @@ Every node serves Prometheus metrics at ~GET /metrics~. The bearer token is the 
 curl -H "Authorization: Bearer $(caucus invite --metrics-token)" http://localhost:5001/metrics
 ~~~
 
-A round is one request to all members, for one row or a batch. The [HTTP reference](http-api.md#reply-fields) explains each ~status~ and ~outcome~. A guest is a client without the password. The series of each ~state~, ~status~, ~outcome~ and ~result~ start at 0; others appear with their first value. No label holds a feature value.
+These metrics count each request to all members as a round, also a batch, which ~caucus rounds~ does not list. The [HTTP reference](http-api.md#reply-fields) explains each ~status~ and ~outcome~. A guest is a client without the password. The series of each ~state~, ~status~, ~outcome~ and ~result~ start at 0; others appear with their first value. No label holds a feature value.
 
 | Name | Type | Labels | Description |
 | --- | --- | --- | --- |

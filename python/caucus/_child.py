@@ -1,6 +1,5 @@
 """Runs the program caucus as a child, which ends with this Python (see internal/agent/child.go)."""
 
-import atexit
 import contextlib
 import itertools
 import json
@@ -10,7 +9,6 @@ import subprocess
 import sysconfig
 import tempfile
 import threading
-import weakref
 from collections.abc import Iterable
 from typing import Any
 
@@ -32,7 +30,6 @@ class Child:
             start_new_session=True,  # so that interrupting a cell does not stop it
             creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
         )
-        _children.add(self)
         if self.process.stdin and hasattr(os, "register_at_fork"):  # worker processes must not hold that end
             os.register_at_fork(after_in_child=self.process.stdin.close)
 
@@ -61,21 +58,6 @@ class Child:
         self.process.wait()
         self.process.stdout.close()
         self.log.close()
-
-
-_children: weakref.WeakSet[Child] = weakref.WeakSet()
-
-
-@atexit.register
-def _await_children() -> None:
-    """Stop the nodes before Python ends. The next command would otherwise find them running, and start new ones."""
-    processes = [child.process for child in _children]
-    for process in processes:
-        with contextlib.suppress(OSError):
-            process.stdin.close()
-    for process in processes:
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            process.wait(timeout=15)
 
 
 def program() -> str:
