@@ -85,7 +85,7 @@ func (d Disk) OpenFree(root, folder string) (*Folder, error) {
 		return nil, CannotWrite(f.path, err)
 	}
 	f.lock = flock.New(f.Path("lock"))
-	free, err := f.lock.TryLock()
+	free, err := f.tryLock()
 	if err != nil {
 		return nil, CannotWrite(f.Path("lock"), err)
 	}

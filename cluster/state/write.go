@@ -52,6 +52,7 @@ func (f *Folder) Move(from, to string) error {
 
 // Close retries failed writes once more, and unlocks the folder.
 func (f *Folder) Close() error {
+	defer f.unmarkStopping()
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	f.retry()
