@@ -90,8 +90,11 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	c.Change.Typed = n.parent.arguments(c.Change.Typed)
 	n.parent.person = c.Change.Typed.Person
 	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
-	if !c.Parent.Unnamed {
-		c.Change.Related = []settings.Settings{last.Namesake(given.StateRoot, given.Name)}
+	c.Change.Related = []settings.Settings{last.Namesake(given.StateRoot, given.Name)}
+	if isSecond := given.Name != "" && folder.Name() != given.Name; isSecond && len(given.Join) == 0 {
+		const text = "%s still runs in another kernel or terminal, so this is another node, %s. " +
+			"To keep your team, stop the first one, and share again"
+		last.Notes = append(last.Notes, fmt.Sprintf(text, given.Name, folder.Name()))
 	}
 	return n.run(ctx, resume.Decide(folder, last, c.Change))
 }
@@ -267,6 +270,7 @@ func (n *notebook) startNotes(team api.Members) (notes []string) {
 func (n *notebook) await(ctx context.Context) (*change, error) {
 	select {
 	case <-ctx.Done():
+		n.folder.MarkStopping()
 		return nil, nil
 	case err := <-n.node.Failed():
 		return nil, err

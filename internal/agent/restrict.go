@@ -43,7 +43,8 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 	case d.parent.rows != nil || isOwnFile:
 		d.lacksPersons = true
 		d.PersonCounts = make([]map[string]int, len(card.Columns))
-		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. %v"
+		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. " +
+			"Scores may be optimistic, as a person's rows can be in several folds. %v"
 		h.note(d, fmt.Sprintf(text, wanted.Person, advice.ChoosePerson))
 		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
 	}

@@ -203,3 +203,24 @@ func TestAChangeOnANearlyFullDiskLeavesTheNodeRunning(t *testing.T) {
 		bo.eventually("GET /members", `"model":"tree"`)
 	})
 }
+
+func TestAScriptIsToldThatDropEndsAlsoIfTheTableLacksTheColumn(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "ana")
+		ana.serve(ana.write("a.csv", visits()), "--model=tree", "--drop=illness")
+		ana.serve(ana.write("b.csv", plants(1))).shows(`the setting "drop" was for another table`)
+	})
+}
+
+func TestADefaultNameBringsItsRestrictions(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "ana").start("--model=tree", "--here")
+		name := ana.members().Members[0].Name
+		if !*ana.start(ana.write("b.csv", plants(1)), "--model=tree", "--name", name).settings().Here {
+			t.Error(ana.Terminal())
+		}
+		if *ana.start("--name", name, "--here=false").start("--name", name).settings().Here {
+			t.Error("the owner cannot lift it")
+		}
+	})
+}

@@ -3,6 +3,7 @@ package aggregate
 import (
 	"context"
 	"strconv"
+	"strings"
 
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
@@ -29,6 +30,7 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given question.Rows, 
 	}
 	for _, reply := range a.classless.TestAnswers() {
 		// Any other reply may be a valid probability or sentence.
+		reply.Label = strings.TrimSuffix(reply.Label, ".0")
 		if _, err := strconv.Atoi(reply.Label); err == nil && isOther(reply) {
 			return reply.Label
 		}

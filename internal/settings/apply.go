@@ -52,7 +52,8 @@ func Apply(stored Stored, c Change) Result {
 	}
 	r := apply(Stored{Effective: before}, c)
 	call := r.Stored.Effective
-	r.Stored = apply(stored, Change{FrontEnd: c.FrontEnd, Typed: lasts(c.Typed).Merge(c.Typed.Only(Join))}).Stored
+	lasting := Change{FrontEnd: c.FrontEnd, Typed: lasts(c.Typed).Merge(c.Typed.Only(Join)), Related: c.Related}
+	r.Stored = apply(stored, lasting).Stored
 	r.Stored.call = &call
 	return r
 }
@@ -89,6 +90,9 @@ func apply(stored Stored, c Change) (r Result) {
 	now = now.saving(added).saving(invited)
 	r.Notes = append(r.Notes, declinedNotes(now, invited)...)
 	r.Notes = append(r.Notes, liftedNotes(stored.Saved(), now)...)
+	if earlier.IsOn(Drop) && !now.Has(Drop) && stored.endsDrop(given, c.FrontEnd) {
+		r.Notes = append(r.Notes, turnedOffNote(Drop, "table"))
+	}
 	typed := withoutColumns(slices.Concat(given.columns(), added.Drop, c.OwnDrop), before.columns()...)
 	typed = slices.DeleteFunc(typed, before.Drops) // the web UI repeats them as the last table spelled them
 	r.Optional = withoutColumns(now.columns(), typed...)
@@ -105,11 +109,16 @@ func apply(stored Stored, c Change) (r Result) {
 // columns returns the names in the restrictions.
 func (s Settings) columns() []string { return append(slices.Clip(s.Drop), s.Person) }
 
+// endsDrop reports whether a program replaces one table by another. It states all that it wants.
+func (s Stored) endsDrop(given Settings, from FrontEnd) bool {
+	replacesTable := s.Effective.HasTable() && given.HasTable() && given.Data != s.Effective.Data
+	return replacesTable && (from == Shell || from == API)
+}
+
 // keptDrop returns the dropped columns after a change that omits them.
 func (s Stored) keptDrop(given Settings, from FrontEnd) Settings {
 	earlier := s.Effective
-	replacesTable := earlier.HasTable() && given.HasTable() && given.Data != earlier.Data
-	if replacesTable && (from == Shell || from == API) { // a program states all that it wants
+	if s.endsDrop(given, from) {
 		return Settings{}
 	}
 	kept := earlier.Only(Drop)

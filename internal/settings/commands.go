@@ -30,6 +30,8 @@ func (l *Last) CalledBy(all []*Last) string {
 	switch {
 	case s.Config != "" && !overridesFile:
 		return s.Only(Config).Flags()
+	case !unnamed(l) && strings.HasPrefix(l.Folder, s.Name+"-"): // it has started beside its namesake
+		return " --node " + shell.Quote(l.Folder)
 	case !unnamed(l):
 		return s.Only(Name).Flags()
 	case s.HasSecrets(model):

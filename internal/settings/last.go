@@ -117,20 +117,21 @@ func (l *Last) OthersWithTable(given Settings, others []*Last) (found []Settings
 	return found
 }
 
-// Namesake returns the restrictions of the node in root that a name selects, unless that is l. They also hold for an export
-// under its name, and for the second node that starts because it still runs.
+// Namesake returns the restrictions of the other nodes in root that have a name, as their folder or as teammates see it.
+// They also hold for an export under that name, and for a second node that takes it.
 func (l *Last) Namesake(root, name string) Settings {
-	if state.CheckName(name) != nil || strings.EqualFold(name, l.Folder) {
+	hasOwnFolder := strings.EqualFold(name, l.Folder)
+	hasRun := l.Port != ""
+	if state.CheckName(name) != nil || hasOwnFolder && hasRun {
 		return Settings{}
 	}
-	named := Choose(ReadAll(root), Request{Given: Settings{Name: name}})
-	if named == nil { // only notebooks have started it, if it exists
-		named = ReadLast(filepath.Join(root, name))
+	found := ReadLast(filepath.Join(root, name)).Effective.Restrictions()
+	for _, other := range ReadAll(root) {
+		if other.Name == name && other.Folder != l.Folder {
+			found = found.tightened(other.Effective)
+		}
 	}
-	if named.Folder == l.Folder {
-		return Settings{}
-	}
-	return named.Effective.Restrictions()
+	return found
 }
 
 // readTeam loads the token, the teammates and whether there are labelled rows. node.Start reports damaged files.

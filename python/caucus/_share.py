@@ -195,6 +195,8 @@ def share(
     holders = await_copies(node, with_votes=lends_answers)
     if lends_answers:
         tell_holders(holders)
+    elif "in_copy" in started and started.get("teammates") and not holders:
+        print('No online teammate has stored this model. Wait for one, or send a file: node.save("NAME.caucus")')
     return node
 
 

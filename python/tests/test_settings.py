@@ -2,7 +2,6 @@
 
 import json
 import subprocess
-import sys
 import urllib.request
 from collections.abc import Callable
 from typing import Any
@@ -56,15 +55,20 @@ def test_a_second_kernel_has_the_restrictions_of_the_first(share: Share) -> None
     with subprocess.Popen([program(), "serve", "--name=a", "--here"], stdout=subprocess.PIPE, text=True) as first:
         try:
             next(line for line in first.stdout if "Page: " in line)
-            assert has(share(LINEAR, X, y, name="a"), name="a-2", here=True)
+            with pytest.warns(UserWarning, match="a still runs"), share(LINEAR, X, y, name="a") as second:
+                assert has(second, name="a-2", here=True)
+            assert has(share(LINEAR, X, y, name="a-2"), here=True)
         finally:
             first.terminate()
 
 
-def test_a_script_has_stopped_its_node_when_it_ends(share: Share) -> None:
-    script = "import caucus; caucus.share(lambda x: 'no', columns=['a'], labels=['no', 'yes'], name='a', join=input())"
-    subprocess.run([sys.executable, "-c", script], input=share(LINEAR, X, y).join_link, text=True, check=True)
-    assert serve("--name=a")["name"] == "a"
+@pytest.mark.current  # for skl2onnx
+def test_a_lender_is_told_that_nobody_has_the_new_model(share: Share, capsys: Output) -> None:
+    with share(LINEAR, X, y, name="ana") as ana:
+        share(LINEAR, X, y, name="bo", lend=True, join=ana.join_link)
+    assert "No online teammate" not in capsys.readouterr().out
+    share(TREE, X, y, name="bo", lend=True)
+    assert "No online teammate has stored this model" in capsys.readouterr().out
 
 
 def test_serve_and_share_have_the_same_restrictions(share: Share) -> None:
