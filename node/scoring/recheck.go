@@ -16,6 +16,7 @@ const recheckInterval = 5 * time.Minute
 type rechecks struct {
 	labelled  int      // View.Labelled in the previous view
 	wasUp     team.IDs // the external models that were up in it
+	wasDown   team.IDs // those that were down
 	isUseDue  atomic.Bool
 	lastInUse atomic.Int64 // Unix time of the last recheck that a prediction triggered, or of the start
 }
@@ -35,17 +36,22 @@ func (r *rechecks) isDueAfterRound() bool {
 func (r *rechecks) schedule(v *team.View, cache *collect.Cache) (isDue bool) {
 	isAllDue := r.isUseDue.Swap(false) || v.Labelled != r.labelled
 	r.labelled = v.Labelled
-	var isUp team.IDs
+	var isUp, isDown team.IDs
 	for _, m := range v.Voters {
-		if !collect.CanChange(m) || m.ModelDown {
+		if !collect.CanChange(m) {
+			continue
+		}
+		if m.ModelDown {
+			isDown = append(isDown, m.ID)
 			continue
 		}
 		isUp = append(isUp, m.ID)
 		if isAllDue || !r.wasUp.Has(m.ID) {
-			cache.Recheck(m.ID)
+			cache.Recheck(m.ID, r.wasDown.Has(m.ID))
 			isDue = true
 		}
 	}
 	r.wasUp = isUp
+	r.wasDown = isDown
 	return isDue
 }

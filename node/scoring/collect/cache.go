@@ -61,7 +61,7 @@ type Cache struct {
 	Limits Limits
 	runs   uint64 // number of evaluation runs
 
-	due map[identity.ID]bool // the members to recheck in this run
+	due map[identity.ID]bool // the members to recheck in this run; true after an outage
 
 	mu         sync.Mutex // guards the fields below among the goroutines of Ask
 	records    map[source]record

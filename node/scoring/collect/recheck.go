@@ -17,24 +17,36 @@ import (
 
 // An external model can change while its node keeps running, so its cached votes can go stale. A recheck asks it about
 // a few cached rows again. If it answers differently, all its votes on that set of rows are collected afresh.
+// After an outage it asks about all cached rows: the app may have been retrained, which changes few predicted classes.
 //
 // A model that answers randomly always seems to have changed, so refreshes have a budget: after the first few, the
-// pause before the next recheck doubles each time. That allows 18 refreshes in a month.
+// pause before the next recheck doubles each time. That allows 18 refreshes in a month. Rechecks of all rows have
+// an equal budget, beyond which they ask about a few.
 const (
 	recheckRows   = 5
 	freeRefreshes = 6
 	firstPause    = 10 * time.Minute
 )
 
-// refreshes is how much of its budget a source has used since its node started.
+// refreshes is how much of its budgets a source has used since its node started.
 type refreshes struct {
 	version uint32 // Member.Version
-	count   int
-	last    time.Time
+	changes budget
+	outages budget
 }
 
-func (r refreshes) allows(now time.Time) bool {
-	return r.count < freeRefreshes || now.Sub(r.last) >= firstPause<<min(r.count-freeRefreshes, 20)
+type budget struct {
+	count int
+	last  time.Time
+}
+
+func (b *budget) spend(now time.Time) {
+	b.count++
+	b.last = now
+}
+
+func (b *budget) allows(now time.Time) bool {
+	return b.count < freeRefreshes || now.Sub(b.last) >= firstPause<<min(b.count-freeRefreshes, 20)
 }
 
 // CanChange reports whether m's cached votes are worth a recheck. A rate-limited model, such as a language model, gets
@@ -44,17 +56,17 @@ func CanChange(m *team.Member) bool {
 }
 
 // Recheck makes the next evaluation run test whether the member still gives its cached votes.
-func (c *Cache) Recheck(id identity.ID) {
+func (c *Cache) Recheck(id identity.ID, hadOutage bool) {
 	if c.due == nil {
 		c.due = map[identity.ID]bool{}
 	}
-	c.due[id] = true
+	c.due[id] = c.due[id] || hadOutage
 }
 
 // Changed returns the voters whose models a recheck has found changed since their nodes started.
 func (c *Cache) Changed(v *team.View) (changed team.IDs) {
 	for from, used := range c.refreshes {
-		if m := v.Member(from.ID); m != nil && !m.HasRestartedSince(used.version) {
+		if m := v.Member(from.ID); m != nil && used.changes.count > 0 && !m.HasRestartedSince(used.version) {
 			changed = append(changed, m.ID)
 		}
 	}
@@ -66,7 +78,8 @@ func (c *Cache) hasChanged(
 	ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, cached map[uint64]ml.Prediction,
 ) bool {
 	isOutOfFold := q.HeldOut != nil && m.HasOurFolds() // such votes are computed only once
-	if !c.due[m.ID] || !CanChange(m) || m.Copy != nil || isOutOfFold || m.IsDown() {
+	hadOutage, isDue := c.due[m.ID]
+	if !isDue || !CanChange(m) || m.Copy != nil || isOutOfFold || m.IsDown() {
 		return false
 	}
 	from := source{ID: m.ID, Set: q.Name}
@@ -77,23 +90,29 @@ func (c *Cache) hasChanged(
 		used = refreshes{version: m.Version}
 	}
 	picked := pickRows(q.Keys, cached, c.runs)
-	if len(picked) == 0 || !used.allows(time.Now()) {
+	if len(picked) == 0 || !used.changes.allows(time.Now()) {
 		return false
 	}
-	predictions, err := Ask(ctx, v, m, table.Pick(rows, picked), c.Limits)
+	if hadOutage && used.outages.allows(time.Now()) {
+		used.outages.spend(time.Now())
+	} else {
+		picked = picked[:min(recheckRows, len(picked))]
+	}
+	predictions, _ := Ask(ctx, v, m, table.Pick(rows, picked), c.Limits) // a slow model is judged by the first rows
 	isChanged := false
-	for i := 0; i < len(predictions) && err == nil; i++ {
+	for i := range predictions {
 		isChanged = isChanged || differ(cached[q.Keys[picked[i]]], predictions[i])
 	}
 	if isChanged {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.refreshes[from] = refreshes{version: used.version, count: used.count + 1, last: time.Now()}
+		used.changes.spend(time.Now())
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.refreshes[from] = used
 	return isChanged
 }
 
-// pickRows returns the indexes of a few cached rows, other ones for each seed. It prefers different predicted classes,
+// pickRows returns the indexes of the cached rows, in another order for each seed. Different predicted classes come first,
 // or a model that now always predicts the common class could pass.
 func pickRows(keys []uint64, cached map[uint64]ml.Prediction, seed uint64) []int {
 	var candidates []int
@@ -115,7 +134,7 @@ func pickRows(keys []uint64, cached map[uint64]ml.Prediction, seed uint64) []int
 		}
 		isSeen[label] = true
 	}
-	return slices.Concat(firsts, others)[:min(recheckRows, len(candidates))]
+	return slices.Concat(firsts, others)
 }
 
 // isLookedUp reports whether a node answered for a training row without its model. Whether it does depends on the other
