@@ -46,6 +46,7 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 	}
 	if e.Table != nil {
 		ev.TableRows = e.Table.Len()
+		ev.TableColumns = e.tableRows(v, nil).Names
 		ev.Table, ev.Problem = e.onTable(ctx, v)
 	}
 	e.onLabelled(ctx, &ev)
@@ -94,6 +95,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	}
 	votes := e.askLabelled(ctx, v, q, labelled)
 	ev.LabelledCount = len(labelled)
+	ev.LabelledColumns = q.Filled()
 	for k, row := range e.sentRows(ev, e.HeldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
 		case math.IsNaN(row.Number):

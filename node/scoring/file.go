@@ -36,6 +36,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.HeldOut.NewFinder()
 	}
+	persons := filePersons{table: e.Table, numbers: map[string]int{}}
 	var waiting []validation.Row
 	var answered int // number of labelled rows
 	var notes []string
@@ -53,9 +54,11 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		}
 		if len(waiting) >= fileBatchRows {
 			e.addFile(ctx, board, waiting)
+			persons.endBatch()
 			waiting = nil
 		}
 		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Truth, votes)
+		persons.setCases(part, more)
 		more = slices.DeleteFunc(more, func(row validation.Row) bool { return row.Answer == "" })
 		waiting, answered = append(waiting, more...), answered+len(more)
 	}
@@ -65,6 +68,9 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	e.addFile(ctx, board, waiting)
 	e.saveSwaps(board)
 	var found []api.EvaluationFinding
+	if persons.isUngrouped {
+		found = append(found, finding.Ungrouped.With("column", e.Table.PersonColumn))
+	}
 	if missing != "" {
 		found = append(found, finding.MissingVotes.With("who", missing))
 	}

@@ -59,6 +59,10 @@ var (
 	PartOfRows     = Kind{"part_of_rows", `the ensemble's score includes {{.member}} on only {{count .rows}} of its {{rows .of ""}}`}
 	MissingVotes   = Kind{"missing_votes", "some members did not vote on all rows: {{.who}}"}
 	RowsSent       = Kind{"rows_sent", "the rows were sent to the members, without the target column"}
+
+	Ungrouped = Kind{"ungrouped", "if a person has several rows in this file, the 95% CIs may be too narrow" +
+		`{{with .column}}. To group them, give each row its {{printf "%.40s" .}}, and sort the file by it{{end}}`}
+	ScoredWithout = Kind{"scored_without", "{{.member}} was scored without {{.columns}}, which its model uses and these rows lack"}
 )
 
 // Notes on one member, printed after the member's name.

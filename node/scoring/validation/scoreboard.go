@@ -11,6 +11,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/question"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/metrics"
 	"caucus/node/team"
@@ -72,6 +73,11 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 	b.hasRows = true
 }
 
+// sortedByCase returns a copy of rows in the order that add needs.
+func sortedByCase(rows []Row) []Row {
+	return slices.SortedStableFunc(slices.Values(rows), func(a, b Row) int { return cmp.Compare(a.Case, b.Case) })
+}
+
 // comparable returns the rows on which members can be compared fairly. For each member, it drops the rows that the member
 // was trained on and has no out-of-fold vote for. If too few would be left, those rows stay, and only that member is not
 // scored on them.
@@ -102,8 +108,7 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFind
 	}
 	b := r.NewBoard(method, audience)
 	factors := r.foldFactors()
-	byCase := func(a, b Row) int { return cmp.Compare(a.Case, b.Case) }
-	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
+	for _, row := range sortedByCase(b.comparable(rows)) {
 		b.add(row, factors[row.Index%folds])
 	}
 	b.shares, b.anyone = r.meanShares(method, audience), nil
@@ -141,7 +146,7 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	for j, s := range b.standings {
 		b.standings[j] = cmp.Or(s, old[j])
 	}
-	for _, row := range b.comparable(rows) {
+	for _, row := range sortedByCase(b.comparable(rows)) {
 		b.add(row, factors)
 	}
 	for _, row := range rows {
@@ -202,6 +207,9 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		if m.CanVote() && (s.Counted > 0 || hasWeight) {
 			canVote++
 		}
+		if columns := b.missingFeatures(m, about); columns != "" && s.Counted > 0 {
+			notes = append(notes, finding.ScoredWithout.With("member", m.Name, "columns", columns))
+		}
 		if hasWeight && s.Counted > 0 && s.Rank == 0 {
 			notes = append(notes, finding.PartOfRows.With("member", m.Name, "rows", s.Counted, "of", e.Joint.Counted))
 		}
@@ -228,6 +236,26 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
 	e.Method, e.Target = b.combiner.Method, v.Self.Target
 	return &e
+}
+
+// missingFeatures lists the features of m's model that were missing when it predicted this node's table or labelled rows.
+// For a test file, package consensus reports them.
+func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
+	var given question.Names
+	switch {
+	case !m.CanVote() || m.Copy.IsAnswers(): // stored predictions need no features
+		return ""
+	case about == finding.OnLabelled:
+		given = b.LabelledColumns
+	case m.HasOurFolds():
+		return ""
+	case about == finding.OnTable || about == finding.OnBoth:
+		given = b.TableColumns
+	}
+	if !given.Overlaps(m.Names) {
+		return ""
+	}
+	return question.Rows{Names: given}.MissingFor(m.Card.Card, m.Names)
 }
 
 // mutedNote names the muted members, with the same advice as the notes on predictions and weights.

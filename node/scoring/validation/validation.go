@@ -27,6 +27,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/question"
 	"caucus/node/scoring/audit"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -48,6 +49,8 @@ type Evidence struct {
 	FileSwaps   map[identity.ID]FileSwap   // the members whose classes were swapped on a test file
 	HasCells    map[identity.ID]bool       // by member: passed its own leakage check, on cells that this node's table also has
 	HasChanged  team.IDs                   // members whose models have changed since they predicted the hidden test
+
+	TableColumns, LabelledColumns question.Names // the columns that voters got with those rows
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none

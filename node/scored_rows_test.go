@@ -1,0 +1,69 @@
+package node_test
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/ml/dataset"
+	"caucus/node/api"
+	"caucus/node/scoring/finding"
+	"caucus/tests/simulation"
+)
+
+// visits gives each row of csv an id, and repeats all rows.
+func visits(csv string, times int) string {
+	lines := strings.Fields(csv)
+	rows := ""
+	for id, line := range lines[1:] {
+		rows += fmt.Sprintf("%d,%s\n", id, line)
+	}
+	return "id," + lines[0] + "\n" + strings.Repeat(rows, times)
+}
+
+func TestATestFileIsGroupedByPerson(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := clinic(t, "ana", 80)
+		var err error
+		options := dataset.Options{Person: "id", Drop: []string{"id"}}
+		if ana.Table, err = dataset.Read(strings.NewReader(visits(patients(80, 'a', "0", "1"), 1)), options); err != nil {
+			t.Fatal(err)
+		}
+		n := run(t, t.TempDir(), ana)
+		test := patients(100, 9, "0", "1")
+		once := onFile(t, n, test)
+		repeated := onFile(t, n, visits(test, 4))
+		if got, want := repeated.Members[0].Low, once.Members[0].Low; math.Abs(got-want) > 0.002 {
+			t.Errorf("repeated visits move the CI's lower end from %v to %v", want, got)
+		}
+		warns := func(e api.Evaluation) bool { return slices.ContainsFunc(e.Findings, finding.Ungrouped.Is) }
+		if warns(repeated) || !warns(once) {
+			t.Errorf("the notes are %q with ids, and %q without", repeated.Notes, once.Notes)
+		}
+		if e := onFile(t, n, visits(test, 51)); !warns(e) {
+			t.Errorf("persons in two batches have the notes %q", e.Notes)
+		}
+	})
+}
+
+func TestTheLeaderboardNamesAMissingFeature(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		bo := owner(t, "bo", strings.Replace(patients(80, 2, "0", "1"), "age", "pulse", 1))
+		ana := runAll(t, t.TempDir(), clinic(t, "ana", 80), lending(t, bo), lending(t, clinic(t, "cy", 80)))[0]
+		check := func(members int, about finding.Kind) {
+			settledWeights(t, ana)
+			e := scoreboard(t, ana, members)
+			notes := fmt.Sprint(e.Notes)
+			isNamed := strings.Contains(notes, "bo was scored without pulse,")
+			if !isNamed || strings.Count(notes, "scored without") != 1 || !about.Is(e.Findings[0]) {
+				t.Errorf("%s The notes are %s", e.About, notes)
+			}
+		}
+		check(3, finding.OnTable)
+		run(t, t.TempDir(), clinic(t, "di", 80), ana)
+		teach(t, ana, patients(30, 9, "0", "1"))
+		check(4, finding.OnLabelled)
+	})
+}
