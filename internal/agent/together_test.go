@@ -51,6 +51,8 @@ func testTogetherOutlastsTheClass(t *simulation.T, label string) {
 
 	ana.Stop()
 	bo.Stop()
+	newPerson(t, "cy").serve("--join", teacher.link().String(), "--model", "tree")
+	teacher.want(200, "", "POST /members/cy/remove", "") // that changes the token, and with it the table's digests
 	for _, args := range [][]string{nil, {"--new-contest", "--yes", "all"}} {
 		if now := teacher.serve(args...).exactBoard(1); now.Together == nil || *now.Together != *exact.Together || *now.Always != *exact.Always {
 			t.Errorf("after a start with %v: %+v and %+v, want %+v and %+v", args, now.Together, now.Always, exact.Together, exact.Always)

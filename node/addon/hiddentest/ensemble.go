@@ -75,12 +75,27 @@ func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predicti
 		// A member publishes these fields some time after its model, so a saved card may or may not have them. Reset them, so
 		// that the score does not depend on when the member was asked.
 		card.Folds, card.Credit, card.LeakCheck = team.FoldsReady, nil, team.LeakCheck{}
-		facts.Cards[id] = team.NewProfile(card, 0, self.Model)
+		profile := team.NewProfile(card, 0, self.Model)
+		if t.hasStaleDigests(self.Profile, profile) {
+			profile.Digest = self.Digest
+			profile.Order = self.Order
+		}
+		facts.Cards[id] = profile
 		if id != self.ID {
 			facts.Others = append(facts.Others, cluster.Member{ID: id, Online: true})
 		}
 	}
 	return team.Build(facts)
+}
+
+// hasStaleDigests reports whether a saved card describes the handed-out table, although its digests differ from the owner's.
+// They are keyed with the member's token at that time, which its join or a removal has since replaced.
+func (t *Test) hasStaleDigests(owner, saved *team.Profile) bool {
+	if t.table == "" || saved.Rows != owner.Rows || owner.MatchOf(saved) >= team.SameOrder {
+		return false
+	}
+	mismatched, _ := owner.MismatchedColumn(saved)
+	return mismatched == ""
 }
 
 // rowsFor returns the test's rows with their true labels, and without votes.
