@@ -3,12 +3,14 @@
 package web_test
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
+	"github.com/xuri/excelize/v2"
 
 	"caucus/ml/dataset"
 )
@@ -136,6 +138,27 @@ func TestANodeThatCannotBeChangedSaysWhy(t *testing.T) {
 	p.clean()
 }
 
+// workbook returns an Excel file in which each sheet has the last column Embarked.
+func workbook(t *testing.T, sheets ...string) string {
+	t.Helper()
+	book := excelize.NewFile()
+	for _, sheet := range sheets {
+		_, err := book.NewSheet(sheet)
+		err = cmp.Or(err, book.SetSheetRow(sheet, "A1", &[]string{"Sex", "size in " + sheet, "Embarked"}))
+		for i := range 40 {
+			err = cmp.Or(err, book.SetSheetRow(sheet, fmt.Sprint("A", i+2), &[]int{i % 2, i % 7, i % 3}))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	file, err := book.WriteToBuffer()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file.String()
+}
+
 func TestTicksAndTheTargetStayInANewFile(t *testing.T) {
 	p := newPerson(t)
 	upload := func(button, name, rows string) {
@@ -166,6 +189,16 @@ func TestTicksAndTheTargetStayInANewFile(t *testing.T) {
 
 	upload("#data-other", "ports.csv", "size,deck,Embarked\n"+strings.Repeat("1,low,S\n2,low,C\n8,high,S\n9,high,C\n", 10))
 	p.see("#preview-rows th.dropped", "Embarked") // as the last column, it would be the guessed target
+	p.press("#preview .cancel", kb.Enter)
+
+	// Another sheet does not make a dropped column the target.
+	upload("#data-other", "years.xlsx", workbook(t, "Sheet1", "2026"))
+	p.see("#preview-rows th.dropped", "Embarked")
+	p.click("#preview details summary")
+	p.press("#preview-sheet", "2026"+kb.Tab)
+	p.see("#preview-rows", "size in 2026")
+	p.see("#preview-rows th.dropped", "Embarked")
+	p.see("#preview-rows th.predicted", "Sex")
 	p.press("#preview .cancel", kb.Enter)
 
 	// The column stays dropped after a table that lacks it, and after being the target for a moment.

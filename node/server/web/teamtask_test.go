@@ -5,6 +5,7 @@ package web_test
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
@@ -39,4 +40,17 @@ func TestJoiningWithoutDataSaysWhatToBring(t *testing.T) {
 	p.seeAfterReload("predicts price")
 	p.see("#node", "Team of 4")
 	p.wait(`document.getElementById("team-task").hidden`)
+}
+
+func TestTheTeamsTargetLiftsNoDrop(t *testing.T) {
+	team := towns(t, "", false)
+	p := newPerson(t)
+	p.click("#welcome-join")
+	p.enter("#join-line", "caucus serve --drop +price --join "+team.JoinLink()+kb.Enter)
+	p.see("#data-outcome", "still trained on Iris")
+	p.see("#team-task:not([hidden])", "your team predicts price")
+	p.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "houses.csv"), "area,price,kind\n"+strings.Repeat("50,100,flat\n90,200,house\n", 20)))
+	p.wait(hasFocus("#preview-title"))
+	p.see("#preview-rows th.dropped", "price")
+	p.see("#preview-rows th.predicted", "kind")
 }

@@ -28,8 +28,8 @@ const mostLabels = 6; // in the line beside the column
 
 /** @type {Reading} */
 let reading; // what the person has chosen
-/** @type {string[]} the node's dropped names, which may be those of an earlier table or an invitation */
-let savedDrop = [];
+/** @type {import("./settings.js").Settings} the node's; its dropped names may be those of an earlier table or an invitation */
+let saved = {};
 /** @type {Map<string, boolean>} the boxes that the person has changed, by column */
 const ticks = new Map();
 let requests = 0;
@@ -78,7 +78,10 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
     outcome("preview-outcome")));
 
 /** @param {string} column */
-const isTicked = (column) => column === reading.label || (ticks.get(column) ?? !isAmong(savedDrop, column));
+const isKept = (column) => ticks.get(column) ?? !isAmong(saved.drop ?? [], column);
+
+/** @param {string} column */
+const isTicked = (column) => column === reading.label || isKept(column);
 
 const untickedColumns = () => shownColumns.filter((column) => !isTicked(column));
 
@@ -102,7 +105,7 @@ export async function openPreview(name, settings) {
   /** @type {import("./settings.js").Settings} */
   const from = name === settings.data ? settings : {};
   reading = { data: name, label: from.label ?? "", as: from.as ?? "", sheet: from.sheet ?? "" };
-  savedDrop = settings.drop ?? [];
+  saved = settings;
   ticks.clear();
   if (settings["hand-out"] && name !== settings.data) reading["hand-out"] = false; // nobody has agreed to hand out another file
   if (byId("preview").hidden && document.activeElement instanceof HTMLElement) opener = document.activeElement;
@@ -113,7 +116,7 @@ export async function openPreview(name, settings) {
   // A file with most of the model's features is a corrected table, so its hidden test goes on by default.
   const isCorrection = replaces && 2 * features.filter((feature) => shownColumns.includes(feature.name)).length > features.length;
   if (isCorrection) reading["hand-out"] = true;
-  if (!named) preselectTarget(settings);
+  if (!named) preselectTarget();
   const isNew = reading.label !== named || untickedColumns().length > 0; // the notes of a guess tell how to name a column in a terminal
   if (isNew && !await read({}, "data-outcome")) return;
   clearOutcome("data-outcome");
@@ -128,15 +131,15 @@ export async function openPreview(name, settings) {
 
 /**
  * preselectTarget replaces the guessed target by the team's, or else the node's own, if the table has that column.
- * @param {import("./settings.js").Settings} settings of the node
+ * It never leaves a dropped column as the target, because that would lift the drop.
  */
-function preselectTarget(settings) {
-  const find = (name = "") => name && shownColumns.find((column) => isAmong([name], column));
+function preselectTarget() {
+  const find = (name = "") => name && shownColumns.find((column) => isAmong([name], column) && isKept(column));
   const ofTeam = find(teamTarget());
-  const own = settings.data && find(settings.label); // not that of the Iris example
-  const guess = isAmong(savedDrop, reading.label) ? "" : reading.label; // the node then guesses again, without that column
+  const own = saved.data && find(saved.label); // not that of the Iris example
+  const guess = isKept(reading.label) ? reading.label : ""; // the node then guesses again, without that column
   reading.label = ofTeam || own || guess;
-  if (own && reading.label === own) reading.as = settings.as ?? "";
+  if (own && reading.label === own) reading.as = saved.as ?? "";
 }
 
 /** @param {import("./settings.js").Settings} settings as they would be */
@@ -181,7 +184,9 @@ async function read(choice, problems = "preview-outcome", drop) {
 async function readSheet() {
   if (sheet.value === reading.sheet) return;
   const isShown = await read({ sheet: sheet.value, label: "" }, "preview-outcome", []);
-  if (isShown && untickedColumns().length > 0) await read({});
+  if (!isShown) return;
+  preselectTarget();
+  await read({});
 }
 
 /**
@@ -266,7 +271,7 @@ function markColumns(columns, unused) {
 function learn(event) {
   event.preventDefault();
   const { data } = reading;
-  const absent = savedDrop.filter((name) => !isAmong(shownColumns, name)); // a later table may have them again
+  const absent = (saved.drop ?? []).filter((name) => !isAmong(shownColumns, name)); // a later table may have them again
   const drop = [...untickedColumns(), ...absent];
   change({ ...reading, drop }, "preview-outcome", ({ about, table_edits: edits }) => {
     byId("preview").hidden = true;
