@@ -51,6 +51,21 @@ func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
 	p.clean()
 }
 
+func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
+	p := open(t, flowers(t)[0].PageLink())
+	p.ready()
+	path := filepath.Join(t.TempDir(), "edited.csv")
+	for field, result := range map[string]string{"file": "#scored", "test": "#tested"} {
+		p.click("#to-" + field)
+		for _, rows := range []int{7, 3} {
+			p.pressAndChoose("#"+field, write(t, path, "petal_length,species\n"+strings.Repeat("1.45,setosa\n", rows)))
+			p.see(result, fmt.Sprint(rows, " rows"))
+			p.holds(fmt.Sprintf(`document.getElementById(%q).files[0].name === "edited.csv"`, field))
+		}
+	}
+	p.clean()
+}
+
 func TestAParquetFileIsAnsweredAndMeasured(t *testing.T) {
 	type flower struct {
 		Length  float64 `parquet:"petal_length"`

@@ -117,6 +117,16 @@ func TestKeepingRowsHereOnThePage(t *testing.T) {
 	p.click("#here")
 	p.click("#to-test")
 	p.holds(`!/Predict locally. is on/.test(document.body.innerText) && /go to the members/.test(document.body.innerText)`)
+	p.see("#tested", "Choose rows.csv again")
+	p.click("#to-file")
+	p.see("#scored", "Choose rows.csv again")
+	p.holds(`/rows go to teammates, including unticked/.test(document.body.innerText)`)
+	p.drop("weight,pulse,doctor\n60,70,Adams\n")
+	p.see("#scored .headline", "1 row")
+	p.eval(`localStorage.setItem("here", true), dispatchEvent(new Event("storage"))`) // as from another tab
+	p.see("#scored", "Choose rows.csv again")
+	p.holds(`/Predict locally. is on/.test(document.body.innerText) && !/rows go to teammates/.test(document.body.innerText)`)
+	p.eval(`localStorage.setItem("here", false), ""`)
 	p.clean()
 
 	p = open(t, labs(t, privacy.Switches{Here: true}).URL())

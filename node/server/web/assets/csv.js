@@ -9,25 +9,43 @@ const mostText = 200_000;
 /**
  * takeChoices calls use with each file that a field gets. With the password it takes folders, too, as upload.js has them.
  * It returns a function that calls use again with the last choice.
+ * When "Predict locally" changes, it calls discard with a notice to replace the result. A rerun could send private rows.
  */
-export function takeChoices(id, use) {
+export function takeChoices(id, use, discard) {
   let last;
-  const take = (choice) => choice && use(last = choice);
   const field = byId(id);
+  const take = (choice) => {
+    last = choice ?? last;
+    showName(field, last?.name);
+    if (choice) use(choice);
+  };
+  addEventListener("here-changed", () => {
+    if (last) discard(el("p", { class: "muted" }, `\u201cPredict locally\u201d has changed. Choose ${last.name} again.`));
+    last = undefined;
+    showName(field);
+  });
   field.onchange = () => take(field.files[0]);
-  field.after(el("p", { class: "private" }, chooser(id, ["", "Choose a folder"], (folder) => {
-    field.value = "";
-    take(folder);
-  })[1]));
+  field.after(el("p", { class: "private" }, chooser(id, ["", "Choose a folder"], take)[1]));
   addEventListener("dropped", (event) => {
     const isFolder = event.detail.entries[0]?.isDirectory;
     if (event.defaultPrevented || !hasPassword() || !field.offsetParent) return;
     if (!isFolder && !document.body.classList.contains("of-pictures")) return; // app.js puts a table into the field
     event.preventDefault();
-    field.value = "";
     dropped(event.detail).then(take);
   });
   return () => take(last);
+}
+
+/**
+ * showName puts an empty file of that name into a field. If it held the real one, choosing that again after an edit
+ * would fire no change event.
+ * @param {HTMLInputElement} field
+ * @param {string} [name]
+ */
+function showName(field, name) {
+  const transfer = new DataTransfer();
+  if (name) transfer.items.add(new File([], name));
+  field.files = transfer.files;
 }
 
 /** send posts a file or a folder as it is. The node reads it as the terminal would. */

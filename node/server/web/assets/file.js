@@ -14,7 +14,10 @@ let last = 0; // file; an older one is no longer shown
 
 /** makeFileBox scores the file that people choose, or drop on the field. */
 export function makeFileBox() {
-  byId("file-for").onchange = takeChoices("file", score);
+  byId("file-for").onchange = takeChoices("file", score, (notice) => {
+    last++;
+    fill("scored", notice);
+  });
 }
 
 async function score(file) {
@@ -24,6 +27,7 @@ async function score(file) {
   fill("scored", el("p", { class: "muted" }, "Predicting\u2026"));
   try {
     const { csv: text, forms, mark, notes, pictures } = await read(file);
+    if (mine !== last) return;
     Object.assign(result, { notes: notes ?? [], parts: mark ? ["\ufeff"] : [] });
     for (const [csv, done] of pieces(text, pictures && picturesAtOnce, task.external ? firstExternalRows : undefined)) {
       const theirs = pictures?.slice(result.rows, result.rows + picturesAtOnce);

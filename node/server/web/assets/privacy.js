@@ -11,8 +11,10 @@ const openAnswers = 3; // of the summary, on a node without switches
 export function makePrivacy(card, ask) {
   byId("here").onchange = () => {
     keepHere(byId("here").checked);
+    dispatchEvent(new Event("here-changed"));
     ask();
   };
+  addEventListener("storage", () => showHere(byId("here").disabled)); // all tabs of the browser share the choice
   if (hasPassword() && card.columns.some((column) => column.hidden)) offerRareWords().catch(console.error);
   whenShown("privacy-tab", showSheet);
   byId("share-labels").onclick = () =>
@@ -26,8 +28,18 @@ export function makePrivacy(card, ask) {
  * @param {{here?: boolean}} card
  */
 export function showPrivacy(card) {
-  Object.assign(byId("here"), { checked: Boolean(card.here) || staysHere(), disabled: Boolean(card.here) });
+  showHere(Boolean(card.here));
   if (!byId("privacy-tab").hidden) showSheet();
+}
+
+/**
+ * showHere updates the box "Predict locally", and announces a change as the event "here-changed".
+ * @param {boolean} isForced the node runs with --here
+ */
+function showHere(isForced) {
+  const box = byId("here"), wasChecked = box.checked;
+  Object.assign(box, { checked: isForced || staysHere(), disabled: isForced });
+  if (box.checked !== wasChecked) dispatchEvent(new Event("here-changed"));
 }
 
 /** offerRareWords lets the owner choose them in the form. The rows that the page makes up never have them. */

@@ -8,7 +8,10 @@ let last = 0; // question; an older one is no longer shown
 /** makeTestBox measures the members with the file that people choose, or drop on the field. */
 export function makeTestBox(card) {
   byId("column").placeholder = card.target ?? "";
-  byId("column").onchange = byId("test-for").onchange = takeChoices("test", measure);
+  byId("column").onchange = byId("test-for").onchange = takeChoices("test", measure, (notice) => {
+    last++;
+    fill("tested", notice);
+  });
 }
 
 async function measure(file) {
