@@ -103,7 +103,7 @@ def share(
         A person stays in one fold, and a centroid has several. "" clears a saved value.
     **settings
         `drop` is a list of private columns. `groups` is the minimum number of rows per centroid, by default 5.
-        Other flags of `caucus serve` work too, such as `public_url="https://..."`. Python keywords end in an underscore:
+        Other flags of `caucus serve` work too, as in `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
         With `here` or `members_only`, `id` and lent predictions need `allow_guessing=True`.
 
