@@ -87,7 +87,9 @@ def site_rows(error: Frame) -> list[list[str]]:
 
 
 def contest_rows(error: Frame) -> list[list[str]]:
-    rows = [["Competition team", "Error ÷ Caucus's", "Tables won", "Error ÷ stacking", "Worst table's error ÷ stacking"]]
+    rows = [
+        ["Competition team", "Error ÷ Caucus's", "Tables won", "Error ÷ stacking", "Worst table's error ÷ stacking"],
+    ]
     for method, name in CONTEST.items():
         logs = log_ratios(error, "stacking")[method]
         rows.append([name, against_caucus(error, method, "contest"), wins(error, method, "contest"),
