@@ -54,6 +54,9 @@ func (c *Cluster) watch(task func() (next time.Duration)) {
 }
 
 func (c *Cluster) pause(d time.Duration) {
+	if d <= 0 { // under synctest, timers that are due at once can crash the race detector
+		return
+	}
 	select {
 	case <-c.ctx.Done():
 	case <-time.After(d):
