@@ -15,7 +15,7 @@ const (
 // MarkStopping makes the next node of this name wait for the folder, instead of starting as a second one. A script's node
 // needs that, since it stops only after the script has ended.
 func (f *Folder) MarkStopping() {
-	_ = os.WriteFile(f.Path(stoppingFile), nil, 0o600) // at worst, nobody waits
+	_ = f.Write(stoppingFile, nil) // at worst, nobody waits
 }
 
 func (f *Folder) unmarkStopping() { _ = os.Remove(f.Path(stoppingFile)) } // usually it does not exist
