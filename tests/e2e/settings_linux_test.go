@@ -32,12 +32,17 @@ func TestCommandLinesMeanWhatTheyDid(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		old.home, current.home = t.TempDir(), t.TempDir()
 		history := ""
+		earlier := map[string]map[string]string{} // the last outcome in 0.9.0, by folder
 		for range 6 {
 			args, env := randomCommand(random, dir)
 			history += fmt.Sprintln(env, args)
 			old.env, current.env = env, env
 			want, got := old.outcome(oldProgram+"0.9.0", args), current.outcome(program, args)
-			keepsMore := false
+			folder, _, _ := strings.Cut(want["node"], " ")
+			covered := coveredRestrictions(earlier[folder], env)
+			maps.Copy(want, covered)
+			earlier[folder] = want
+			keepsMore := len(covered) > 0
 			for name, value := range got {
 				isKept := strings.HasSuffix(name, " drop") || strings.HasSuffix(name, " person")
 				if isKept && want[name] != value && isSubset(want[name], value) {
@@ -55,6 +60,19 @@ func TestCommandLinesMeanWhatTheyDid(t *testing.T) {
 		}
 	}
 	t.Logf("%d starts are equal", compared)
+}
+
+// coveredRestrictions returns the saved restrictions of an outcome that a variable now overrides. They stay saved, while
+// 0.9.0 erased them.
+func coveredRestrictions(outcome map[string]string, env []string) map[string]string {
+	covered := map[string]string{}
+	for name, open := range map[string]string{"here": "false", "members-only": "false", "groups": "5"} {
+		overrides := func(variable string) bool { return strings.HasPrefix(variable, settings.EnvName(name)+"=") }
+		if saved := outcome["saved "+name]; saved != "" && saved != open && slices.ContainsFunc(env, overrides) {
+			covered["saved "+name] = saved
+		}
+	}
+	return covered
 }
 
 func isSubset(list, of string) bool {
