@@ -28,10 +28,8 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given question.Rows, 
 		}
 		return reply.Label != "" && contract.LabelIndex(p.Task.Labels, reply.Label) < 0
 	}
-	for _, reply := range a.classless.TestAnswers() {
-		// Any other reply may be a valid probability or sentence.
-		reply.Label = strings.TrimSuffix(reply.Label, ".0")
-		if _, err := strconv.Atoi(reply.Label); err == nil && isOther(reply) {
+	for _, reply := range wholeNumbers(a.classless.TestAnswers()) {
+		if isOther(reply) {
 			return reply.Label
 		}
 	}
@@ -45,4 +43,17 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given question.Rows, 
 		}
 	}
 	return ""
+}
+
+// wholeNumbers returns the replies such as 2 or 2.0. Any other may be a valid sentence or probability, as 0.0 is beside 0.3.
+func wholeNumbers(replies []contract.Answer) (whole []contract.Answer) {
+	for _, reply := range replies {
+		reply.Label = strings.TrimSuffix(reply.Label, ".0")
+		if _, err := strconv.Atoi(reply.Label); err == nil {
+			whole = append(whole, reply)
+		} else if p, err := strconv.ParseFloat(reply.Label, 64); err == nil && p > 0 && p < 1 {
+			return nil
+		}
+	}
+	return whole
 }
