@@ -195,13 +195,16 @@ func (n *notebook) record(p *plan, _ ml.Card) settings.Record {
 	r := p.Record
 	if !p.Last.WasServed() {
 		r.Task = settings.Task{}
+		r.Name = p.config.DisplayName // see Last.Namesake
 	}
 	return r
 }
 
 func (n *notebook) save(p *plan) {
 	write := p.Record.Write
-	if settings.ReadBeforeJoin(p.Last.Path).Saved().Flags() == p.Record.Saved().Flags() {
+	old := settings.ReadBeforeJoin(p.Last.Path)
+	flags := p.Record.Saved().Flags()
+	if old.Saved().Flags() == flags && (flags == "" || old.Name == p.Record.Name) {
 		write = p.Record.WriteJoin
 	}
 	if err := write(n.folder); err != nil {

@@ -46,13 +46,8 @@ type Teammate struct {
 }
 
 // ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
-func ReadAll(root string) (nodes []*Last) {
-	folders, _ := os.ReadDir(root) // root does not exist before the first start
-	for _, f := range folders {
-		if l := ReadLast(filepath.Join(root, f.Name())); l.WasServed() {
-			nodes = append(nodes, l)
-		}
-	}
+func ReadAll(root string) []*Last {
+	nodes := slices.DeleteFunc(readFolders(root), func(l *Last) bool { return !l.WasServed() })
 	// Release 0.3.0 did not save Script.Lines. For such a node, assume that a script started it if an unnamed node of the
 	// same team is saved on this machine too.
 	for _, l := range nodes {
@@ -62,6 +57,15 @@ func ReadAll(root string) (nodes []*Last) {
 		}
 	}
 	slices.SortStableFunc(nodes, func(a, b *Last) int { return b.served.Compare(a.served) })
+	return nodes
+}
+
+// readFolders returns all nodes in root, including those of notebooks.
+func readFolders(root string) (nodes []*Last) {
+	folders, _ := os.ReadDir(root) // root does not exist before the first start
+	for _, f := range folders {
+		nodes = append(nodes, ReadLast(filepath.Join(root, f.Name())))
+	}
 	return nodes
 }
 
@@ -126,7 +130,7 @@ func (l *Last) Namesake(root, name string) Settings {
 		return Settings{}
 	}
 	found := ReadLast(filepath.Join(root, name)).Effective.Restrictions()
-	for _, other := range ReadAll(root) {
+	for _, other := range readFolders(root) {
 		if other.Name == name && other.Folder != l.Folder {
 			found = found.tightened(other.Effective)
 		}

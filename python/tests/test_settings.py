@@ -51,6 +51,13 @@ def test_a_shorter_drop_list_gets_a_warning(share: Share) -> None:
         share(LINEAR, X, y, name="a", drop=["b"])
 
 
+@pytest.mark.parametrize("rename", [{}, {"name": "dee"}])
+def test_restrictions_follow_the_name_that_teammates_see(share: Share, rename: dict[str, str]) -> None:
+    with share(LINEAR, X, y, members_only=True, groups=9) as node:
+        name = node.set(**rename)["name"]
+    assert has(share(TREE, X, y, name=name), members_only=True, groups=9)
+
+
 def test_a_second_kernel_has_the_restrictions_of_the_first(share: Share) -> None:
     with subprocess.Popen([program(), "serve", "--name=a", "--here"], stdout=subprocess.PIPE, text=True) as first:
         try:
