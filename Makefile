@@ -41,7 +41,7 @@ test-all: build test-python ## run all tests; needs Linux, root, Chromium, Pytho
 
 test-python: ## install the Python package and test it; needs uv: make test-python [STACK=oldest] [ONLY=lending] [CAUCUS_UNPINNED=1]
 	python/tools/stack $(STACK) uv pip install --quiet --reinstall-package caucus .
-	python/tools/stack $(STACK) pytest -p no:cacheprovider --durations=5 -m "$(MARKS_$(STACK))" -k "$(ONLY)"
+	OMP_NUM_THREADS=1 python/tools/stack $(STACK) pytest -p no:cacheprovider --durations=5 -m "$(MARKS_$(STACK))" -k "$(ONLY)"
 
 pretrained: ## run the manual's pretrained networks with real weights; downloads PyTorch, some gigabytes
 	$(MAKE) test-python STACK=pretrained
