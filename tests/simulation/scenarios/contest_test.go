@@ -34,6 +34,7 @@ type contestModel struct {
 	board []string        // the members that had a score for hiddenNow; nil after she has changed her team
 	marks map[string]bool // all that she was ever shown: the number of a test and a member
 
+	files   string               // the names of her table and her test file
 	table   string               // what she handed out last
 	test    string               // the columns of the test, and its file
 	figures map[string]api.Entry // by name: the scores on that test of the members who have not started again since a calm
@@ -65,7 +66,11 @@ func (s *scenario) checkHandedOut(p *person) {
 	}
 	c.hasHandedOut = with(c.hasHandedOut, fileName(p.settings["data"]))
 	text, ok := s.take(p)
-	if !ok {
+	files := p.settings["data"] + " " + p.settings["test"]
+	if !ok && files != c.files { // another test starts with an empty leaderboard
+		c.board = nil
+	}
+	if c.files = files; !ok {
 		return
 	}
 	var hidden []string
@@ -294,5 +299,14 @@ func TestACorrectionOfTheWholeTableKeepsTheScores(t *testing.T) {
 		all calm
 		ana edits ages
 		ana types hand-out=true
+	`)
+}
+
+func TestANewTestDuringAPendingJoinKeepsTheEarlierScores(t *testing.T) {
+	play(t, `
+		ana types data=shared hand-out=true
+		bo types join=ana
+		all calm
+		ana types test=a join=nowhere
 	`)
 }
