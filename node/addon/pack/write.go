@@ -237,7 +237,8 @@ func copyOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Copy, e
 	case m.Lent.IsAnswers() || m == v.Self && m.LentAnswers > 0:
 		return nil, errors.New("it lends only predictions, and a pack needs a model")
 	case m.Lent != nil && m.Lent.Mailed:
-		return nil, errors.New("it came as an exported model file, which is not passed on. Pass that file with --with where you use the pack")
+		return nil, errors.New("it came as an exported model file, which is not passed on. " +
+			"To pack it, its owner must join your team with --lend. Until then, predict with this node")
 	case m.Lent != nil:
 		profile := cmp.Or(m.Lent.Profile, m.Profile) // a copy from before 0.7.0 has no card of its own
 		return m.Lent, policy.CheckBorrowed(m.ID, profile.Card.Card)
