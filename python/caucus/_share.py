@@ -191,11 +191,11 @@ def share(
         folds.start(child.send, units if len(units) == len(voter.right) else persons)
     _tell_membership(node, started, is_added=not replaced)
     _tell(node, voter, started, bool(lent_rows), not_lent)
-    lends_answers = bool(lent_rows) and "in_copy" in started
-    holders = await_copies(node, with_votes=lends_answers)
-    if lends_answers:
+    lends = "in_copy" in started
+    holders = await_copies(node, with_votes=lends)  # the script may end next, and the copy's weight needs the votes
+    if lends and lent_rows:
         tell_holders(holders)
-    elif "in_copy" in started and started.get("teammates") and not holders:
+    elif lends and started.get("teammates") and not holders:
         print('No online teammate has stored this model. Wait for one, or send a file: node.save("NAME.caucus")')
     return node
 

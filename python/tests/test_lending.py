@@ -17,7 +17,7 @@ from sklearn.compose import make_column_transformer
 from sklearn.discriminant_analysis import LinearDiscriminantAnalysis
 from sklearn.impute import SimpleImputer
 from sklearn.linear_model import LogisticRegression, Ridge
-from sklearn.model_selection import GridSearchCV
+from sklearn.model_selection import GridSearchCV, cross_val_predict
 from sklearn.neighbors import KNeighborsClassifier
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, OneHotEncoder, OrdinalEncoder, StandardScaler
@@ -374,3 +374,19 @@ def test_pack_states_the_weight_that_it_omits(share: Share) -> None:
     share(Ridge(100).fit(X, NUMBERS), X, NUMBERS, name="bo", join=ana.join_link)
     caucus.Regressor(ana, quorum=2).predict(X)  # waits for bo's card
     assert "omits 75.0% of the team's vote weight" in pack(ana)
+
+
+def test_a_model_that_is_lent_and_closed_at_once_keeps_its_weight_also_in_a_pack(share: Share) -> None:
+    X, rows = COMPLETE[NUMERIC], TEST[NUMERIC].dropna()
+    good, poor = Ridge().fit(X, NUMBERS), Ridge(1000).fit(X, NUMBERS)
+    with share(good, X, NUMBERS, name="bo", lend=True, held_out=cross_val_predict(good, X, NUMBERS)) as bo:
+        bo.save("bo.caucus")
+    held_out = cross_val_predict(poor, X, NUMBERS)
+    ana = share(poor, X, NUMBERS, name="ana", lend=True, held_out=held_out, with_="bo.caucus")
+    assert "its owner must join your team with --lend" in pack(ana)
+
+    share(good, X, NUMBERS, name="bo", lend=True, held_out=None, join=ana.join_link).close()
+    assert ana.evaluate(for_="anyone").to_frame().weight["bo"] > 0.8  # 0.5 without out-of-fold predictions
+    assert "omits" not in pack(ana)
+    expected = caucus.Regressor(ana, for_="anyone").predict(rows)
+    numpy.testing.assert_allclose(caucus.load("team.caucus").predict(rows), expected, atol=1e-4)
