@@ -8,6 +8,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
+	"caucus/node/privacy"
 	"caucus/node/question"
 )
 
@@ -36,6 +37,7 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 			cell := func(i int) ml.Value { return d.parent.rows[i].At(j) }
 			d.PersonCounts = append(d.PersonCounts, column.CountPersons(d.parent.persons, cell))
 		}
+		h.note(d, d.personFeatureNote(wanted)...)
 	case d.Table != nil && d.Table.StatesPersons:
 		d.PersonCounts = personCounts(card, d.Table)
 	case d.parent.rows != nil && !slices.Contains(wanted.Optional, wanted.Person):
@@ -49,6 +51,19 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
 	}
 	return nil
+}
+
+// personFeatureNote warns if a notebook's model takes the person column as a feature. The column is not dropped
+// automatically, since the model could then no longer be lent.
+func (d *draft) personFeatureNote(wanted spec) []string {
+	card := d.Model.Card()
+	j := card.Find(wanted.Person)
+	if j < 0 || privacy.DroppedFeatures(card.Columns[j:j+1], wanted.Drop, nil) != nil {
+		return nil
+	}
+	const text = "the person column %q is also a feature, so the model card and centroids can reveal real ids. " +
+		"Add it to drop=, or make it the index of X and refit the model"
+	return []string{fmt.Sprintf(text, card.Columns[j].Name)}
 }
 
 // personCounts returns ml.Card.PersonCounts for a model that may have been trained elsewhere.

@@ -40,6 +40,24 @@ def test_a_stated_person_counts_once_in_a_centroid(share: Share) -> None:
         share(LinearRegression().fit(X, y), X, y, person=ids, groups=60)
 
 
+@pytest.mark.filterwarnings("error:.*also a feature")
+def test_a_person_column_that_teammates_see_gives_a_warning(share: Share) -> None:
+    X, y, ids = visits()
+    table = X.assign(case=ids + 7000)
+    model = LinearRegression().fit(table, y)
+    for person in "case", None:  # the second call has the saved value
+        with pytest.warns(UserWarning, match='"case" is also a feature'):
+            node = share(model, table, y, name="ana", person=person)
+    assert caucus.Node(node.url).ask("/card")["columns"][-1]["max"] > 7000
+    with pytest.warns(UserWarning, match="still uses dropped columns"):
+        node = share(model, table, y, name="ana", drop=["case"])
+    assert not caucus.Node(node.url).ask("/card")["columns"][-1].get("max")
+    with pytest.warns(UserWarning, match='"case" is also a feature'):
+        node.set(drop=[])
+    for rows in table, table.set_index("case"):
+        share(LinearRegression().fit(X, y), rows, y.to_numpy(), name="bo", person="case")
+
+
 def test_unusable_persons_are_refused(share: Share) -> None:
     X, y, ids = visits()
     model = LinearRegression().fit(X, y)
