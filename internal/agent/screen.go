@@ -67,7 +67,9 @@ func (s *screen) begin() *screen {
 // watch prints updates until ctx ends, the node fails or a change arrives. It waits for 0.5 s without a new status, so
 // that brief problems are not shown, and members that come together share a line.
 func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
-	refresh := time.After(0)
+	now := make(chan time.Time) // under synctest, a timer that is due at once can crash the race detector
+	close(now)
+	var refresh <-chan time.Time = now
 	changed := s.Changed()
 	published := s.readEvents()
 	before := ""
