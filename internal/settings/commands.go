@@ -98,8 +98,20 @@ func (l *Last) Changes(current *Last) (changed, back Settings) {
 	}
 	remaining := old.Differences(back.Over(now), KeysWith(definesModel)...)
 	back = back.Merge(old.Only(remaining...).Stating(FromFlag, remaining...))
+	back = back.Merge(old.lostBy(back, now, !hasSameTask))
 	if back.Has(As) && back.As == "" { // regression always saves --as, so empty means classification
 		back.As = "labels"
 	}
 	return changed, back
+}
+
+// lostBy returns the settings of s that a node would lack if it went back to s from now, by stating only back. Another table
+// or task also ends those that s and now have in common.
+func (s Settings) lostBy(back, now Settings, otherTask bool) Settings {
+	after := back.Over(now)
+	if otherTask {
+		after = after.Without(after.sharedForTask(Settings{}).Keys()...)
+	}
+	keys := append(KeysWith(PerTable, sharing), Answers) // without --answers, --lend would lend the model itself
+	return s.Only(s.Differences(after, keys...)...).Where(s.IsOn)
 }
