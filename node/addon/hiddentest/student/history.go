@@ -10,7 +10,7 @@ import (
 	"caucus/node/api"
 )
 
-// A task says whose table a node's model is trained on, and what it predicts. A new task empties the history.
+// A task says whose table a node's model is trained on, and what it predicts. Each task has its own history.
 type task struct {
 	Keeper   identity.ID `json:"keeper"`
 	Target   string      `json:"target"`
@@ -24,6 +24,27 @@ type history struct {
 	Test    string    `json:"test"`     // the version of the test in the latest score
 	OnBoard int       `json:"on_board"` // the number of the submission with the latest score
 	Tries   []api.Try `json:"tries"`    // in the order of their last use, so the current one is last
+
+	Others []history `json:"others,omitempty"` // the histories of earlier tasks, the latest first; since 0.10.0
+}
+
+const maxOtherTasks = 10
+
+// switchTo makes h the history of a task, and keeps the present one in case its table is handed out again.
+func (h *history) switchTo(next task) {
+	present := *h
+	present.Others = nil
+	all := append([]history{present}, h.Others...)
+	*h = history{task: next}
+	var others []history
+	for _, old := range all {
+		if old.task == next {
+			*h = old
+		} else if len(old.Tries) > 0 && len(others) < maxOtherTasks {
+			others = append(others, old)
+		}
+	}
+	h.Others = others
 }
 
 func (h *history) current() *api.Try { return &h.Tries[len(h.Tries)-1] }

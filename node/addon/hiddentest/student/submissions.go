@@ -36,9 +36,10 @@ func startSubmissions(t *team.Team, c Config) *submissions {
 	card := t.Now().Self.Model.Card()
 	now := task{c.Taken.Keeper, card.Target, card.Number != nil}
 	text, _ := os.ReadFile(t.Folder.Path(triesFile)) // a missing or damaged file begins an empty history
-	if json.Unmarshal(text, &s.history) != nil || s.history.task != now {
-		s.history = history{task: now}
+	if json.Unmarshal(text, &s.history) != nil {
+		s.history = history{}
 	}
+	s.history.switchTo(now)
 	s.history.use(c.submissionOf(card))
 	t.Go(func(ctx context.Context) {
 		if c.Gate.Wait(ctx.Done()) {
