@@ -260,6 +260,8 @@ func (c *change) begin() error {
 		r := &c.table.Rows[i]
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
+	key := testKey(c.table.Drawn, c.Source.whole.Target, c.Source.whole.Numbers != nil)
+	c.News.Resumes = !c.NewContest && slices.ContainsFunc(c.State.Tests, func(t savedTest) bool { return t.Key == key })
 	exposures := rowmatch.Count(table.Pick(c.exposures, rows))
 	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayBeHandedOut], hasNewest(dates, rows)
 	return nil

@@ -26,6 +26,10 @@ var (
 		"A new competition would begin. The current leaderboard is archived.",
 		"A new contest would begin. The marks so far are kept.",
 	}
+	earlierCompetition = consequence{
+		"Your earlier competition on this table would resume, with its scores. The current leaderboard is archived.",
+		newCompetition.hashed,
+	}
 	mayHaveSeenTest = consequence{
 		"Members may have seen its test rows, without their labels.",
 		"Members may have seen the rows of its test, without their answers.",

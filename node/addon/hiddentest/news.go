@@ -28,6 +28,7 @@ type News struct {
 	Drawn        int  // number of rows picked for the new hidden test
 	Asked, Known int  // new test rows that members may have seen: Asked without the label, Known with it
 	AreNewest    bool
+	Resumes      bool // the drawn rows are those of an earlier test, whose leaderboard therefore continues
 
 	Deleted     int  // hidden rows that the file no longer has
 	StillHidden int  // rows that stay back only because of Settings.KeepsHidden
@@ -97,7 +98,11 @@ func (n News) warnOfNewContest(w *warning) {
 	if n.IsLost {
 		w.add(fewHiddenRows, MinRows)
 	}
-	w.add(newCompetition)
+	if n.Resumes {
+		w.add(earlierCompetition)
+	} else {
+		w.add(newCompetition)
+	}
 	if n.Drawn == 0 {
 		w.add(mayHaveSeenTest)
 		return

@@ -179,13 +179,16 @@ func (t *Test) Prepare(own ml.Card) error {
 
 // keyFor returns the hash that identifies the test, given the name of its target column. The formula must stay as in
 // release 0.6.0, because saved leaderboards are named after the hash.
-func (t *Test) keyFor(target string) (key uint64) {
-	ids := t.ids
+func (t *Test) keyFor(target string) uint64 {
 	if t.IsHidden {
-		ids = t.drawn
+		return testKey(t.drawn, target, t.isNumber)
 	}
+	return testKey(t.ids, target, t.isNumber)
+}
+
+func testKey(ids []uint64, target string, isNumber bool) (key uint64) {
 	for _, id := range ids {
-		key += table.Hash(id, target+asOf(t.isNumber))
+		key += table.Hash(id, target+asOf(isNumber))
 	}
 	return key
 }
