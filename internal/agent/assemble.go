@@ -15,6 +15,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/table"
 	"caucus/node"
+	"caucus/node/addon/hiddentest"
 )
 
 // A spec has the settings of one start, and what they replace.
@@ -22,6 +23,8 @@ type spec struct {
 	loader.Spec
 	given settings.Settings // those that the user has just stated
 	last  *settings.Last    // the node's last start; nil for a command that starts no node
+
+	taken *hiddentest.HandOut // the table of a teammate, if the model is trained on one
 }
 
 func specOf(d resume.Decision) spec {

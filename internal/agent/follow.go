@@ -116,6 +116,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 		model.Model = train.Auto
 	}
 	h.Terminal.Say("Training on the table that %s has handed out.", c.Taken.KeeperName)
+	model.taken = c.Taken
 	return c, learnFrom(c.Taken, dir, model)
 }
 

@@ -77,7 +77,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 			return d, err
 		}
 	}
-	if d.Model, d.Table, err = h.Loader().OpenModel(ctx, model.Spec, joins); err != nil {
+	if d.Model, d.Table, err = h.openWithFallback(ctx, model, joins); err != nil {
 		return d, err
 	}
 	if state.Exists(model.Data) {

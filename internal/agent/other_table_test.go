@@ -1,0 +1,82 @@
+package agent_test
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/tests/simulation"
+)
+
+// houses saves a regression table that has nothing in common with plants.
+func (p *person) houses() string {
+	lines := []string{"area,age,price"}
+	for i := range 60 {
+		lines = append(lines, fmt.Sprintf("%d.5,%d,%d.25", 40+i*37%101, i%13, 100+i*37%101*3+i%7*20))
+	}
+	return p.write("houses.csv", lines)
+}
+
+func TestAStudentFollowsToAnotherTableAndBack(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		tree := ana.train(`{"model": "tree"}`)
+		ana.train(`{"model": "bayes"}`)
+		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model=bayes", "--label=blooms", "--ignore=water")
+		time.Sleep(10 * time.Second)
+		bo.Stop()
+
+		teacher.serve(teacher.houses(), "--label=price", "--model=linear", "--hand-out", "--yes=all")
+		ana.until("the new table", func() bool { return ana.members().NewTable != "" })
+		ana.want(200, "so your node uses auto", "PATCH /settings", `{}`)
+		ana.want(400, "only classification", "PATCH /settings", `{"model": "bayes"}`)
+		if try := ana.markedTry(); try.Number != 1 || try.Settings.Model != "auto" {
+			t.Errorf("on the new table: %+v", try)
+		}
+		bo.serve().shows("so your node predicts price")
+		teacher.eventually("GET /board", `"name":"bo","model":"auto","rank"`)
+		bo.has(fmt.Sprint(bo.try("--label=blooms")), "blooms")
+
+		teacher.serve(teacher.path("plants.csv"), "--label=blooms", "--drop=grower", "--hand-out")
+		current := ana.serve().markedTry()
+		all := ana.tries()
+		if current.Settings.Model != "bayes" || len(all) != 2 || all[1].IsOutdated || all[1].Mark.Figure != tree.Mark.Figure {
+			t.Errorf("back on the first table: %+v", all)
+		}
+	})
+}
+
+func TestTheUndoLineRestatesWhatAnotherTableEnds(t *testing.T) {
+	for name, c := range map[string]struct{ first, second, want string }{
+		"handing out":      {"--hand-out", "--hand-out", "--hand-out"},
+		"lending":          {"--lend", "--lend", "--lend"},
+		"lent predictions": {"--lend --answers FILE", "", "--answers .*--lend"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulation.Run(t, func(t *simulation.T) {
+				ana := newPerson(t, "ana")
+				first := strings.ReplaceAll(c.first, "FILE", ana.write("asked.csv", []string{"height,water", "8000,5"}))
+				ana.serve(append(strings.Fields(first), ana.write("plants.csv", plants(1)), "--drop=grower", "--model=linear")...)
+				ana.serve(append(strings.Fields(c.second), ana.houses(), "--label=price", "--yes=all")...)
+				ana.has(regexp.MustCompile(`To undo this.*\n.*`).FindString(ana.Terminal()), c.want)
+			})
+		})
+	}
+}
+
+func TestGoingBackToATableAnnouncesItsEarlierCompetition(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		ana.Stop()
+		zed := newPerson(t, "zed").serve()
+		link := zed.link().String()
+		zed.Stop()
+		teacher.serve(teacher.garden(2), "--drop=grower", "--hand-out", "--yes=all", "--join", link)
+		teacher.shows("A new competition would begin")
+		teacher.has(fmt.Sprint(teacher.try("--join=", "--new-contest")), "A new competition would begin")
+		teacher.has(fmt.Sprint(teacher.try("--join=")), "earlier competition on this table would resume")
+		teacher.serve("--join=", "--yes=all").eventually("GET /board", `"name":"ana","model":"bayes","rank"`)
+	})
+}
