@@ -1,8 +1,10 @@
 package node_test
 
 import (
+	"strings"
 	"testing"
 
+	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/tests/simulation"
@@ -49,6 +51,33 @@ func TestAVerdictBelongsToAMembersKeyWhileTheMajorityIsOffline(t *testing.T) {
 			cy = run(t, root, step.cy, ana)
 			if got := settledWeights(t, ana).Members[1]; got.IsMuted != step.isMuted {
 				t.Errorf("after %s: %+v", step.name, got)
+			}
+		}
+	})
+}
+
+// withOptions is like owner, but reads the table with options.
+func withOptions(t testing.TB, name, csv string, options dataset.Options) node.Config {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(csv), options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return retrained(t, node.Config{Name: name, Table: table}, "linear")
+}
+
+func TestAVerdictEndsWithAColumnThatItWasMeasuredOn(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		nodes := runAll(t, root, clinic(t, "ana", 80), clinic(t, "bo", 80), noisyClinic(t, "cy", 400))
+		ana := nodes[0]
+		settledWeights(t, ana)
+		nodes[1].Close()
+		for _, options := range []dataset.Options{{Ignore: []string{"sugar"}}, {Drop: []string{"sugar"}}} {
+			ana.Close()
+			ana = run(t, root, withOptions(t, "ana", patients(80, 'a', "0", "1"), options), nodes[2])
+			if got := settledWeights(t, ana).Members[1]; got.IsMuted != (options.Drop == nil) {
+				t.Errorf("with %v dropped: %+v", options.Drop, got)
 			}
 		}
 	})

@@ -76,6 +76,9 @@ type Evaluator struct {
 type results struct {
 	Card   uint32 `json:"card"`             // checksum of this node's model card and Config.For; if it changes, see forNewModel
 	Target string `json:"target,omitempty"` // ml.ColumnKey of that card's target; since format 10
+
+	Columns []string `json:"columns,omitempty"` // see ownColumns; since format 10
+
 	team.OwnValidation
 	Trust team.Trust                            `json:"trust"`
 	Tests map[identity.ID]validation.FileResult `json:"tests,omitempty"`
@@ -218,13 +221,17 @@ func (e *Evaluator) load() {
 	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"})
 	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile)) // ignore the error: the first run has no file
 	target := ml.ColumnKey(e.initialCard.Target)
-	if json.Unmarshal(text, &e.results) != nil {
+	columns := e.ownColumns(e.initialCard)
+	isGone := func(name string) bool { return !columns.Has(name) }
+	// A column may have been dropped because it leaks the target, so no score that was measured with it remains valid.
+	if json.Unmarshal(text, &e.results) != nil || slices.ContainsFunc(e.results.Columns, isGone) {
 		e.results = results{}
 	} else if e.results.Card != crc32.ChecksumIEEE(card) {
 		e.results = e.results.forNewModel(e.team.Now().Self.ID, target)
 	}
 	e.results.Card = crc32.ChecksumIEEE(card)
 	e.results.Target = target
+	e.results.Columns = columns.List
 	none := validation.Run(validation.Evidence{View: e.team.Now()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
