@@ -65,5 +65,32 @@ func TestTheLeaderboardNamesAMissingFeature(t *testing.T) {
 		run(t, t.TempDir(), clinic(t, "di", 80), ana)
 		teach(t, ana, patients(30, 9, "0", "1"))
 		check(4, finding.OnLabelled)
+		teach(t, ana, "age,pulse,sugar,state\n50,60,8,1\n")
+		check(4, finding.OnLabelled)
+	})
+}
+
+func TestRowsWithoutAMembersFeatureDoNotRefuteIt(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		csv := patients(200, 1, "0", "1")
+		own := withOptions(t, "ana", csv, dataset.Options{Ignore: []string{"sugar"}})
+		ana := runAll(t, t.TempDir(), own, owner(t, "bo", csv))[0]
+		check := func(after string, isRefuted, isNamed bool) {
+			settledWeights(t, ana)
+			e := scoreboard(t, ana, 2)
+			hasNote := strings.Contains(fmt.Sprint(e.Notes), "bo was scored without sugar,")
+			if isOnTable := e.Members[1].Counted >= 200; isOnTable == isRefuted || hasNote != isNamed {
+				t.Errorf("after %s: %+v, with the notes %q", after, e.Members[1], e.Notes)
+			}
+		}
+		check("the start", false, false)
+		lacking := strings.Replace(patients(120, 9, "0", "1"), "sugar", "salt", 1)
+		onFile(t, ana, lacking)
+		check("a file without sugar", false, false)
+		teach(t, ana, lacking)
+		teach(t, ana, patients(1, 8, "0", "1"))
+		check("labelled rows, of which one has sugar", false, true)
+		teach(t, ana, patients(40, 7, "1", "0"))
+		check("errors on rows with sugar", true, true)
 	})
 }

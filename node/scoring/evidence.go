@@ -95,7 +95,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	}
 	votes := e.askLabelled(ctx, v, q, labelled)
 	ev.LabelledCount = len(labelled)
-	ev.LabelledColumns = q.Filled()
+	ev.LabelledColumns = e.givenColumns(question.Rows{Names: q.Names, Values: q.Values[len(others):]})
 	for k, row := range e.sentRows(ev, e.HeldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
 		case math.IsNaN(row.Number):
@@ -149,11 +149,14 @@ func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, as
 		evaluated[row.TableRow] = row.Votes
 	}
 	isOwnRow, anyFound := make([]bool, len(found)), slices.Max(found) >= 0
+	given := e.givenColumns(asked)
+	own := e.ownColumns(v.Self.Card.Card)
 	for j, m := range v.Voters {
 		if !m.CanVote() {
 			continue
 		}
 		hasHeldOut := m.HasOurFolds() && m.Lacks(filled) == ""
+		lacks := lacksFeature(m, asked, given, own)
 		for k, row := range found {
 			b := &votes[k][j]
 			// m says only that it was trained on some of the rows. If it has this node's table, isOwnRow tells which ones, so
@@ -168,6 +171,7 @@ func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, as
 				*b = evaluated[row][j]
 			} else {
 				b.Origin = validation.OriginOf(m, b.Origin, isOwnRow[k])
+				b.LacksFeature = lacks[k]
 			}
 		}
 	}

@@ -32,6 +32,8 @@ type Ballot struct {
 	Twins     bool   // the member has several training rows with these features: see ml.Prediction
 	LabelOnly bool   // the member gave no probabilities
 
+	LacksFeature bool // in validation: the row lacks a feature of this node's table that the member uses
+
 	Custom      bool // the model is the user's, not a built-in one, so its output is reported unchanged
 	ByThreshold bool // Label is not the model's most probable class, as with a tuned decision threshold
 }

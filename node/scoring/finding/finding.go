@@ -62,7 +62,7 @@ var (
 
 	Ungrouped = Kind{"ungrouped", "if a person has several rows in this file, the 95% CIs may be too narrow" +
 		`{{with .column}}. To group them, give each row its {{printf "%.40s" .}}, and sort the file by it{{end}}`}
-	ScoredWithout = Kind{"scored_without", "{{.member}} was scored without {{.columns}}, which its model uses and these rows lack"}
+	ScoredWithout = Kind{"scored_without", "{{.member}} was scored without {{.columns}}, which its model uses and some or all of these rows lack"}
 )
 
 // Notes on one member, printed after the member's name.

@@ -95,6 +95,17 @@ func (row Row) lossOf(b vote.Ballot) float64 {
 // minus returns e[i] - other[i] for each row. A positive value means that the second model did better.
 func (e losses) minus(other losses) losses { return floats.SubTo(make(losses, len(e)), e, other) }
 
+// onCompleteRows returns a copy of a voter's losses, with NaN for each row that lacks one of its features.
+func (e losses) onCompleteRows(rows []Row, voter int) losses {
+	e = slices.Clone(e)
+	for k, row := range rows {
+		if row.Votes[voter].LacksFeature {
+			e[k] = math.NaN()
+		}
+	}
+	return e
+}
+
 // A sample summarises losses. With too few losses, mean and variance are NaN, so that every comparison is false.
 type sample struct{ rows, mean, variance float64 }
 
@@ -267,6 +278,7 @@ func (e *Evidence) settledBy(file []Row) map[identity.ID]FileResult {
 }
 
 // settle checks each voter's claimed score against its votes on new rows. Each result is confirmed, refuted or empty.
+// Only rows with the voter's features can refute it, but its errors on the others still prevent a confirmation.
 func settle(claims []claim, rows []Row) []Standing {
 	settled, onNew := make([]Standing, len(claims)), make([]losses, len(claims))
 	var witnesses []int // voters with verified out-of-fold votes, to compare the others with; lowest loss on new rows first
@@ -279,10 +291,18 @@ func settle(claims []claim, rows []Row) []Standing {
 	slices.SortStableFunc(witnesses, func(a, b int) int { return cmp.Compare(onNew[a].sample().mean, onNew[b].sample().mean) })
 	for j, c := range claims {
 		w := slices.IndexFunc(witnesses, func(w int) bool { return w != j })
+		isRefutedBy := func(errors losses) bool {
+			if w < 0 || errors.sample().rows < weight.MinRows {
+				return false
+			}
+			claimed := lossesOf(c.rows, witnesses[w], isClaim).minus(c.losses)
+			return isRefuted(claimed, onNew[witnesses[w]].minus(errors))
+		}
 		switch {
 		case onNew[j].sample().rows < weight.MinRows || !c.isSuspected && !c.has(j, vote.LowerTrust):
-		case w >= 0 && isRefuted(lossesOf(c.rows, witnesses[w], isClaim).minus(c.losses), onNew[witnesses[w]].minus(onNew[j])):
+		case isRefutedBy(onNew[j].onCompleteRows(rows, j)):
 			settled[j] = refuted
+		case isRefutedBy(onNew[j]):
 		case (c.isSuspected || !c.has(j, vote.RaiseTrust)) && c.holdsFor(onNew[j], onNew[0]):
 			settled[j] = confirmed
 		}

@@ -241,21 +241,28 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 // missingFeatures lists the features of m's model that were missing when it predicted this node's table or labelled rows.
 // For a test file, package consensus reports them.
 func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
-	var given question.Names
+	if !m.CanVote() || m.Copy.IsAnswers() { // stored predictions need no features
+		return ""
+	}
+	missingFrom := func(given question.Names) string {
+		if !given.Overlaps(m.Names) {
+			return ""
+		}
+		return question.Rows{Names: given}.MissingFor(m.Card.Card, m.Names)
+	}
+	var inTable string
+	if !m.HasOurFolds() {
+		inTable = missingFrom(b.TableColumns)
+	}
 	switch {
-	case !m.CanVote() || m.Copy.IsAnswers(): // stored predictions need no features
-		return ""
 	case about == finding.OnLabelled:
-		given = b.LabelledColumns
-	case m.HasOurFolds():
-		return ""
-	case about == finding.OnTable || about == finding.OnBoth:
-		given = b.TableColumns
+		return missingFrom(b.LabelledColumns)
+	case about == finding.OnBoth && len(b.Labelled) >= weight.MinRows: // fewer hardly change the score
+		return cmp.Or(inTable, missingFrom(b.LabelledColumns))
+	case about == finding.OnBoth || about == finding.OnTable:
+		return inTable
 	}
-	if !given.Overlaps(m.Names) {
-		return ""
-	}
-	return question.Rows{Names: given}.MissingFor(m.Card.Card, m.Names)
+	return ""
 }
 
 // mutedNote names the muted members, with the same advice as the notes on predictions and weights.
