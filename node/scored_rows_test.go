@@ -94,3 +94,32 @@ func TestRowsWithoutAMembersFeatureDoNotRefuteIt(t *testing.T) {
 		check("errors on rows with sugar", true, true)
 	})
 }
+
+func TestNewRowsAreGroupedByAGuessedPerson(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		named := func(csv string, times int) string { return "patient_" + visits(csv, times) }
+		n := run(t, t.TempDir(), owner(t, "ana", named(patients(30, 1, "0", "1"), 3)))
+		test := patients(40, 9, "0", "1")
+		want := onFile(t, n, named(test, 1)).Members[0].Low
+		if got := onFile(t, n, named(test, 4)).Members[0].Low; math.Abs(got-want) > 0.01 {
+			t.Errorf("repeated visits move the CI's lower end from %v to %v", want, got)
+		}
+		for _, csv := range []string{named(test, 1), test} {
+			teach(t, n, csv)
+			settledWeights(t, n)
+			e := scoreboard(t, n, 1)
+			if slices.ContainsFunc(e.Findings, finding.UngroupedLabelled.Is) != (csv == test) {
+				t.Errorf("labelled rows with the columns %.20q have the notes %q", csv, e.Notes)
+			}
+		}
+	})
+}
+
+func TestRowsWithoutATargetAreCounted(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		e := onFile(t, run(t, t.TempDir(), clinic(t, "ana", 40)), patients(30, 9, "0", "1")+"50,8,\n51,5,\n")
+		if !strings.Contains(e.About, "30 of the 32 rows") || !slices.Contains(e.Notes, "skipped 2 rows without a target") {
+			t.Errorf("%s The notes are %q", e.About, e.Notes)
+		}
+	})
+}

@@ -38,6 +38,8 @@ type Dataset struct {
 	Persons       []int32 // equal for the rows of one person; nil unless they are stated or guessed
 	StatesPersons bool    // Persons are no guess
 	PersonColumn  string  // the column of Options.Person
+	guessedColumn string  // the column of guessed Persons
+	hasVisits     bool    // its ids may end in a visit number
 
 	NotDropped []string       // the optional names in Options.Drop that the table lacks
 	Unused     []UnusedColumn // the named columns that were left out without the user's asking; needs Options.ForApp

@@ -97,7 +97,10 @@ func (f *file) persons(t *Dataset, answers *table.Column, originals []int32) (_ 
 			if namesPerson && slices.Contains(t.cells, c) { // after --drop, the column still keeps a person in one fold
 				f.note("A model may memorise each %s, and then fail on new ones. %s", c.Name, f.leaveOut(c.Name))
 			}
-			if !namesPerson {
+			if namesPerson {
+				t.guessedColumn = c.Name
+				t.hasVisits = hasVisits(c)
+			} else {
 				f.note("A centroid may describe a single %s. If that is a person, state it (--person).", c.Name)
 			}
 			return first, namesPerson
@@ -113,10 +116,12 @@ func isWhole(c *table.Column) bool {
 	return c.Form.Date == "" && !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x != math.Trunc(x) })
 }
 
+func hasVisits(c *table.Column) bool { return isPerson(c) && c.Texts != nil && isVaried(c) }
+
 // namesIn returns the person that each row belongs to, according to column c.
 func namesIn(c *table.Column) []ml.Value {
 	names := make([]ml.Value, c.Len())
-	visits := isPerson(c) && c.Texts != nil && isVaried(c)
+	visits := hasVisits(c)
 	for i := range names {
 		if names[i] = c.Value(i); visits {
 			names[i] = ml.Text(visit.ReplaceAllString(names[i].String(), "$1"))

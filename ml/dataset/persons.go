@@ -56,6 +56,22 @@ func (f *file) setStatedPersons(t *Dataset, target *table.Column) error {
 	return nil
 }
 
+// PersonsFrom names the stated or guessed column that t.Persons come from. It returns "" if there is none.
+func (t *Dataset) PersonsFrom() string {
+	if t.StatesPersons {
+		return t.PersonColumn
+	}
+	return t.guessedColumn
+}
+
+// PersonID returns the person that a cell of the column PersonsFrom identifies, or "" if the cell is empty.
+func (t *Dataset) PersonID(cell string) string {
+	if t.hasVisits {
+		cell = visit.ReplaceAllString(cell, "$1")
+	}
+	return rowmatch.NormalID(cell)
+}
+
 // countPersons makes the counts of categories those of stated persons. Five visits of one patient must not list a diagnosis.
 func (t *Dataset) countPersons() {
 	if !t.StatesPersons {

@@ -96,15 +96,20 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	votes := e.askLabelled(ctx, v, q, labelled)
 	ev.LabelledCount = len(labelled)
 	ev.LabelledColumns = e.givenColumns(question.Rows{Names: q.Names, Values: q.Values[len(others):]})
+	persons := personGroups{table: e.Table, numbers: map[string]int{}}
 	for k, row := range e.sentRows(ev, e.HeldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
 		case math.IsNaN(row.Number):
 		case k < len(others):
 			ev.Taught = append(ev.Taught, row)
 		default:
+			if row.TableRow < 0 {
+				persons.setCase(&row, q.Names, func(j int) string { return table.Spell(q.Values[k][j]) })
+			}
 			ev.Labelled = append(ev.Labelled, row)
 		}
 	}
+	ev.IsUngrouped = persons.isUngrouped
 }
 
 // askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are

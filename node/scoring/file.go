@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
@@ -25,7 +26,7 @@ const fileBatchRows = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its true targets.
 func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o consensus.Options) (*api.Evaluation, error) {
-	table, err := question.OpenTest(v.Schema.Card.Card, q)
+	file, err := question.OpenTest(v.Schema.Card.Card, q)
 	if err != nil {
 		return nil, err
 	}
@@ -36,12 +37,12 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.HeldOut.NewFinder()
 	}
-	persons := filePersons{table: e.Table, numbers: map[string]int{}}
+	persons := personGroups{table: e.Table, numbers: map[string]int{}}
 	var waiting []validation.Row
-	var answered int // number of labelled rows
+	var total, answered int // number of rows, and of those with a target
 	var notes []string
 	var missing string // names the members that did not vote on some batch
-	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
+	for part, err := file.Next(); err != io.EOF; part, err = file.Next() {
 		if err != nil {
 			return nil, err
 		}
@@ -58,7 +59,10 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 			waiting = nil
 		}
 		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Truth, votes)
-		persons.setCases(part, more)
+		for k := range more {
+			persons.setCase(&more[k], part.Names, func(j int) string { return table.Spell(part.Cells[k][j]) })
+		}
+		total += len(more)
 		more = slices.DeleteFunc(more, func(row validation.Row) bool { return row.Answer == "" })
 		waiting, answered = append(waiting, more...), answered+len(more)
 	}
@@ -68,8 +72,11 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	e.addFile(ctx, board, waiting)
 	e.saveSwaps(board)
 	var found []api.EvaluationFinding
+	if answered < total {
+		found = append(found, finding.WithoutTarget.With("rows", total-answered))
+	}
 	if persons.isUngrouped {
-		found = append(found, finding.Ungrouped.With("column", e.Table.PersonColumn))
+		found = append(found, finding.Ungrouped.With("column", e.Table.PersonsFrom()))
 	}
 	if missing != "" {
 		found = append(found, finding.MissingVotes.With("who", missing))
@@ -77,9 +84,9 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	if isOwn && !o.Here && slices.ContainsFunc(v.Voters[1:], func(m *team.Member) bool { return m.CanVote() && m.Online }) {
 		found = append(found, finding.RowsSent.With())
 	}
-	evaluation := board.OfFile(answered, o.Here, found...)
+	evaluation := board.OfFile(total, o.Here, found...)
 	notes = slices.DeleteFunc(notes, func(note string) bool { return slices.Contains(evaluation.Notes, note) })
-	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(table.Notes, notes)...)
+	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(file.Notes, notes)...)
 	return evaluation, nil
 }
 

@@ -62,6 +62,9 @@ var (
 
 	Ungrouped = Kind{"ungrouped", "if a person has several rows in this file, the 95% CIs may be too narrow" +
 		`{{with .column}}. To group them, give each row its {{printf "%.40s" .}}, and sort the file by it{{end}}`}
+	UngroupedLabelled = Kind{"ungrouped", "if a person has several labelled rows, the 95% CIs may be too narrow"}
+
+	WithoutTarget = Kind{"without_target", `skipped {{rows .rows ""}} without a target`}
 	ScoredWithout = Kind{"scored_without", "{{.member}} was scored without {{.columns}}, which its model uses and some or all of these rows lack"}
 )
 

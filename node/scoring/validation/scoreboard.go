@@ -106,6 +106,9 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFind
 		none := finding.NoRows.With()
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.EvaluationFinding{none}}
 	}
+	if r.IsUngrouped && (about == finding.OnLabelled || about == finding.OnBoth) {
+		notes = append(notes, finding.UngroupedLabelled.With())
+	}
 	b := r.NewBoard(method, audience)
 	factors := r.foldFactors()
 	for _, row := range sortedByCase(b.comparable(rows)) {
