@@ -9,13 +9,10 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/metrics"
 	"caucus/node/team"
-	"caucus/node/team/compare"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
@@ -241,40 +238,6 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	return &e
 }
 
-// missingFeatures lists the features of m's model that were missing when it predicted this node's table or labelled rows.
-// For a test file, package consensus reports them.
-func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
-	if !m.CanVote() || m.Copy.IsAnswers() { // stored predictions need no features
-		return ""
-	}
-	missingFrom := func(given question.Names) string {
-		if !given.Overlaps(m.Names) {
-			return ""
-		}
-		return question.Rows{Names: given}.MissingFor(m.Card.Card, m.Names)
-	}
-	var inTable string
-	if !m.HasOurFolds() {
-		inTable = missingFrom(b.TableColumns)
-	}
-	switch {
-	case about == finding.OnLabelled:
-		return missingFrom(b.LabelledColumns)
-	case about == finding.OnBoth && len(b.Labelled) >= weight.MinRows: // fewer hardly change the score
-		return cmp.Or(inTable, missingFrom(b.LabelledColumns))
-	case about == finding.OnBoth || about == finding.OnTable:
-		return inTable
-	}
-	return ""
-}
-
-// mutedNote names the muted members, with the same advice as the notes on predictions and weights.
-func (b *Board) mutedNote() string {
-	v := *b.View
-	v.Trust = b.Trust // the view is older than this validation
-	return v.MutedWarning(v.Voters...).ForOwner()
-}
-
 // addCounts sets Score.Counts, each voter's share of the vote weight. It also sets CountsAnyone, the share when this node's
 // own vote gets no extra weight, if that makes a difference.
 func (b *Board) addCounts(scores []api.Score) {
@@ -288,27 +251,6 @@ func (b *Board) addCounts(scores []api.Score) {
 	}
 }
 
-// tableNotes says why the figures of held-out rows may not hold for new ones.
-func (b *Board) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
-	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
-	name, rank := "", math.MaxInt
-	for j, m := range b.View.Voters {
-		if b.standings[j] == farAhead {
-			notes = append(notes, finding.FarAhead.With("member", m.Name))
-		}
-		if s := scores[j]; s.Rank > 0 && s.Rank < rank && m.Later != nil && m.Match >= team.SameOrder {
-			later, name, rank = m.Later, m.Name, s.Rank
-		}
-	}
-	if own, ok := b.View.Self.Model.(ml.BuiltIn); ok && own.IsAutocorrelated() {
-		notes = append(notes, finding.Autocorrelated.With())
-	}
-	if later == nil {
-		return notes
-	}
-	return append(notes, finding.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
-}
-
 // extendToChance raises the upper ends of the confidence intervals to at least chance level. With uninformative features,
 // cross-validation scores below chance: a random pattern in four folds is reversed in the fifth.
 func extendToChance(s *api.Score, labels int) {
@@ -318,59 +260,4 @@ func extendToChance(s *api.Score, labels int) {
 	if labels > 0 {
 		s.High = max(s.High, 1/float64(labels))
 	}
-}
-
-// noteOn returns the remark to show beside a voter's score, if any, such as why it has no rank. It also sets s.Origin and
-// s.Trained.
-func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
-	m, counts := b.View.Voters[voter], b.origins[voter]
-	// Find the voter's most common vote.Origin: among its scored votes if it has a rank, otherwise among its unscored ones.
-	origin, maxCount := vote.NewRow, 0
-	for _, o := range slices.Sorted(maps.Keys(counts)) {
-		if o.IsLearnt() {
-			s.Trained += counts[o]
-		}
-		if o.Allows(vote.Rank) == (s.Rank > 0) && counts[o] > maxCount {
-			origin, maxCount, s.Origin = o, counts[o], o.String()
-		}
-	}
-	switch {
-	case !m.CanVote():
-		return finding.Offline, nil
-	case m.IsFitting() && s.Rank == 0:
-		return finding.Fitting, nil
-	case hasLeak(m) && s.Rank == 0:
-		// A silenced vote has almost no weight. Weights are relative, so nobody is silenced if all voters have leakage.
-		silenced := weight.IsNegligible(b.Trust.Learnt(m.ID))
-		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
-		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
-	case compare.IsInverted(s.AUCRange) && !origin.IsLearnt():
-		return finding.Swapped, nil
-	case m.SplitsPersons && onTable && s.Rank == 0:
-		return finding.SplitsPersons, nil
-	case origin == vote.OtherColumns:
-		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
-		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
-	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
-		return finding.ByCopy, []any{"answers", m.Lent.IsAnswers()}
-	case counts[vote.Reported] > 0 && s.Rank > 0:
-		return finding.Reported, nil
-	case origin == vote.Learnt && s.Counted > 0 && m.HasOurFolds():
-		return finding.FewInCommon, nil
-	case len(counts) > 0:
-		return notesOn[origin], nil
-	case !m.Online && !onTable && len(b.Test) > 0 && b.Test[0].Votes[voter].Abstain == NoVote.Abstain:
-		return finding.MissedTest, nil
-	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
-		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers(), "swapped", b.Own.Doubts[m.ID].Swapped}
-	case OnTable(m) == vote.Learnt && !b.hasRows:
-		return finding.Untestable, nil
-	}
-	return finding.NoAnswer, nil
-}
-
-var notesOn = map[vote.Origin]finding.Kind{
-	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows,
-	vote.Learnt: finding.Untestable, vote.Unchecked: finding.UnknownRows,
-	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
 }

@@ -17,6 +17,7 @@
 //	worth.go       tests whether the team beats this node's model
 //	outoffold.go   cross-validates the joint answer
 //	scoreboard.go  scores each member
+//	notes.go       chooses the notes on those scores
 package validation
 
 import (
