@@ -92,5 +92,13 @@ func listCategories(all []string) string {
 	return fmt.Sprintf("%d in all: %s, ...", len(all), strings.Join(all[:most], ", "))
 }
 
+// Units is the counterpart of Facts.Units. Release 0.9.0 has the same card format, but counted rows even with --person.
+func (m FileMember) Units() string {
+	if m.Card.StatesPersons {
+		return "persons (rows, if Caucus 0.9.0 wrote the file)"
+	}
+	return "rows"
+}
+
 // CountsPersons is false, since a file does not say how its categories were counted; see Facts.CountsPersons.
 func (FileMember) CountsPersons() bool { return false }

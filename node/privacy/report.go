@@ -31,6 +31,7 @@ type Facts struct {
 	RareLabels    string    // warning that names the labels with very few rows; may be empty
 	HasTable      bool      // the node has its model's training data
 	Server        bool      // an external model server makes the predictions
+	InNotebook    bool      // a notebook or script has started the node, and only it can change the model
 	Nearby        bool
 	Public        string // the node's Internet address, or its tunnel
 	Members       []*team.Member
@@ -57,6 +58,24 @@ func (f Facts) Lends() bool { return f.Card.IsLender() }
 
 // CountsPersons reports whether a listed category needs several persons, and not only rows.
 func (f Facts) CountsPersons() bool { return f.Whole.PersonCounts != nil }
+
+// Units returns what is counted to decide whether a category is rare.
+func (f Facts) Units() string { return unitsOf(f.Whole) }
+
+// LacksPersons reports whether all categories count as rare, because the column of --person is missing.
+func (f Facts) LacksPersons() bool { return lacksPersons(f.Whole) }
+
+// DefaultLeast returns how many rows a range or a listed category needs by default, and with --groups 0.
+func (Facts) DefaultLeast() int { return ml.MinRows }
+
+// StopExternalModel returns the command after which another program's model gets no more rows. That is a change to a
+// built-in model, if the node can train one.
+func (f Facts) StopExternalModel() string {
+	if f.InNotebook || !f.HasTable {
+		return f.Ask("stop")
+	}
+	return f.With("model", "auto")
+}
 
 // StayHere returns the command that keeps all rows on this machine.
 func (f Facts) StayHere() string {

@@ -96,12 +96,31 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 
 // InCopy tells the user what a copy of their model reveals to teammates, beyond the published model card.
 func InCopy(whole ml.Card, unlisted []string, minRows int) string {
-	text := fmt.Sprintf("The copy can reveal exact ranges, words from free-text columns, and numbers used as categories. It also "+
-		"reveals the text categories that occur in fewer than %d rows", max(minRows, ml.MinRows))
+	hidden := fmt.Sprintf("the text categories that occur in fewer than %d %s", max(minRows, ml.MinRows), unitsOf(whole))
+	if lacksPersons(whole) {
+		hidden = "all text categories, even those of a single person"
+	}
+	text := "The copy can reveal exact ranges, words from free-text columns, and numbers used as categories. It also reveals " + hidden
 	if unlisted != nil {
 		return fmt.Sprintf("%s, and lists %s.", text, strings.Join(unlisted, ", and "))
 	}
 	return fmt.Sprintf("%s (your table has %d).", text, len(whole.RareCategories(minRows)))
+}
+
+func unitsOf(whole ml.Card) string {
+	if whole.PersonCounts != nil {
+		return "persons"
+	}
+	return "rows"
+}
+
+// lacksPersons reports whether the model card hides all categories because their persons could not be counted.
+func lacksPersons(whole ml.Card) bool {
+	isCounted := func(counts map[string]int) bool { return counts != nil }
+	if whole.PersonCounts == nil || slices.ContainsFunc(whole.PersonCounts, isCounted) {
+		return false
+	}
+	return len(whole.RareCategories(ml.MinRows)) > 0
 }
 
 // UnlistedCategories describes each column for which a lent model file lists more categories than fit on the card.

@@ -1,0 +1,52 @@
+package privacy
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/groups"
+	"caucus/node/team"
+)
+
+func TestTheLendingSentenceNamesWhatItCounts(t *testing.T) {
+	ward := ml.Column{Text: true, Values: []string{"a", "b", "c"}, Uses: map[string]int{"a": 40, "b": 20, "c": 3}}
+	for want, persons := range map[string][]map[string]int{
+		"fewer than 10 rows (your table has 1)":                                 nil,
+		"fewer than 10 persons (your table has 2)":                              {{"a": 10, "b": 9, "c": 1}},
+		"all text categories, even those of a single person (your table has 3)": {nil},
+	} {
+		card := ml.Card{Columns: []ml.Column{ward}}.CountingPersons(persons)
+		if got := InCopy(card, nil, 10); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTheReportSuitsItsNode(t *testing.T) {
+	grouped := func(least int) Facts {
+		return Facts{Card: team.Card{Card: ml.Card{Least: least}, Groups: &groups.Set{}}}
+	}
+	for _, c := range []struct {
+		name  string
+		facts Facts
+		text  string
+		want  bool
+	}{
+		{"large groups have a cost to stop", grouped(10), "as few as 5 rows, instead of 10", true},
+		{"default groups have none", grouped(5), "has a cost", false},
+		{"labelled rows are passed on", Facts{}, "--labels-from", true},
+		{"local ones are not", Facts{Switches: Switches{Here: true}}, "--labels-from", false},
+		{"a table can train another model", Facts{Server: true, HasTable: true}, "model=auto", true},
+		{"a server alone cannot", Facts{Server: true}, "model=auto", false},
+		{"nor can a notebook", Facts{Server: true, HasTable: true, InNotebook: true}, "model=auto", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.facts.Again = func(setting, value string) string { return setting + "=" + value }
+			if got := fmt.Sprint(c.facts.Sheet()); strings.Contains(got, c.text) != c.want {
+				t.Errorf("want %q to occur: %t, in %s", c.text, c.want, got)
+			}
+		})
+	}
+}
