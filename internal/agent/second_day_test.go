@@ -184,7 +184,21 @@ func TestYesterdaysLineSaysThatItUndoesSet(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana").serve("--groups=10")
 		ana.want(200, "", "PATCH /settings?lasting=true", `{"groups":0}`)
-		ana.serve("--groups=10").shows("lets more leave than your saved --groups 0")
+		ana.serve("--groups=10").shows("--groups 10 replaces --groups 0; from: command line")
+	})
+}
+
+func TestSetSaysWhenAValueLetsMoreLeave(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		const set = "PATCH /settings?lasting=true"
+		ana := newPerson(t, "ana")
+		ana.serve(ana.write("t.csv", visits()), "--model=tree", "--person=nr", "--groups=8", "--here")
+		ana.want(200, "", set, `{"groups":10,"here":false}`)
+		if strings.Contains(ana.Terminal(), "more leave") {
+			t.Errorf("a needless note: %s", ana.Terminal())
+		}
+		ana.want(200, "--groups 0 replaces --groups 10; from: set): others see no centroids, but", set, `{"groups":0}`)
+		ana.want(200, "--person= replaces --person nr", set, `{"person":""}`)
 	})
 }
 

@@ -49,7 +49,7 @@ func declinedNotes(own, invited Settings) (notes []string) {
 	if invited.Has(Groups) && invited.Groups != own.Groups {
 		effect := "others see no centroid or category of fewer rows"
 		if own.Groups == 0 {
-			effect = fmt.Sprintf("others see no centroids, but they do see categories with as few as %d rows", ml.MinRows)
+			effect = effectOfNoGroups
 		}
 		const text = "your own minimum group size of %d stays: %s (--groups without --join changes it)"
 		notes = append(notes, fmt.Sprintf(text, own.Groups, effect))

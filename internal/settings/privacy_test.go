@@ -70,7 +70,7 @@ func TestAFileThatLiftsAnInvitedRestrictionGetsANote(t *testing.T) {
 	t.Chdir(root)
 	putFile(t, "open.yaml", "members-only: false")
 	start(t, root, "--config open.yaml --members-only --join http://a:1")
-	if _, notes := start(t, root, "--config open.yaml"); !strings.Contains(strings.Join(notes, ""), "has --members-only=false") {
+	if _, notes := start(t, root, "--config open.yaml"); !strings.Contains(strings.Join(notes, ""), "--members-only=false replaces --members-only;") {
 		t.Errorf("got %q", notes)
 	}
 }

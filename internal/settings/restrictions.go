@@ -59,17 +59,27 @@ func (s Settings) Drops(column string) bool {
 	return !isKept(column) || !slices.ContainsFunc(strings.Split(column, ","), isKept)
 }
 
-// liftedNotes names the saved restrictions that a start relaxes, perhaps unnoticed: by a file or variable, or by a line from
-// before "caucus set". Whether a dropped column leaves depends on the table, so package resume warns of that.
+// liftedNotes names the saved restrictions that a change relaxes, perhaps unnoticed: by a file or variable, by a line from
+// before "caucus set", or by setting a value whose effect is less plain than a Boolean's. Whether a dropped column leaves
+// depends on the table, so package resume warns of that.
 func liftedNotes(saved, now Settings) (notes []string) {
 	for _, k := range saved.Differences(now, saved.Restrictions().Without(Drop).Keys()...) {
 		source := now.Source(k)
 		isUntyped := source == FromFile || source == FromEnvironment
 		undoesSet := saved.Source(k) == FromSet && source != FromSet
-		if (isUntyped || undoesSet) && !saved.isTightenedBy(now, k) {
-			const text = "this start has%s (from: %s), which lets more leave than your saved%s"
-			notes = append(notes, fmt.Sprintf(text, now.Only(k).Flags(), source, saved.Only(k).Flags()))
+		setsValue := source == FromSet && !k.IsBool()
+		mayBeUnnoticed := isUntyped || undoesSet || setsValue
+		if !mayBeUnnoticed || saved.isTightenedBy(now, k) {
+			continue
 		}
+		const text = "the new value of %q can let more leave than your saved one (%s replaces%s; from: %s)"
+		note := fmt.Sprintf(text, k, strings.TrimSpace(k.Flag(now.Text(k))), saved.Only(k).Flags(), source)
+		if k == Groups && now.Groups == 0 {
+			note += ": " + effectOfNoGroups
+		}
+		notes = append(notes, note)
 	}
 	return notes
 }
+
+var effectOfNoGroups = fmt.Sprintf("others see no centroids, but they do see categories with as few as %d rows", ml.MinRows)
