@@ -9,6 +9,7 @@ import (
 
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
+	"caucus/node/question"
 )
 
 func inviteCommand(a *asker) *cobra.Command {
@@ -33,6 +34,7 @@ func inviteCommand(a *asker) *cobra.Command {
 				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
 					say("Note: %s", m.InvitationNote)
 				}
+				showOmittedDrops(cmd.Context(), a)
 				if m.JoinProblem != "" {
 					say("Note: this link may not lead to your team, since this node is not in it: %s", m.JoinProblem)
 				}
@@ -49,6 +51,19 @@ func inviteCommand(a *asker) *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "page")
 	cmd.MarkFlagsMutuallyExclusive("rotate-password", "page")
 	return cmd
+}
+
+// showOmittedDrops names the dropped columns that the table lacks. The invitation omits them, since a release before
+// 0.10.0 would refuse it for the same table.
+func showOmittedDrops(ctx context.Context, a *asker) {
+	c, err := a.client()
+	if err != nil {
+		return
+	}
+	if setup, err := c.Setup(ctx); err == nil && len(setup.NotDropped) > 0 {
+		const text = "Note: this line omits the dropped columns that your table lacks: %s. Teammates who have them must drop them, too"
+		say(text, question.ListNames(setup.NotDropped))
+	}
 }
 
 func printPassword(a *asker, asLink bool) error {
