@@ -176,7 +176,7 @@ A setting comes from the first of these that has it:
 
 That exception holds if a "PATCH /settings", or a "serve" without a terminal, replaces one table by another. Scripts, systemd and Docker usually have no terminal.
 
-Rerunning an old command states its values again, and so undoes a later "caucus set", with a note. A plain "caucus serve" keeps everything.
+Rerunning an old command states its values again, and so undoes a later "caucus set". A note says if that relaxes a restriction. If it turns --lend back on, you get only the usual lending note. A plain "caucus serve" keeps everything.
 
 An invitation never replaces your --person. Nor does its "--groups 0" replace your 20: that would send no centroids, but list categories of only 5 rows.
 If a new table lacks the column of --person, no centroids or categories leave until you name another column, or clear it.
