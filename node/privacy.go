@@ -88,7 +88,8 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version, Unlisted: c.unlistedCategories(),
 	}
-	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil                  // a container's node has no "caucus set" at all
+	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil // a container's node has no "caucus set" at all
+
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash
 		f.File = filepath.Base(c.File)
 	}

@@ -27,7 +27,7 @@ const (
 
 func (m *bayes) fit(ctx context.Context, d Data, o Options) error {
 	if d.Numbers != nil {
-		return errors.New("it supports only classification, not regression")
+		return errors.New("it supports only classification, not regression. Choose another model type, such as auto")
 	}
 	rows := countLabels(d)
 	*m = bayes{newBins(d, maxBayesBins), make([]float64, d.Labels), make([][][]float64, len(d.Categories)), map[string][]float64{}}
