@@ -117,7 +117,7 @@ func (f *file) askAboutPersons(target *table.Column, originals []int32) {
 	columns := slices.Concat(f.dropped, f.Columns)
 	for _, c := range columns[:min(len(columns), maxColumns)] {
 		if isWhole(c) && hasAlikeTargets(c, target, originals) {
-			f.note("The score may be too optimistic for a new %s. If each is one person or object, state that (--person).", c.Name)
+			f.note("The score may be too optimistic for new values of %q. If each is one person or object, state that (--person).", c.Name)
 			return
 		}
 	}

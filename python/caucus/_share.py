@@ -101,6 +101,8 @@ def share(
     person : str or array-like, optional
         Whose row each is, like scikit-learn's `groups`: a column or index of `X`, or one id per row.
         A person stays in one fold, and a centroid has several. "" clears a saved value.
+        Pass it in every call: a saved or invited name is looked up only among the model's features. If it is not there,
+        `share` warns, shares no centroids or categories, and cannot keep a person in one fold.
     **settings
         `drop` is a list of private columns. `groups` is the minimum number of rows per centroid, by default 5.
         Other flags of `caucus serve` work too, as in `public_url="https://..."`. Python keywords end in an underscore:

@@ -101,6 +101,9 @@ func (s *summary) show() {
 	if s.resumed > 0 {
 		s.Say("The last run predicted %s.", ml.CountRows(s.resumed))
 	}
+	if s.asked == 0 && s.rows+s.resumed > 0 {
+		s.Say("Note: the output was already complete, so nothing was predicted. To use the current models, delete it.")
+	}
 	if s.rows == 0 {
 		return
 	}
