@@ -85,7 +85,9 @@ func TestRowsWithoutAMembersFeatureDoNotRefuteIt(t *testing.T) {
 		}
 		check("the start", false, false)
 		lacking := strings.Replace(patients(120, 9, "0", "1"), "sugar", "salt", 1)
-		onFile(t, ana, lacking)
+		if e := onFile(t, ana, lacking); !slices.ContainsFunc(e.Findings, finding.ScoredWithout.Is) {
+			t.Errorf("a file without sugar has the findings %v", e.Findings)
+		}
 		check("a file without sugar", false, false)
 		teach(t, ana, lacking)
 		teach(t, ana, patients(1, 8, "0", "1"))
@@ -113,6 +115,38 @@ func TestNewRowsAreGroupedByAGuessedPerson(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestOverlapWithTheTableIsCounted(t *testing.T) {
+	for name, person := range map[string]string{"stated": "patient_id", "guessed": ""} {
+		t.Run(name, func(t *testing.T) {
+			simulation.Run(t, func(t *simulation.T) {
+				own := patients(30, 1, "0", "1")
+				n := run(t, t.TempDir(), withOptions(t, "ana", "patient_"+visits(own, 3), dataset.Options{Person: person}))
+				check := func(e api.Evaluation, want map[finding.Kind]float64) {
+					t.Helper()
+					for _, kind := range []finding.Kind{finding.KnownPersons, finding.EqualRows, finding.ReplacedRows} {
+						var got float64
+						if i := slices.IndexFunc(e.Findings, kind.Is); i >= 0 {
+							got = e.Findings[i].Values["rows"].(float64)
+						}
+						if got != want[kind] {
+							t.Errorf("want %v rows in %v, but the notes are %q", want[kind], kind, e.Notes)
+						}
+					}
+				}
+				later := "patient_" + visits(patients(40, 9, "0", "1"), 1)
+				copied := "patient_" + visits(own, 1)
+				check(scoreboard(t, n, 1), nil)
+				check(onFile(t, n, later), map[finding.Kind]float64{finding.KnownPersons: 30})
+				check(onFile(t, n, copied), map[finding.Kind]float64{finding.EqualRows: 30})
+				teach(t, n, later)
+				teach(t, n, copied)
+				settledWeights(t, n)
+				check(scoreboard(t, n, 1), map[finding.Kind]float64{finding.KnownPersons: 30, finding.ReplacedRows: 30})
+			})
+		})
+	}
 }
 
 func TestRowsWithoutATargetAreCounted(t *testing.T) {

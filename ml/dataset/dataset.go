@@ -41,6 +41,8 @@ type Dataset struct {
 	guessedColumn string  // the column of guessed Persons
 	hasVisits     bool    // its ids may end in a visit number
 
+	knownPersons map[string]bool // see HasPerson
+
 	NotDropped []string       // the optional names in Options.Drop that the table lacks
 	Unused     []UnusedColumn // the named columns that were left out without the user's asking; needs Options.ForApp
 

@@ -52,6 +52,7 @@ func (f *file) setStatedPersons(t *Dataset, target *table.Column) error {
 	t.Persons = persons
 	t.StatesPersons = true
 	t.PersonColumn = name
+	t.setKnownPersons(persons, func(row int) string { return f.personIDs[row] })
 	f.note("%s has %d persons. Each stays in one fold, and no centroid is one person's.", name, count)
 	return nil
 }
@@ -70,6 +71,19 @@ func (t *Dataset) PersonID(cell string) string {
 		cell = visit.ReplaceAllString(cell, "$1")
 	}
 	return rowmatch.NormalID(cell)
+}
+
+// HasPerson reports whether a row of t has this PersonID.
+func (t *Dataset) HasPerson(id string) bool { return t.knownPersons[id] }
+
+// setKnownPersons records the id of each person. first has, for each row, the first row of its person.
+func (t *Dataset) setKnownPersons(first []int32, id func(row int) string) {
+	t.knownPersons = map[string]bool{}
+	for row := range first {
+		if int(first[row]) == row {
+			t.knownPersons[id(row)] = true
+		}
+	}
 }
 
 // countPersons makes the counts of categories those of stated persons. Five visits of one patient must not list a diagnosis.

@@ -12,6 +12,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/scoring/collect"
+	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -109,7 +110,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 			ev.Labelled = append(ev.Labelled, row)
 		}
 	}
-	ev.IsUngrouped = persons.isUngrouped
+	ev.PersonNotes = persons.notes(finding.UngroupedLabelled)
 }
 
 // askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are

@@ -41,7 +41,8 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	var waiting []validation.Row
 	var total, answered int // number of rows, and of those with a target
 	var notes []string
-	var missing string // names the members that did not vote on some batch
+	var lacking []api.EvaluationFinding // notes says the same in free text, which a saved report withholds
+	var missing string                  // names the members that did not vote on some batch
 	for part, err := file.Next(); err != io.EOF; part, err = file.Next() {
 		if err != nil {
 			return nil, err
@@ -52,6 +53,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		}
 		if missing = cmp.Or(missing, r.Missing()); answered == 0 {
 			notes = r.Notes()
+			lacking = scoredWithout(v, part.Rows, votes)
 		}
 		if len(waiting) >= fileBatchRows {
 			e.addFile(ctx, board, waiting)
@@ -75,9 +77,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	if answered < total {
 		found = append(found, finding.WithoutTarget.With("rows", total-answered))
 	}
-	if persons.isUngrouped {
-		found = append(found, finding.Ungrouped.With("column", e.Table.PersonsFrom()))
-	}
+	found = append(found, persons.notes(finding.Ungrouped)...)
 	if missing != "" {
 		found = append(found, finding.MissingVotes.With("who", missing))
 	}
@@ -87,7 +87,22 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	evaluation := board.OfFile(total, o.Here, found...)
 	notes = slices.DeleteFunc(notes, func(note string) bool { return slices.Contains(evaluation.Notes, note) })
 	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(file.Notes, notes)...)
+	evaluation.Findings = append(evaluation.Findings, lacking...)
 	return evaluation, nil
+}
+
+// scoredWithout names the features that each member lacked when it voted on rows.
+func scoredWithout(v *team.View, rows question.Rows, votes [][]vote.Ballot) (found []api.EvaluationFinding) {
+	for j, m := range v.Voters {
+		hasVoted := slices.ContainsFunc(votes, func(row []vote.Ballot) bool { return row[j].Abstain == "" })
+		if !m.CanVote() || !hasVoted || m.Copy.IsAnswers() {
+			continue
+		}
+		if columns := rows.MissingFor(m.Card.Card, m.Names); columns != "" {
+			found = append(found, finding.ScoredWithout.With("member", m.Name, "columns", columns))
+		}
+	}
+	return found
 }
 
 // resultFor returns a copy of the last evaluation's result, or an empty result if the voters, their models or the labelled

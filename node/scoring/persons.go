@@ -2,7 +2,9 @@ package scoring
 
 import (
 	"caucus/ml/dataset"
+	"caucus/node/api"
 	"caucus/node/question"
+	"caucus/node/scoring/finding"
 	"caucus/node/scoring/validation"
 )
 
@@ -12,6 +14,7 @@ type personGroups struct {
 	numbers     map[string]int   // by id, from 1 in order of appearance
 	scored      int              // the highest number in earlier batches; only that person's rows can continue
 	isUngrouped bool             // some row could not join the other rows of its person
+	known       int              // the number of new rows with a target whose id is also in the table
 }
 
 // setCase gives row the Case of its person. cell returns the row's text in one of the columns.
@@ -28,11 +31,26 @@ func (p *personGroups) setCase(row *validation.Row, columns question.Names, cell
 		p.isUngrouped = true
 		return
 	}
+	isNew := row.TableRow < 0 && !row.Votes[0].Origin.IsLearnt()
+	if isNew && row.Answer != "" && p.table.HasPerson(id) {
+		p.known++
+	}
 	if p.numbers[id] == 0 {
 		p.numbers[id] = len(p.numbers) + 1
 	}
 	p.isUngrouped = p.isUngrouped || p.numbers[id] < p.scored
 	row.Case = p.table.Len() + p.numbers[id] // lower cases are those of the table
+}
+
+// notes returns the caveats about the persons so far. ungrouped is the note for rows that could not be grouped.
+func (p *personGroups) notes(ungrouped finding.Kind) (notes []api.EvaluationFinding) {
+	if p.isUngrouped {
+		notes = append(notes, ungrouped.With("column", p.table.PersonsFrom()))
+	}
+	if p.known > 0 {
+		notes = append(notes, finding.KnownPersons.With("rows", p.known, "column", p.table.PersonsFrom()))
+	}
+	return notes
 }
 
 // endBatch records that all rows so far have been scored.

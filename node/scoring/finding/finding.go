@@ -36,7 +36,8 @@ var (
 	PartOfTeam = Kind{"part_of_team", "The ensemble's score includes only {{.members}} of the {{.of}} members."}
 )
 
-// Notes that qualify the table of the members' scores as a whole.
+// Notes that qualify the table of the members' scores as a whole. Saved reports have them too, so name a count "rows",
+// and see MayQuoteData.
 var (
 	Threshold   = Kind{"threshold", "A decision threshold chose the classes wherever there are probabilities, trading accuracy for recall."}
 	Balanced    = Kind{"balanced_accuracy", "with this threshold, the ensemble's balanced accuracy is {{percent .balanced}}"}
@@ -66,6 +67,18 @@ var (
 
 	WithoutTarget = Kind{"without_target", `skipped {{rows .rows ""}} without a target`}
 	ScoredWithout = Kind{"scored_without", "{{.member}} was scored without {{.columns}}, which its model uses and some or all of these rows lack"}
+
+	KnownPersons = Kind{"known_persons", `{{rows .rows "new "}}` + knownPersons}
+	EqualRows    = Kind{"equal_rows", `{{rows .rows ""}}` + equalRows}
+	ReplacedRows = Kind{"replaced_rows", `{{rows .rows ""}}` + replacedRows}
+)
+
+const (
+	knownPersons = ` had the same {{printf "%.40s" .column}} as a row of your table. ` +
+		"If that means the same person, the scores may be optimistic for new persons"
+	equalRows = " had the same features as a row of your table, and got your model's out-of-fold prediction. " +
+		"Live predictions may differ"
+	replacedRows = " of your table matched a labelled row. Each such pair counts as one row, even if it is from two persons"
 )
 
 // Notes on one member, printed after the member's name.

@@ -93,8 +93,8 @@ var pages = template.Must(template.New("report").Funcs(template.FuncMap{
 	"percent": func(share float64) string { return fmt.Sprintf("%.1f%%", 100*share) },
 }).Parse(reportText))
 
-// Page returns the leaderboard as an HTML page to print or send. For privacy, it leaves out the notes, which can quote
-// values of rows, and hides row counts below e.MinRows (set by --groups): see redactSmallCounts and newConfusionTable.
+// Page returns the leaderboard as an HTML page to print or send. For privacy, it has no values of rows, and hides
+// row counts below e.MinRows (set by --groups): see shareableNotes, redactSmallCounts and newConfusionTable.
 func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
 	e = redactSmallCounts(e)
 	confusion := newConfusionTable(e)
@@ -105,12 +105,13 @@ func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]by
 	err := pages.Execute(&page, struct {
 		api.Evaluation
 		Scoreboard
-		Matrix        confusionTable
-		Rare          []string
-		HasSmallClass bool
-		Version       string
-		Now           time.Time
-	}{e, New(e, wanted), confusion, rareClasses(e, confusion), hasSmallClass(e), version, now})
+		Matrix         confusionTable
+		Rare           []string
+		ShareableNotes []string
+		HasSmallClass  bool
+		Version        string
+		Now            time.Time
+	}{e, New(e, wanted), confusion, rareClasses(e, confusion), shareableNotes(e), hasSmallClass(e), version, now})
 	return []byte(plain.Text(page.String())), err
 }
 

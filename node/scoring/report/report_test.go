@@ -24,7 +24,7 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 	}
 	for text, wanted := range map[string]bool{
 		"<script": false, "age 104": false, "/home/ana": false, "&lt;script&gt;": true, `<rect width="90.0%"`: true,
-		"recalled 5 of its 10 rows, with 5 false positives": true, "Wilson interval": true,
+		"recalled 5 of its 10 rows, with 5 false positives": true, "Wilson interval": true, "notes are withheld": true,
 	} {
 		if strings.Contains(string(page), text) != wanted {
 			t.Errorf("it has %q: %v", text, !wanted)

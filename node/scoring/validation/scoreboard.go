@@ -103,8 +103,11 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFind
 		none := finding.NoRows.With()
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.EvaluationFinding{none}}
 	}
-	if r.IsUngrouped && (about == finding.OnLabelled || about == finding.OnBoth) {
-		notes = append(notes, finding.UngroupedLabelled.With())
+	if about == finding.OnLabelled || about == finding.OnBoth {
+		notes = append(notes, r.PersonNotes...)
+	}
+	if replaced := len(r.Table) - len(r.table); replaced > 0 && about == finding.OnBoth {
+		notes = append(notes, finding.ReplacedRows.With("rows", replaced))
 	}
 	b := r.NewBoard(method, audience)
 	factors := r.foldFactors()
@@ -175,6 +178,10 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	notes = slices.Concat(metrics.Rare(e, 0), notes)
 	if b.Thresholds != nil && e.Joint.Counted > 0 {
 		notes = append(notes, finding.Balanced.With("balanced", metrics.BalancedAccuracy(e.Confusion)))
+	}
+	outOfFold := b.origins[0][vote.HeldOut] + b.origins[0][vote.Reported]
+	if outOfFold > 0 && !onTable && about != finding.OnTest {
+		notes = append(notes, finding.EqualRows.With("rows", outOfFold))
 	}
 	if onTable {
 		notes = append(notes, b.tableNotes(e.Members)...)

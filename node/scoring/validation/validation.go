@@ -53,9 +53,10 @@ type Evidence struct {
 
 	TableColumns, LabelledColumns question.Names // the columns that voters got with those rows
 
+	PersonNotes []api.EvaluationFinding // about the persons in Labelled; only for the owner
+
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none
-	IsUngrouped   bool  // the table has persons, but some row of Labelled names none
 	Failed        bool  // a member did not answer, and will be asked again later
 	Problem       error // why the table could not be used
 }

@@ -1,0 +1,55 @@
+package report_test
+
+import (
+	"encoding/json"
+	"html"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/node/api"
+	"caucus/node/scoring/finding"
+	"caucus/node/scoring/report"
+)
+
+func TestAReportHasTheNotes(t *testing.T) {
+	const withheld = "further notes are withheld"
+	future := func(rows int) api.EvaluationFinding {
+		return api.EvaluationFinding{Code: "future", Text: "a caveat", Values: map[string]any{"rows": rows}}
+	}
+	for name, c := range map[string]struct {
+		note    api.EvaluationFinding
+		instead string
+	}{
+		"narrow CIs":           {finding.UngroupedLabelled.With(), ""},
+		"missing feature":      {finding.ScoredWithout.With("member", "bo", "columns", "age"), ""},
+		"large count":          {finding.KnownPersons.With("rows", 50, "column", "id"), ""},
+		"small count":          {finding.KnownPersons.With("rows", 2, "column", "id"), "some new rows had the same id as"},
+		"small remainder":      {finding.EqualRows.With("rows", 98), "some rows"},
+		"quoted cell":          {finding.UnknownAnswer.With("rows", 50, "example", "gout"), "true class of some rows"},
+		"quoted error":         {finding.MissingVotes.With("who", "bo (age 104)"), "on all rows."},
+		"rate of a small cell": {finding.Balanced.With("balanced", 0.9), withheld},
+		"new kind":             {future(50), ""},
+		"new kind, few rows":   {future(2), withheld},
+	} {
+		t.Run(name, func(t *testing.T) {
+			score := api.Score{Name: "ana", Counted: 100}
+			atNode := api.Evaluation{
+				Joint: score, Members: []api.Score{score}, Classes: []string{"a", "b"}, Confusion: [][]int{{48, 2}, {8, 42}},
+				Notes: []string{c.note.Text}, Findings: []api.EvaluationFinding{c.note},
+			}
+			var atClient api.Evaluation
+			reply, _ := json.Marshal(atNode)
+			if err := json.Unmarshal(reply, &atClient); err != nil {
+				t.Fatal(err)
+			}
+			for _, e := range []api.Evaluation{atNode, atClient} {
+				page, err := report.Page(e, report.Columns{}, "", time.Time{})
+				has := func(text string) bool { return strings.Contains(html.UnescapeString(string(page)), text) }
+				if err != nil || !has(c.instead) || has(c.note.Text) != (c.instead == "") || has(withheld) != (c.instead == withheld) {
+					t.Errorf("got %s, %v", page, err)
+				}
+			}
+		})
+	}
+}
