@@ -72,7 +72,13 @@ func (s *submissions) owesScore(m *team.Member) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	givesScores := m.ID == s.history.Keeper && m.Online && m.Profile != nil && m.KeepsTest && m.Format >= 7
-	return givesScores && (s.scoredBy == nil || s.scoredBy.Version != m.Version)
+	if !givesScores || m.CardPending {
+		return false
+	}
+	if m.OtherTask != "" && m.HandsOut != s.history.current().Table {
+		return false // m has moved on to another task, whose result must not replace a score on this one
+	}
+	return s.scoredBy == nil || s.scoredBy.Version != m.Version
 }
 
 func (s *submissions) fetchScore(ctx context.Context, organiser *team.Member) error {
