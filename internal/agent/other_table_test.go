@@ -48,6 +48,40 @@ func TestAStudentFollowsToAnotherTableAndBack(t *testing.T) {
 	})
 }
 
+func TestAnotherTablesTestLeavesAStudentsScoresAlone(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, ana := lesson(t)
+		best := ana.markedTry()
+		teacher.serve(teacher.houses(), "--label=price", "--model=linear", "--hand-out", "--yes=all")
+		teacher.eventually("GET /board", "it predicts blooms, not price")
+		time.Sleep(10 * time.Second) // for her node to ask for its score
+		ana.train(`{"model": "linear"}`)
+
+		teacher.serve(teacher.path("plants.csv"), "--label=blooms", "--drop=grower", "--hand-out")
+		ana.serve("--ignore=height").markedTry()
+		if first := ana.tries()[0]; *first.Mark != *best.Mark || !first.IsBest {
+			t.Errorf("her score was %+v, and is %+v in %+v", best.Mark, first.Mark, first)
+		}
+	})
+}
+
+func TestReleasingAColumnOfAnotherTableDoesNotReleaseItsNamesake(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher := newPerson(t, "teacher")
+		lines := plants(1)
+		lines[0] = strings.Replace(lines[0], "water", "age", 1)
+		first := teacher.write("plants.csv", lines)
+		teacher.serve(first, "--drop=age", "--model=linear", "--hand-out")
+		teacher.serve(teacher.houses(), "--label=price", "--drop=", "--hand-out", "--yes=all")
+		teacher.has(fmt.Sprint(teacher.try(first, "--label=blooms", "--hand-out")), "column age, which you have dropped")
+		teacher.serve(first, "--label=blooms", "--hand-out", "--yes=all")
+		if text := teacher.Terminal(); strings.Contains(text, "the table has changed") {
+			t.Errorf("the return is described as an edit:\n%s", text)
+		}
+		teacher.serve() // asks only once
+	})
+}
+
 func TestTheUndoLineRestatesWhatAnotherTableEnds(t *testing.T) {
 	for name, c := range map[string]struct{ first, second, want string }{
 		"handing out":      {"--hand-out", "--hand-out", "--hand-out"},

@@ -54,7 +54,7 @@ func (c *change) listRows() {
 }
 
 // listColumns finds the formerly dropped columns that members would now get. It moves them from State.Dropped to c.News,
-// which warns the user.
+// which warns the user. Each table also remembers its own, since consent to a column does not extend to another table's.
 func (c *change) listColumns() {
 	s, shared := &c.State, c.Source.shared().names
 	s.addDropped(c.Source.whole.Dropped)
@@ -67,6 +67,15 @@ func (c *change) listColumns() {
 			c.News.Columns, s.Dropped = append(c.News.Columns, name), slices.Delete(s.Dropped, j, j+1)
 		} else if isGone && ml.FindName(c.old.Names, name) < 0 {
 			c.News.UnsureColumns = append(c.News.UnsureColumns, name)
+		} else if ml.FindName(c.old.Dropped, name) >= 0 {
+			c.News.Columns = append(c.News.Columns, name)
+			c.News.unasked090 = append(c.News.unasked090, name)
+		}
+	}
+	dropped := slices.Concat(s.Dropped, c.old.Dropped)
+	for _, name := range c.table.Names {
+		if ml.FindName(dropped, name) >= 0 && ml.FindName(shared, name) < 0 {
+			c.table.Dropped = append(c.table.Dropped, name)
 		}
 	}
 }

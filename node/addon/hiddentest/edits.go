@@ -121,7 +121,7 @@ func (c *change) summariseEdits() string {
 	}
 	var inColumns []string
 	columns := c.Source.shared().names
-	if c.State.Columns != nil {
+	if c.State.Columns != nil && !c.isOtherTable { // State.Columns are those of the last table
 		inColumns, columns = c.columnEdits(c.State.Columns, columns)
 	}
 	editsOf := func(isIn func(row) bool) []string {

@@ -41,7 +41,8 @@ type News struct {
 	tests   int    // number of tests so far, so that each new competition needs a different confirmation code
 	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
 
-	unsureRows080 int // see News.code080
+	unsureRows080 int      // see News.code080
+	unasked090    []string // those of Columns that releases up to 0.9.0 did not ask about
 }
 
 // A Question is the error returned for a change that the test's owner must confirm first.
@@ -49,13 +50,13 @@ type Question struct {
 	Text string
 	Code string // the value for --yes that confirms exactly this question
 
-	advice  string // how to avoid the question; may be empty
-	code080 string // see News.code080; may be empty
+	advice       string   // how to avoid the question; may be empty
+	earlierCodes []string // see News.earlierCodes
 }
 
 // Accepts reports whether code confirms q.
 func (q *Question) Accepts(code string) bool {
-	return code != "" && slices.Contains([]string{q.Code, q.code080}, code)
+	return code != "" && (code == q.Code || slices.Contains(q.earlierCodes, code))
 }
 
 func (q *Question) Error() string {
@@ -68,7 +69,7 @@ func (n News) Question() *Question {
 	if w.shown == nil {
 		return nil
 	}
-	q := &Question{Text: strings.Join(w.shown, " "), Code: n.code(), code080: n.code080()}
+	q := &Question{Text: strings.Join(w.shown, " "), Code: n.code(), earlierCodes: n.earlierCodes()}
 	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
 		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+shell.Columns(columns))
 	}
@@ -137,7 +138,7 @@ func (n News) warnOfLeaving(w *warning) {
 	if n.UnsureRows > 0 && n.Deleted > 0 {
 		w.add(rescoredWithout, n.Deleted)
 	}
-	if n.Columns != nil {
+	if len(n.Columns) > 0 {
 		w.add(droppedColumnLeaves, nameColumns(n.Columns))
 	}
 	if n.UnsureColumns != nil {

@@ -1,6 +1,10 @@
 package hiddentest
 
-import "caucus/ml/dataset"
+import (
+	"slices"
+
+	"caucus/ml/dataset"
+)
 
 // Releases 0.7.0 and 0.8.0 asked about fewer unrecognised rows, and their number is hashed into the code for --yes.
 // This file keeps those codes valid, since scripts contain them.
@@ -28,4 +32,10 @@ func (n News) code080() string {
 	}
 	n.content = ""
 	return n.code()
+}
+
+// earlierCodes returns the codes that releases up to 0.9.0, which asked about fewer columns, printed for this change.
+func (n News) earlierCodes() []string {
+	n.Columns = slices.DeleteFunc(slices.Clone(n.Columns), func(name string) bool { return slices.Contains(n.unasked090, name) })
+	return []string{n.code(), n.code080()}
 }

@@ -1,0 +1,11 @@
+package hiddentest
+
+import "testing"
+
+func TestACodeOf090StillConfirmsAQuestionWithMoreColumns(t *testing.T) {
+	before := News{HiddenRows: 3}.Question()
+	now := News{HiddenRows: 3, Columns: []string{"id"}, unasked090: []string{"id"}}.Question()
+	if !now.Accepts(before.Code) {
+		t.Errorf("%q does not accept the code of %q", now.Text, before.Text)
+	}
+}
