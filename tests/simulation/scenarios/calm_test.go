@@ -131,7 +131,8 @@ func (s *scenario) checkReconnects() {
 // canDial reports whether a's node has a working address of its teammate b.
 func (s *scenario) canDial(a, b *person) bool {
 	m, hasMet := s.meetings[[2]*person{a, b}]
-	return a.island == b.island && a.token() == b.token() && hasMet && m.token == a.token() && b.canBeCalled()
+	isReachable := a.island == b.island && a.token() == b.token() && hasMet && m.token == a.token() && b.canBeCalled()
+	return isReachable && !s.isLockedOut(a) && !s.isLockedOut(b)
 }
 
 func online(team api.Members) (names []string) {

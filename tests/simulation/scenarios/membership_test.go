@@ -244,11 +244,14 @@ func (s *scenario) heal(*person, []string) {
 
 // isLockedOut reports whether a removal has omitted p, and its node says so. Its token then opens no session.
 func (s *scenario) isLockedOut(p *person) bool {
-	isUnlisted := slices.ContainsFunc(s.removals, func(r removal) bool {
+	isUnlisted := p.missedRemoval == p.storedToken() || slices.ContainsFunc(s.removals, func(r removal) bool {
 		return !slices.Contains(r.listed, p.Name) || !p.isSettledSince(r.time)
 	})
+	if !isUnlisted {
+		return false
+	}
 	team, _ := s.members(p)
-	return isUnlisted && team.LinkOutdated
+	return team.LinkOutdated
 }
 
 // mustFind reports whether p wants the team of another node, and has its token and its address.

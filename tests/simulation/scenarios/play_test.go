@@ -87,6 +87,8 @@ type person struct {
 
 	isKeptByPolicy bool // her settings ask for a copy, but the model is trained on rows of a hidden test
 
+	missedRemoval string // the token that a removal has replaced without her node's confirmation
+
 	offSince time.Time // when her node stopped; zero while it runs
 
 	membership membership

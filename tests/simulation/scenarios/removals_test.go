@@ -233,3 +233,18 @@ func TestMissedRemovals(t *testing.T) {
 		t.Run(name+" under an administrator", func(t *testing.T) { play(t, "ana founds"+team+text+"\nall heal") })
 	}
 }
+
+func TestTwoLockedOutMembersStayApart(t *testing.T) {
+	play(t, `
+		ana types data=own model=tree
+		bo types data=own join=ana model=tree
+		cy types data=own join=ana model=tree
+		di types data=own join=ana model=tree
+		all calm
+		cy stops
+		di stops
+		ana removes bo
+		cy types
+		di types
+	`)
+}

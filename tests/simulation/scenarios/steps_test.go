@@ -202,6 +202,11 @@ func (s *scenario) remove(p *person, words []string) {
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)
+	for _, member := range s.people {
+		if slices.Contains(removed.Unconfirmed, member.Name) {
+			member.missedRemoval = before
+		}
+	}
 	p.contest.board = nil
 	team, ok := s.members(p)
 	after := p.token()
