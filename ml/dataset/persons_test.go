@@ -90,7 +90,7 @@ func TestAPossibleIDGetsANoteButAMeasurementDoesNot(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if asks := strings.Contains(fmt.Sprint(table.Notes), "for a new nr"); asks != isID || table.Units != nil {
+		if asks := strings.Contains(fmt.Sprint(table.Notes), `for new values of "nr"`); asks != isID || table.Units != nil {
 			t.Errorf("id %t: the notes are %q, and the groups %v", isID, table.Notes, table.Units)
 		}
 	}
