@@ -44,7 +44,7 @@ func (t Trust) In(m *Member, doubt compare.Doubt) float64 {
 }
 
 // Factors returns the factors of a member's weight that don't depend on the row. TrustCap limits the member's trust when a
-// request lacks a column that its model relies on. It is the lowest trust among the members with the same table (equal
+// row lacks a column that its model relies on. It is the lowest trust among the members with the same table (equal
 // PoolID).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
 	f := weight.Factors{Trust: t.In(m, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}

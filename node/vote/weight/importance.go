@@ -57,11 +57,7 @@ func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss f
 	var lacking []int
 	loss := 0.0
 	for j := range n.columns {
-		isRead := func(row ml.Row) bool {
-			_, isNumber := row.At(j).Number()
-			return isNumber || n.canRead(j, row.At(j))
-		}
-		if !slices.ContainsFunc(rows, isRead) {
+		if !slices.ContainsFunc(rows, func(row ml.Row) bool { return n.hasValue(row, j) }) {
 			lacking, loss = append(lacking, j), loss+n.losses[j]
 		}
 	}
@@ -71,10 +67,31 @@ func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss f
 	for _, j := range lacking[:min(len(lacking), ml.MaxNamedColumns)] {
 		names = append(names, n.columns[j].Name)
 	}
-	if loss < minMissingLoss {
-		return names, 0
+	return names, boundedLoss(loss)
+}
+
+// MissingLoss is the loss of MissingColumns for one row.
+func (n Importance) MissingLoss(row ml.Row) float64 {
+	total := 0.0
+	for j, loss := range n.losses {
+		if loss > 0 && !n.hasValue(row, j) {
+			total += loss
+		}
 	}
-	return names, min(loss, 1-Negligible)
+	return boundedLoss(total)
+}
+
+func boundedLoss(loss float64) float64 {
+	if loss < minMissingLoss {
+		return 0
+	}
+	return min(loss, 1-Negligible)
+}
+
+func (n Importance) hasValue(row ml.Row, column int) bool {
+	v := row.At(column)
+	_, isNumber := v.Number()
+	return isNumber || n.canRead(column, v)
 }
 
 func (n Importance) canRead(column int, v ml.Value) bool {

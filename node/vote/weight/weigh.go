@@ -29,7 +29,7 @@ import (
 type Factors struct {
 	Similarity  float64 // the member's entry in Location.Weights: similarity x credit² in the package comment
 	Trust       float64
-	TrustCap    float64 // caps Trust if the request lacks columns that the model relies on; 0 means no cap
+	TrustCap    float64 // caps Trust if the row lacks columns that the model relies on; 0 means no cap
 	OwnRowScore float64 // this field and the next two are copied to the vote.Ballot
 	Foreignness float64
 	OtherCodes  bool
