@@ -74,6 +74,8 @@ func TestReleasingAColumnOfAnotherTableDoesNotReleaseItsNamesake(t *testing.T) {
 		teacher.serve(first, "--drop=age", "--model=linear", "--hand-out")
 		teacher.serve(teacher.houses(), "--label=price", "--drop=", "--hand-out", "--yes=all")
 		teacher.has(fmt.Sprint(teacher.try(first, "--label=blooms", "--hand-out")), "column age, which you have dropped")
+		renamed := teacher.write("renamed.csv", plants(1))
+		teacher.has(fmt.Sprint(teacher.try(renamed, "--label=blooms", "--hand-out")), "column water")
 		teacher.serve(first, "--label=blooms", "--hand-out", "--yes=all")
 		if text := teacher.Terminal(); strings.Contains(text, "the table has changed") {
 			t.Errorf("the return is described as an edit:\n%s", text)

@@ -58,9 +58,10 @@ func (c *change) listRows() {
 func (c *change) listColumns() {
 	s, shared := &c.State, c.Source.shared().names
 	s.addDropped(c.Source.whole.Dropped)
+	dropped := slices.Concat(s.Dropped, c.old.Dropped)
 	isGone := false
 	for j, name := range c.old.Names {
-		isGone = isGone || ml.FindName(s.Dropped, name) >= 0 && (c.InNew[j] < 0 || ml.FindName(c.now.Names, name) < 0)
+		isGone = isGone || ml.FindName(dropped, name) >= 0 && (c.InNew[j] < 0 || ml.FindName(c.now.Names, name) < 0)
 	}
 	for _, name := range shared {
 		if j := ml.FindName(s.Dropped, name); j >= 0 {
@@ -70,9 +71,9 @@ func (c *change) listColumns() {
 		} else if ml.FindName(c.old.Dropped, name) >= 0 {
 			c.News.Columns = append(c.News.Columns, name)
 			c.News.unasked090 = append(c.News.unasked090, name)
+			c.News.table = c.Source.content
 		}
 	}
-	dropped := slices.Concat(s.Dropped, c.old.Dropped)
 	for _, name := range c.table.Names {
 		if ml.FindName(dropped, name) >= 0 && ml.FindName(shared, name) < 0 {
 			c.table.Dropped = append(c.table.Dropped, name)

@@ -40,6 +40,7 @@ type News struct {
 	// Hashed into Question.Code, so that a confirmation is valid for only one change.
 	tests   int    // number of tests so far, so that each new competition needs a different confirmation code
 	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
+	table   string // the same fingerprint if the owner has released another table's column of the same name
 
 	unsureRows080 int      // see News.code080
 	unasked090    []string // those of Columns that releases up to 0.9.0 did not ask about
@@ -86,7 +87,7 @@ func (n News) warning() (w warning) {
 }
 
 func (n News) code() string {
-	hashed := fmt.Sprint(n.tests, n.content, strings.Join(n.warning().hashed, " "))
+	hashed := fmt.Sprint(n.tests, n.content, n.table, strings.Join(n.warning().hashed, " "))
 	return digest([]byte(hashed))[:6]
 }
 

@@ -37,5 +37,6 @@ func (n News) code080() string {
 // earlierCodes returns the codes that releases up to 0.9.0, which asked about fewer columns, printed for this change.
 func (n News) earlierCodes() []string {
 	n.Columns = slices.DeleteFunc(slices.Clone(n.Columns), func(name string) bool { return slices.Contains(n.unasked090, name) })
+	n.table = ""
 	return []string{n.code(), n.code080()}
 }

@@ -4,8 +4,16 @@ import "testing"
 
 func TestACodeOf090StillConfirmsAQuestionWithMoreColumns(t *testing.T) {
 	before := News{HiddenRows: 3}.Question()
-	now := News{HiddenRows: 3, Columns: []string{"id"}, unasked090: []string{"id"}}.Question()
+	now := News{HiddenRows: 3, Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
 	if !now.Accepts(before.Code) {
 		t.Errorf("%q does not accept the code of %q", now.Text, before.Text)
+	}
+}
+
+func TestTheCodeForOneTablesColumnDoesNotReleaseItsNamesake(t *testing.T) {
+	first := News{Columns: []string{"id"}}.Question()
+	second := News{Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
+	if second.Accepts(first.Code) {
+		t.Errorf("both questions accept %s", first.Code)
 	}
 }
