@@ -18,6 +18,7 @@ import (
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/names"
+	"caucus/node/question"
 	"caucus/node/scoring"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
@@ -58,7 +59,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
 	n.addOns = addOnStatus{
-		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
+		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels, extraColumns: labelled.ExtraColumns,
 		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, fetchTable: test.FetchTable, handsOut: test.Offered != nil,
 	}
 	if test.Taken != nil {
@@ -128,6 +129,7 @@ type addOnStatus struct {
 	adoptNames     func(context.Context, *team.View)
 	namesNote      func() (note string, adopted bool)
 	labels         func() api.Labels
+	extraColumns   func(features question.Names) []string
 	newTableNote   func() string
 	teamHasHandOut func() bool
 	fetchTable     func(context.Context) error
@@ -140,6 +142,7 @@ var noAddOns = addOnStatus{
 	adoptNames:     func(context.Context, *team.View) {},
 	namesNote:      func() (string, bool) { return "", false },
 	labels:         func() api.Labels { return api.Labels{} },
+	extraColumns:   func(question.Names) []string { return nil },
 	newTableNote:   func() string { return "" },
 	teamHasHandOut: func() bool { return false },
 }

@@ -134,6 +134,7 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	f.Public = cmp.Or(n.public.URL(), f.Public)
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld
+	f.ExtraColumns = n.addOns.extraColumns(v.Schema.Names)
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
 	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.Knows(m.ID) })

@@ -37,9 +37,10 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 			cell := func(i int) ml.Value { return d.parent.rows[i].At(j) }
 			d.PersonCounts = append(d.PersonCounts, column.CountPersons(d.parent.persons, cell))
 		}
-		h.note(d, d.personFeatureNote(wanted)...)
+		h.note(d, d.personFeatureNote(wanted, "Add it to drop=, or make it the index of X and refit the model")...)
 	case d.Table != nil && d.Table.StatesPersons:
 		d.PersonCounts = personCounts(card, d.Table)
+		h.note(d, d.personFeatureNote(wanted, "Drop it, or train the model without it")...)
 	case d.parent.rows != nil && !slices.Contains(wanted.Optional, wanted.Person):
 		return fmt.Errorf("the model has no feature %q with enough persons. Share it again, with person=", wanted.Person)
 	case d.parent.rows != nil || isOwnFile:
@@ -53,17 +54,16 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 	return nil
 }
 
-// personFeatureNote warns if a notebook's model takes the person column as a feature. The column is not dropped
+// personFeatureNote warns if a trained model takes the person column as a feature. The column is not dropped
 // automatically, since the model could then no longer be lent.
-func (d *draft) personFeatureNote(wanted spec) []string {
+func (d *draft) personFeatureNote(wanted spec, remedy string) []string {
 	card := d.Model.Card()
 	j := card.Find(wanted.Person)
 	if j < 0 || privacy.DroppedFeatures(card.Columns[j:j+1], wanted.Drop, nil) != nil {
 		return nil
 	}
-	const text = "the person column %q is also a feature, so the model card and centroids can reveal real ids. " +
-		"Add it to drop=, or make it the index of X and refit the model"
-	return []string{fmt.Sprintf(text, card.Columns[j].Name)}
+	const text = "the person column %q is also a feature, so the model card and centroids can reveal real ids. %s"
+	return []string{fmt.Sprintf(text, card.Columns[j].Name, remedy)}
 }
 
 // personCounts returns ml.Card.PersonCounts for a model that may have been trained elsewhere.

@@ -74,6 +74,9 @@ func TestAModelFileKeepsDropAndPerson(t *testing.T) {
 		}
 		ana.has(ana.send("GET /privacy", ""), "occur in at least 5 persons", "--person, --groups")
 		ana.shows("To lift these restrictions, restart with --drop= --person=")
+
+		ana.serve("--model-file", ana.path("all.caucus"), "--data", table, "--label=stays", "--drop=", "--person=pulse")
+		ana.shows(`the person column "pulse" is also a feature`)
 	})
 }
 

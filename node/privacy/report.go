@@ -40,6 +40,7 @@ type Facts struct {
 	Least         int      // minimum size of a cluster of training rows whose mean is shared (--groups)
 	Drop          []string // columns excluded with --drop
 	Labelled      int      // number of labelled rows
+	ExtraColumns  []string // those of their columns that are not features
 	HandedOut     int      // number of rows handed out to members
 	HandedColumns []string
 	Tested        int     // number of rows in the hidden test

@@ -104,7 +104,7 @@ func InCopy(whole ml.Card, unlisted []string, minRows int) string {
 	if unlisted != nil {
 		return fmt.Sprintf("%s, and lists %s.", text, strings.Join(unlisted, ", and "))
 	}
-	return fmt.Sprintf("%s (your table has %d).", text, len(whole.RareCategories(minRows)))
+	return fmt.Sprintf("%s (your model has %d).", text, len(whole.RareCategories(minRows)))
 }
 
 func unitsOf(whole ml.Card) string {

@@ -13,9 +13,9 @@ import (
 func TestTheLendingSentenceNamesWhatItCounts(t *testing.T) {
 	ward := ml.Column{Text: true, Values: []string{"a", "b", "c"}, Uses: map[string]int{"a": 40, "b": 20, "c": 3}}
 	for want, persons := range map[string][]map[string]int{
-		"fewer than 10 rows (your table has 1)":                                 nil,
-		"fewer than 10 persons (your table has 2)":                              {{"a": 10, "b": 9, "c": 1}},
-		"all text categories, even those of a single person (your table has 3)": {nil},
+		"fewer than 10 rows (your model has 1)":                                 nil,
+		"fewer than 10 persons (your model has 2)":                              {{"a": 10, "b": 9, "c": 1}},
+		"all text categories, even those of a single person (your model has 3)": {nil},
 	} {
 		card := ml.Card{Columns: []ml.Column{ward}}.CountingPersons(persons)
 		if got := InCopy(card, nil, 10); !strings.Contains(got, want) {

@@ -117,7 +117,7 @@ func testEachSentenceOfTheSheet(t *simulation.T) {
 	relay := team.NewProfile(team.Card{Card: ml.Card{Asks: "models.example"}}, 0, nil)
 	f.Members = []*team.Member{{Member: cluster.Member{Name: "bo", Program: "0.3.0"}}, {Profile: relay}}
 	f.Left = &privacy.Counts{}
-	has(t, fmt.Sprint(f.Sheet()), "1 to 9, median 4", "through srv.us", "[site 0 - 3]", "(your table has 0)",
+	has(t, fmt.Sprint(f.Sheet()), "1 to 9, median 4", "through srv.us", "[site 0 - 3]", "(your model has 0)",
 		"Your model at this machine", "that it gets to models.example", "bo has Caucus 0.3.0", "Nothing.", "target value of a single row")
 	f.Card.Kind, f.Card.Asks = "llm", "api.example"
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")

@@ -6,6 +6,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
+	"caucus/node/question"
 )
 
 // apartColumn is an extra column that keeps rows with equal features apart, such as two that differed only in a column
@@ -78,4 +79,19 @@ func without(rows []Packed, columns []string) []Packed {
 		rows[i] = row.Pack()
 	}
 	return rows
+}
+
+// ExtraColumns lists the columns of the shared rows that are not among a model's features. Its owner may not expect
+// them to leave.
+func (s *Store) ExtraColumns(features question.Names) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	names := map[string]bool{}
+	for _, row := range s.shared {
+		for name := range row.Features {
+			names[name] = true
+		}
+	}
+	delete(names, apartColumn)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(names)), features.Has)
 }

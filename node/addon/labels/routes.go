@@ -53,13 +53,18 @@ func (s routes) labelsNow() api.Labels {
 
 // whatLeaves tells the user which parts of labelled rows other members get.
 func (s routes) whatLeaves() string {
-	switch {
-	case s.Team.Now().Schema.IsPictures():
+	schema := s.Team.Now().Schema
+	if schema.IsPictures() {
 		return "These images are sent to members, to score their models. Notebooks and apps get the pixels, even if they join later."
-	case s.store.config.KeepsTest:
-		return "Members get these rows without their labels, since this node runs or has run a hidden test."
 	}
-	return "Members can read these rows."
+	text := "Members can read these rows."
+	if s.store.config.KeepsTest {
+		text = "Members get these rows without their labels, since this node runs or has run a hidden test."
+	}
+	if extra := s.store.ExtraColumns(schema.Names); len(extra) > 0 {
+		text += fmt.Sprintf(" They include columns that your model does not use: %s.", question.ListNames(extra))
+	}
+	return text
 }
 
 // changeLabels returns a handler that calls change (undo, clear or share), and replies with the new counts.
