@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/api"
 	"caucus/node/scoring/finding"
@@ -152,8 +153,64 @@ func TestOverlapWithTheTableIsCounted(t *testing.T) {
 func TestRowsWithoutATargetAreCounted(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		e := onFile(t, run(t, t.TempDir(), clinic(t, "ana", 40)), patients(30, 9, "0", "1")+"50,8,\n51,5,\n")
-		if !strings.Contains(e.About, "30 of the 32 rows") || !slices.Contains(e.Notes, "skipped 2 rows without a target") {
+		// A saved report hides small counts, which "30 of the 32 rows" would give away.
+		if !strings.Contains(e.About, "on the 30 rows") || !slices.Contains(e.Notes, "skipped 2 rows without a target") {
 			t.Errorf("%s The notes are %q", e.About, e.Notes)
+		}
+	})
+}
+
+func TestLongIDsOfLabelledRowsStayApart(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		lowerEnd := func(name string, firstID int64) float64 {
+			own := withOptions(t, name, visits(patients(30, 1, "0", "1"), 1), dataset.Options{Person: "id"})
+			n := run(t, t.TempDir(), own)
+			csv := "id,age,sugar,state\n"
+			for i, line := range strings.Fields(patients(100, 9, "0", "1"))[1:] {
+				csv += fmt.Sprintf("%d,%s\n", firstID+int64(i), line)
+			}
+			teach(t, n, csv)
+			settledWeights(t, n)
+			return scoreboard(t, n, 1).Members[0].Low
+		}
+		if short, long := lowerEnd("ana", 1000), lowerEnd("bo", 7e18); math.Abs(short-long) > 0.002 {
+			t.Errorf("the CI begins at %v with short ids, and at %v with long ones", short, long)
+		}
+	})
+}
+
+func TestARowWithoutAFeatureIsWeightedAloneAsInABatch(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		csv := patients(200, 1, "0", "1")
+		own := withOptions(t, "ana", csv, dataset.Options{Ignore: []string{"sugar"}})
+		ana := runAll(t, t.TempDir(), own, retrained(t, owner(t, "bo", csv), "tree"))[0]
+		settledWeights(t, ana)
+		first := func(rows ...api.Features) string {
+			batch, err := clientOf(ana).Batch(t.Context(), rows, api.Options{Timeout: "1m"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return fmt.Sprint(batch.Results[0].Shares)
+		}
+		lacking := api.Features{ByName: map[string]ml.Value{"age": ml.Number(50)}}
+		complete := api.Features{ByName: map[string]ml.Value{"age": ml.Number(50), "sugar": ml.Number(8)}}
+		if alone, together := first(lacking), first(lacking, complete); alone != together {
+			t.Errorf("alone, the row gets %s, and beside a complete one %s", alone, together)
+		}
+	})
+}
+
+func TestExtraColumnsOfLabelledRowsAreNamed(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := run(t, t.TempDir(), clinic(t, "ana", 40))
+		const csv = "name,age,sugar,phone,state\nKim,50,8,123,1\nKim,50,8,123,1\n"
+		const want = "that your model does not use: name, phone."
+		saved, err := clientOf(ana).AddTable(t.Context(), api.TestTable{CSV: csv})
+		if err != nil || !strings.Contains(saved.Leaves, want) {
+			t.Errorf("labelling says %q, %v", saved.Leaves, err)
+		}
+		if sheet, err := clientOf(ana).Privacy(t.Context()); err != nil || !strings.Contains(fmt.Sprint(sheet), want) {
+			t.Errorf("the privacy report is %v, %v", sheet, err)
 		}
 	})
 }

@@ -72,6 +72,7 @@ func (t *TableReader) takePictures(p *Chunk) error {
 		if err == nil {
 			continue
 		}
+		p.Unreadable++
 		if p.Truth[i] = ""; cells[i] != "" && len(t.Notes) < maxPictureNotes {
 			row := table.SpellAll(nil, p.Cells[i])
 			name := row[max(0, slices.IndexFunc(row, picture.HasExtension))]

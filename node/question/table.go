@@ -42,6 +42,8 @@ type Chunk struct {
 	Cells []ml.Row // the raw values of the file; see table.Spell
 	Truth []string // each row's true target; empty if it is unknown
 
+	Unreadable int // the number of images that could not be read; their Truth is empty
+
 	table *TableReader
 }
 

@@ -105,7 +105,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 			ev.Taught = append(ev.Taught, row)
 		default:
 			if row.TableRow < 0 {
-				persons.setCase(&row, q.Names, func(j int) string { return table.Spell(q.Values[k][j]) })
+				persons.setCase(&row, q.Names, func(j int) string { return cellOf(q.Values[k][j]) })
 			}
 			ev.Labelled = append(ev.Labelled, row)
 		}

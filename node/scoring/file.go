@@ -39,7 +39,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	}
 	persons := personGroups{table: e.Table, numbers: map[string]int{}}
 	var waiting []validation.Row
-	var total, answered int // number of rows, and of those with a target
+	var total, answered, unreadable int // all rows, those with a target, and images that could not be read
 	var notes []string
 	var lacking []api.EvaluationFinding // notes says the same in free text, which a saved report withholds
 	var missing string                  // names the members that did not vote on some batch
@@ -65,6 +65,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 			persons.setCase(&more[k], part.Names, func(j int) string { return table.Spell(part.Cells[k][j]) })
 		}
 		total += len(more)
+		unreadable += part.Unreadable
 		more = slices.DeleteFunc(more, func(row validation.Row) bool { return row.Answer == "" })
 		waiting, answered = append(waiting, more...), answered+len(more)
 	}
@@ -74,8 +75,8 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	e.addFile(ctx, board, waiting)
 	e.saveSwaps(board)
 	var found []api.EvaluationFinding
-	if answered < total {
-		found = append(found, finding.WithoutTarget.With("rows", total-answered))
+	if unlabelled := total - answered - unreadable; unlabelled > 0 {
+		found = append(found, finding.WithoutTarget.With("rows", unlabelled))
 	}
 	found = append(found, persons.notes(finding.Ungrouped)...)
 	if missing != "" {
@@ -84,7 +85,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	if isOwn && !o.Here && slices.ContainsFunc(v.Voters[1:], func(m *team.Member) bool { return m.CanVote() && m.Online }) {
 		found = append(found, finding.RowsSent.With())
 	}
-	evaluation := board.OfFile(total, o.Here, found...)
+	evaluation := board.OfFile(answered, o.Here, found...)
 	notes = slices.DeleteFunc(notes, func(note string) bool { return slices.Contains(evaluation.Notes, note) })
 	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(file.Notes, notes)...)
 	evaluation.Findings = append(evaluation.Findings, lacking...)

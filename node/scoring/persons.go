@@ -2,6 +2,7 @@ package scoring
 
 import (
 	"caucus/ml/dataset"
+	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/scoring/finding"
@@ -55,3 +56,11 @@ func (p *personGroups) notes(ungrouped finding.Kind) (notes []api.EvaluationFind
 
 // endBatch records that all rows so far have been scored.
 func (p *personGroups) endBatch() { p.scored = len(p.numbers) }
+
+// cellOf returns a stored value as it stood in its file. The parsed number would merge ids of over 15 digits.
+func cellOf(v table.Value) string {
+	if v.HasOriginal() && !v.IsUnknown() {
+		return v.Original()
+	}
+	return table.Spell(v)
+}

@@ -140,6 +140,7 @@ assert not any(PLACE in file for file in uploads)
 said = run("evaluate", "photos/", *own)
 assert all(re.search(rf"{name} +100%", said) for name in everybody), said
 assert "15 rows" in said and "broken.jpg is skipped: it is damaged" in said, said
+assert "without a target" not in said, said
 run("consensus", "new/", "--save", "out.csv", *own)
 with open("out.csv") as file:
     rows = list(csv.DictReader(file))
