@@ -92,7 +92,7 @@ func (a *aggregation) voteOnRow(ctx context.Context, p *aggregate.Poll, row ques
 	}
 	fmt.Println("Consensus Prediction:", winner)
 	if result.Tie {
-		say("This is a tie: another label has as many votes as %s.", winner)
+		say("This is a tie: the label %s and another have equally many votes.", winner)
 	}
 	return nil
 }
