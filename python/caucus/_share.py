@@ -47,6 +47,7 @@ def share(
     model : estimator or callable
         Anything with `predict`, or a function from rows to predictions or probabilities.
         For images, a function that takes one PIL image. Or a Hugging Face pipeline that classifies texts or images.
+        Share it again after a new `fit`, which updates neither its score nor its lent copy.
     X : DataFrame, array, sparse matrix, list or path, optional
         The training rows. They stay on this machine. Teammates get the model card (features, ranges and classes)
         and centroids of groups of rows; `groups=0` sends no centroids.
