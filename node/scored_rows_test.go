@@ -179,7 +179,7 @@ func TestLongIDsOfLabelledRowsStayApart(t *testing.T) {
 	})
 }
 
-func TestARowWithoutAFeatureIsWeightedAloneAsInABatch(t *testing.T) {
+func TestOnlyAScarceFeatureCapsAMembersTrust(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		csv := patients(200, 1, "0", "1")
 		own := withOptions(t, "ana", csv, dataset.Options{Ignore: []string{"sugar"}})
@@ -194,8 +194,12 @@ func TestARowWithoutAFeatureIsWeightedAloneAsInABatch(t *testing.T) {
 		}
 		lacking := api.Features{ByName: map[string]ml.Value{"age": ml.Number(50)}}
 		complete := api.Features{ByName: map[string]ml.Value{"age": ml.Number(50), "sugar": ml.Number(8)}}
-		if alone, together := first(lacking), first(lacking, complete); alone != together {
-			t.Errorf("alone, the row gets %s, and beside a complete one %s", alone, together)
+		alone := first(lacking)
+		if got := first(lacking, lacking, lacking, complete); got != alone {
+			t.Errorf("one complete row changes %s to %s", alone, got)
+		}
+		if got := first(lacking, complete); got == alone {
+			t.Errorf("a usual gap gets %s, like a missing column", got)
 		}
 	})
 }

@@ -276,8 +276,8 @@ func (r *Round) setOutcome(limited context.Context, v *voter, given []ml.Row, er
 		var loss float64
 		v.lacks, loss = m.Importance.MissingColumns(given)
 		v.lacksKeyColumn = loss > 0
-		for k := range ballots { // by row, so that no prediction depends on the rest of its batch
-			ballots[k].MissingLoss = m.Importance.MissingLoss(given[k])
+		for k, loss := range m.Importance.MissingLosses(given) {
+			ballots[k].MissingLoss = loss
 		}
 	}
 	v.down = v.outcome != api.OK && m.IsDown()

@@ -18,7 +18,7 @@ type Ballot struct {
 
 	Weight       float64 // relative weight, set by weight.Weigh; ignored by Majority
 	MissingShare float64 // total feature importance of the row's missing or unreadable values, from 0 to 1
-	MissingLoss  float64 // how much worse the model is without the columns that this row lacks: 0 to 1 (useless)
+	MissingLoss  float64 // how much worse the model is without the columns that this row and most others lack: 0 to 1 (useless)
 	TableID      int     // equal for members trained on the same table; 0 if no other member has it
 	PoolID       int     // like TableID, but only for members whose out-of-fold predictions on that table are believed
 	CopyID       int     // equal for copies of one model, which share one vote; 0 if there is no other

@@ -70,15 +70,39 @@ func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss f
 	return names, boundedLoss(loss)
 }
 
-// MissingLoss is the loss of MissingColumns for one row.
-func (n Importance) MissingLoss(row ml.Row) float64 {
-	total := 0.0
+// MissingLosses returns each row's loss, as in MissingColumns, from the columns that are scarce in rows. It returns nil if
+// there are none. Other gaps cost nothing here: the model was probably trained and validated with such gaps.
+func (n Importance) MissingLosses(rows []ml.Row) []float64 {
+	var scarce []int
 	for j, loss := range n.losses {
-		if loss > 0 && !n.hasValue(row, j) {
-			total += loss
+		if loss > 0 && n.isScarce(rows, j) {
+			scarce = append(scarce, j)
 		}
 	}
-	return boundedLoss(total)
+	if scarce == nil {
+		return nil
+	}
+	losses := make([]float64, len(rows))
+	for k, row := range rows {
+		for _, j := range scarce {
+			if !n.hasValue(row, j) {
+				losses[k] += n.losses[j]
+			}
+		}
+		losses[k] = boundedLoss(losses[k])
+	}
+	return losses
+}
+
+// isScarce reports whether no row has a value in the column, or at most a third do although most training rows had one.
+func (n Importance) isScarce(rows []ml.Row, column int) bool {
+	values := 0
+	for _, row := range rows {
+		if n.hasValue(row, column) {
+			values++
+		}
+	}
+	return values == 0 || 3*values <= len(rows) && !n.columns[column].Empty
 }
 
 func boundedLoss(loss float64) float64 {
