@@ -140,10 +140,10 @@ class Team:
     def _wait_options(self) -> dict[str, Any]:
         """Return how long the node waits for votes."""
         if self.timeout is None:
-            return {"patient": True}
+            return {"wait": "all", "patient": True}
         if not isinstance(self.timeout, numbers.Real) or not 0 < self.timeout < math.inf:
             raise ValueError(f"timeout is {self.timeout!r}: pass a positive number of seconds, or None to wait")
-        return {"timeout": f"{self.timeout:f}".rstrip("0").rstrip(".") + "s"}
+        return {"wait": "all", "timeout": f"{self.timeout:f}".rstrip("0").rstrip(".") + "s"}
 
     def _requests(self, node: Node, X: Any, with_votes: bool) -> Iterator[Reply]:
         """Send the rows in batches. Yield the reply to each, and its columns: predictions, then class probabilities."""

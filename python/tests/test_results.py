@@ -1,5 +1,6 @@
 """Explanations, votes, thresholds, and the warning about overlap, against what the shared models themselves give."""
 
+import time
 import warnings
 from collections.abc import Callable
 from typing import Any
@@ -87,3 +88,19 @@ def test_overlap_gives_one_warning(share: Share, own: Any, asked: Any, expected:
         team.predict(asked[10:])
     texts = [str(warning.message) for warning in caught if "node.evaluate" in str(warning.message)]
     assert [text.split("trained on ")[1].split(" rows")[0] for text in texts] == expected
+
+
+def test_one_row_waits_for_a_vote_that_cannot_change_its_class(share: Share) -> None:
+    model = LogisticRegression().fit(X, y)
+
+    def slow(rows: Any) -> Any:
+        time.sleep(0.3 if len(rows) == 1 else 0)
+        return np.full((len(rows), 2), 0.5)
+
+    ana = share(model, X, y, name="ana")
+    share(slow, X, y, name="bo", join=ana.join_link)
+    team = caucus.Classifier(ana, weights={"ana": 9, "bo": 1})
+    rows = pd.DataFrame({"c": [0.0, 1.0], "a": -1.0, "b": 1.0})
+    expected = 0.9 * model.predict_proba(rows) + 0.05
+    np.testing.assert_allclose(team.predict_proba(rows), expected, atol=1e-4)
+    np.testing.assert_allclose(team.predict_proba(rows[:1]), expected[:1], atol=1e-4)
