@@ -168,5 +168,6 @@ func (s *scenario) checkAnswers(teams map[*person]api.Members) {
 func (s *scenario) isSettled(p *person, team api.Members) bool {
 	labels, _ := get[api.Labels](s, p, "/labels")
 	ownerIsAway := slices.ContainsFunc(sortedKeys(labels.Given), func(name string) bool { return !slices.Contains(online(team), name) })
-	return !p.isEdited && p.unsure == nil && team.NewTable == "" && !(p.settings["labels-from"] == "members" && ownerIsAway)
+	isWaiting := p.isEdited || p.hasNewMail || team.NewTable != ""
+	return !isWaiting && p.unsure == nil && !(p.settings["labels-from"] == "members" && ownerIsAway)
 }

@@ -30,6 +30,11 @@ func (s *scenario) export(p *person, words []string) {
 		if err := os.WriteFile(p.mailPath(), exported.File, 0o600); err != nil {
 			s.t.Fatal(err)
 		}
+		for _, other := range s.running() {
+			if other.settings["with"] == p.Name {
+				other.hasNewMail = true
+			}
+		}
 	}
 }
 
@@ -369,4 +374,18 @@ func TestATeacherPassesOnNoCopyWithAColumnThatSheHasDropped(t *testing.T) {
 		bo stops
 		ana clicks drop=true
 		cy types join=ana`)
+}
+
+func TestARestartReadsAnOverwrittenExport(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		cy types join=ana lend=true
+		all wait 2s
+		cy exports table
+		ana types with=cy
+		cy exports
+		cy is-killed
+		all calm
+		ana types
+	`)
 }

@@ -78,6 +78,7 @@ type person struct {
 	pending     settings // were asked for with a link or since, and end if another link cancels that join
 	read        []row    // training and test rows, as they were at the last start
 	isEdited    bool     // a file has changed since then
+	hasNewMail  bool     // the file of --with was overwritten, and a restart will read it
 	labelled    []int    // how many labelled rows it has; several counts if it was killed while they changed
 	undone      []int    // the value of labelled before the last rows were added
 	neverSent   []string // values that were planted in requests with --here

@@ -107,6 +107,7 @@ var yesCode = regexp.MustCompile(`--yes (\w+)`)
 // typeCommand stops the node of a person, and starts it with some settings.
 func (s *scenario) typeCommand(p *person, words []string) {
 	p.Stop()
+	p.hasNewMail = false
 	s.checkSent(p, p.settings)
 	asked, saysYes := s.wish(p, words)
 	args, mustWork := s.commandLine(p, asked), s.mustWork(p, asked, saysYes)
