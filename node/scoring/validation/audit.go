@@ -22,7 +22,22 @@ func (r *Result) trainingRows() []Row {
 }
 
 // audit returns each voter's verdict on the labelled rows and, unless the team disputes it, on this node's table.
+// A sound model can fail on centroids, so a lent one passes if it does well on the real rows.
 func (r *Result) audit() []audit.Verdict {
+	verdicts := r.auditOn(r.trainingRows())
+	if len(r.Means) == 0 || !slices.ContainsFunc(r.View.Voters, (*team.Member).HasLentModel) {
+		return verdicts
+	}
+	for j, onRows := range r.auditOn(r.table) {
+		passes := onRows.Rows > 0 && !onRows.IsBeaten && !onRows.IsFarBelow(verdicts[j].Rival)
+		if passes && r.View.Voters[j].HasLentModel() {
+			verdicts[j] = onRows
+		}
+	}
+	return verdicts
+}
+
+func (r *Result) auditOn(training []Row) []audit.Verdict {
 	e := audit.Evidence{Seats: r.seats()}
 	for _, row := range r.labelled() {
 		e.Audited = append(e.Audited, r.onlyVotes(row, r.isAuditable))
@@ -36,7 +51,7 @@ func (r *Result) audit() []audit.Verdict {
 	isAuditable := func(row Row, j int) bool {
 		return j > 0 && r.isAuditable(row, j) && !r.isUsable(vote.LowerTrust, row, j)
 	}
-	for _, row := range r.trainingRows() {
+	for _, row := range training {
 		e.Audited = append(e.Audited, r.onlyVotes(row, isAuditable))
 		e.Witnesses = append(e.Witnesses, r.onlyVotes(r.withTableMates(row), r.isWitness))
 	}

@@ -389,3 +389,17 @@ func TestARestartReadsAnOverwrittenExport(t *testing.T) {
 		ana types
 	`)
 }
+
+// di's tree fails on bo's centroids, which ana needs, but not on his rows. Muting it would last only until she restarts.
+func TestCentroidsDoNotMuteASoundLentModel(t *testing.T) {
+	play(t, `
+		ana types data=own
+		bo types data=own join=ana
+		cy types data=own drop=true join=ana model=linear
+		di types data=own drop=true join=bo model=tree lend=true
+		cy is-killed
+		all calm
+		ana types
+		bo types
+	`)
+}
