@@ -439,3 +439,16 @@ func TestShownWeightsAreThoseThatVote(t *testing.T) {
 		}
 	})
 }
+
+func TestAFaultyLenderIsMutedBesideAMemberThatDoesNotLend(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		cy := lending(t, noisyClinic(t, "cy", 400))
+		ana := runAll(t, t.TempDir(), clinic(t, "ana", 80), clinic(t, "bo", 80), cy)[0]
+		time.Sleep(time.Minute) // for the copy to arrive
+		for _, m := range settledWeights(t, ana).Members {
+			if m.IsMuted != (m.Name == "cy") {
+				t.Errorf("%+v", m)
+			}
+		}
+	})
+}
