@@ -137,6 +137,7 @@ func (s *scenario) follow(p *person, words []string) {
 	p.membership.tokenNumber = 0 // a link may lead back, if that is what the user types
 	inviter.membership.hasLeft = false
 	p.followed = inviter.link
+	p.followedTeam = inviter.team
 	p.hasFollowed = false
 	p.changedTeam = time.Now()
 	if s.restartWith(p, "--join", inviter.link) {
@@ -153,6 +154,7 @@ func (s *scenario) quit(p *person, _ []string) {
 		s.broken("a node does not leave", "%s: %v", p.Name, err)
 	}
 	s.members(p)
+	p.team = p.storedToken()
 	p.hasFollowed = false
 	p.changedTeam = time.Now()
 	time.Sleep(30 * time.Second) // for the dials that were under way

@@ -21,6 +21,9 @@ type linkHistory struct {
 	hasFollowed bool      // the node has got its token, and not left since
 	changedTeam time.Time // when she last typed or followed a link, or left
 	hasCheated  bool
+
+	// A team that began with a leave is known by its first token. All others are "".
+	team, followedTeam string
 }
 
 // A removal is one that a node has confirmed.
@@ -99,6 +102,7 @@ func (s *scenario) isRevoked(p *person) bool {
 func (s *scenario) checkRemovalsHold(p *person) {
 	if !p.hasFollowed && p.followed != "" && strings.HasSuffix(p.followed, p.storedToken()) {
 		p.hasFollowed = true
+		p.team = p.followedTeam
 		p.changedTeam = time.Now()
 	}
 	if len(s.removals) == 0 || s.firstToken != "" { // a token file is a current link for everybody
@@ -148,7 +152,8 @@ func (s *scenario) checkListedAreTogether() {
 		}
 		for _, other := range listed {
 			isTogether := slices.Contains(online(team), other.Name) && p.storedToken() == other.storedToken()
-			if knows(team, other) && !isTogether {
+			// Whoever joins another team without leaving stays on the old one's list.
+			if knows(team, other) && p.team == other.team && !isTogether {
 				s.broken("a listed member has not caught up", "%s lists %v, and not %s", p.Name, online(team), other.Name)
 			}
 		}
@@ -246,5 +251,20 @@ func TestTwoLockedOutMembersStayApart(t *testing.T) {
 		ana removes bo
 		cy types
 		di types
+	`)
+}
+
+func TestARemovalDoesNotFetchBackAMemberOfAnotherTeam(t *testing.T) {
+	play(t, `
+		ana resumes
+		bo follows ana
+		cy follows ana
+		di follows ana
+		all wait 30s
+		bo quits
+		cy follows bo
+		all wait 30s
+		ana expels di keeping
+		all heal
 	`)
 }
