@@ -218,10 +218,11 @@ func (s *scenario) checkMarks(p *person, isCalm bool) {
 }
 
 // checkSavedRanks checks that the saved scores of the running test rank nobody whom its leaderboard lists without a rank.
+// A student with a test of her own still shows the teacher's leaderboard, which is about other rows.
 func (s *scenario) checkSavedRanks(p *person) {
 	tests, _ := laptop.Call[[]api.Marks](p.Laptop, "GET /marks", nil)
 	i := slices.IndexFunc(tests, func(t api.Marks) bool { return t.IsCurrent })
-	if board, _ := get[*api.Board](s, p, "/board"); i >= 0 && board != nil {
+	if board, _ := get[*api.Board](s, p, "/board"); i >= 0 && board != nil && board.Keeper == p.Name {
 		for _, e := range board.Entries {
 			if e.Rank == 0 && slices.ContainsFunc(tests[i].Board.Entries, func(m api.Entry) bool { return m.Node == e.Node && m.Rank > 0 }) {
 				s.broken("the saved scores rank an unranked member", "%s shows %+v", p.Name, e)
@@ -308,5 +309,16 @@ func TestANewTestDuringAPendingJoinKeepsTheEarlierScores(t *testing.T) {
 		bo types join=ana
 		all calm
 		ana types test=a join=nowhere
+	`)
+}
+
+func TestAStudentsOwnTestHasItsOwnRanks(t *testing.T) {
+	play(t, `
+		ana types data=shared hand-out=true
+		bo types join=ana
+		cy types join=ana
+		di types join=bo
+		flo types data=shared join=di
+		cy clicks test=b
 	`)
 }
