@@ -4,6 +4,7 @@ package server_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -38,9 +39,13 @@ func TestDocsCanBeTried(t *testing.T) {
 		"model-getPredict", "model-postPredict", "consensus-getConsensus", "consensus-postConsensus", "consensus-postConsensusTable",
 	} {
 		in := func(element string) chromedp.CSS { return chromedp.CSS("#operations-" + route + " " + element) }
-		err := chromedp.Do(ctx, chromedp.Click(in(".opblock-summary-control")), chromedp.Click(in(".try-out__btn")), chromedp.Click(in(".execute")))
-		if err != nil {
-			t.Fatalf("%s: %v", route, err)
+		for _, button := range []string{".opblock-summary-control", ".try-out__btn", ".execute"} {
+			// Swagger UI moves the buttons while it renders, so a click by coordinates can miss.
+			const click = `((b) => b?.checkVisibility() && !b.disabled && (b.click(), true))(document.querySelector(%q))`
+			poll := chromedp.Poll[bool](fmt.Sprintf(click, in(button)), chromedp.WithPollingInterval(100*time.Millisecond), chromedp.WithPollingTimeout(time.Minute))
+			if _, err := chromedp.Run(ctx, poll); err != nil {
+				t.Fatalf("%s, %s: %v", route, button, err)
+			}
 		}
 		answer, err := chromedp.Run(ctx, chromedp.Text(in(".live-responses-table tbody")))
 		if err != nil || !strings.HasPrefix(answer, "200") {
