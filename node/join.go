@@ -147,7 +147,7 @@ func (n *Node) JoinProblem() error {
 }
 
 func (n *Node) joinProblem(here []string) error {
-	if problem := n.joinErr(); problem != nil {
+	if problem := n.joinErr(); problem != nil && !n.hidesLockout(problem) {
 		return problem
 	}
 	if problem := n.provenLockout(); problem != nil {
@@ -168,6 +168,12 @@ func (n *Node) joinProblem(here []string) error {
 		}
 	}
 	return nil
+}
+
+// hidesLockout reports whether a failed join blames the network, although a removal has voided all of its links.
+func (n *Node) hidesLockout(problem error) bool {
+	hasNewLink := slices.ContainsFunc(n.links, n.finder.IsForeign)
+	return n.cluster.Standing().IsLockedOut && !hasNewLink && !errors.Is(problem, session.ErrToken)
 }
 
 // provenLockout returns an error if this node knows of a removal that has replaced its token.

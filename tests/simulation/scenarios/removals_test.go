@@ -268,3 +268,18 @@ func TestARemovalDoesNotFetchBackAMemberOfAnotherTeam(t *testing.T) {
 		all heal
 	`)
 }
+
+func TestARemovedMemberIsToldSoAlthoughItsInviterIsGone(t *testing.T) {
+	play(t, `
+		ana founds
+		bo follows ana
+		cy follows ana
+		all wait 30s
+		bo is-killed
+		bo races ana ana bo
+		ana quits
+		ana follows bo
+		bo repeats
+		all heal
+	`)
+}
