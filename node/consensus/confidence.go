@@ -24,7 +24,7 @@ func (r *Round) doubt(row int, t tally) string {
 
 // doubtAboutVotes returns what makes the votes on a row inconclusive, or "".
 func (r *Round) doubtAboutVotes(row int, t tally) string {
-	switch loss := r.missingColumnsDoubt(t); {
+	switch loss := r.missingColumnsDoubt(row, t); {
 	case t.counted == 0:
 		return "nobody voted"
 	case r.isMinorityOf(r.expected() + r.justGone):

@@ -11,11 +11,11 @@ import (
 
 // missingColumnsDoubt warns that the row lacks important columns. It returns "" if the voters that need them have less than
 // half of the weight.
-func (r *Round) missingColumnsDoubt(t tally) string {
+func (r *Round) missingColumnsDoubt(row int, t tally) string {
 	var names []string
 	weight := 0.0
 	for i := range r.voters {
-		if v := &r.voters[i]; v.lacksKeyColumn && t.weights[i] > 0 {
+		if v := &r.voters[i]; t.weights[i] > 0 && v.lacksKeyColumn && v.ballots[row].MissingLoss > 0 {
 			weight, names = weight+t.weights[i], append(names, v.lacks[0])
 		}
 	}
@@ -37,7 +37,7 @@ func (r *Round) missingColumnsNotes() []string {
 	if names == nil || r.Rows.Len() == 1 && !r.Rows.FromFile {
 		return nil
 	}
-	return []string{missingColumnsText(names) + " in these rows, so predictions can be much worse than the validation score"}
+	return []string{missingColumnsText(names) + " in most or all rows, so predictions can be much worse than the validation score"}
 }
 
 // missingColumnsText returns a warning such as "a model relies on age, which is missing". Pass one name per model.

@@ -51,13 +51,13 @@ func (n Importance) MissingShare(row ml.Row) (part float64) {
 // A total loss below minMissingLoss is ignored. The scale is that of Importance.losses.
 const minMissingLoss = 0.3
 
-// MissingColumns names a few columns that are missing or unreadable in all rows, the most important first. missingLoss says
-// how much worse the model is without them: 1 means no better than a constant prediction. Below minMissingLoss it is 0.
+// MissingColumns names a few columns that are scarce in rows, the most important first. missingLoss says how much worse
+// the model is without them: 1 means no better than a constant prediction. Below minMissingLoss it is 0.
 func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss float64) {
 	var lacking []int
 	loss := 0.0
 	for j := range n.columns {
-		if !slices.ContainsFunc(rows, func(row ml.Row) bool { return n.hasValue(row, j) }) {
+		if n.isScarce(rows, j) {
 			lacking, loss = append(lacking, j), loss+n.losses[j]
 		}
 	}
@@ -96,13 +96,19 @@ func (n Importance) MissingLosses(rows []ml.Row) []float64 {
 
 // isScarce reports whether no row has a value in the column, or at most a third do although most training rows had one.
 func (n Importance) isScarce(rows []ml.Row, column int) bool {
-	values := 0
+	values, limit := 0, len(rows)/3
+	if n.columns[column].Empty {
+		limit = 0
+	}
 	for _, row := range rows {
 		if n.hasValue(row, column) {
 			values++
 		}
+		if values > limit {
+			return false
+		}
 	}
-	return values == 0 || 3*values <= len(rows) && !n.columns[column].Empty
+	return true
 }
 
 func boundedLoss(loss float64) float64 {
