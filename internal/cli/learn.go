@@ -186,6 +186,6 @@ func deleteLabels(cmd *cobra.Command, a *asker, all bool) error {
 		return c.ClearLabels(ctx)
 	}, func(l api.Labels) {
 		kept := describe.CountLabelled(l.Given[l.Node])
-		fmt.Printf("%s now has %s. Teammates delete the others too.\n", clean(l.Node), kept)
+		fmt.Printf("%s now has %s. Teammates delete their copies of the removed rows.\n", clean(l.Node), kept)
 	})
 }
