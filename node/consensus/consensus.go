@@ -59,7 +59,8 @@ type Options struct {
 	NotJoined      bool // the node has failed to join its team; the reply's first note then warns of that
 	WeightsPending bool // the wait for the learned weights has timed out; a note then warns of that
 
-	leftOut []string // names of members not to ask
+	leftOut    []string // names of members not to ask
+	weighAlone bool     // weigh each row as if it were the only one
 }
 
 // A Round is one request to all members, and what they answered.
@@ -276,11 +277,23 @@ func (r *Round) setOutcome(limited context.Context, v *voter, given []ml.Row, er
 		var loss float64
 		v.lacks, loss = m.Importance.MissingColumns(given)
 		v.lacksKeyColumn = loss > 0
-		for k, loss := range m.Importance.MissingLosses(given) {
+		for k, loss := range r.missingLosses(m, given) {
 			ballots[k].MissingLoss = loss
 		}
 	}
 	v.down = v.outcome != api.OK && m.IsDown()
+}
+
+// missingLosses returns how much worse m's model is on each row for lack of features, or nil if on none.
+func (r *Round) missingLosses(m *team.Member, rows []ml.Row) []float64 {
+	if !r.options.weighAlone {
+		return m.Importance.MissingLosses(rows)
+	}
+	losses := make([]float64, len(rows))
+	for k := range rows {
+		_, losses[k] = m.Importance.MissingColumns(rows[k : k+1])
+	}
+	return losses
 }
 
 // prepare chooses who answers for v's member, and reports whether to ask. If not, v says why.

@@ -143,6 +143,7 @@ func (r *Round) askVariants(ctx context.Context, rows []ml.Row) *Round {
 	o.Explain = false
 	o.OnVote = nil
 	o.Internal = true
+	o.weighAlone = true // like the row to explain
 	o.MinTimeout = max(o.MinTimeout, explanationTimeout)
 	o.leftOut = r.namesOf(func(v *voter) bool { return !api.Responded(v.outcome, v.down) })
 	varied := Ask(ctx, r.View, question.Rows{Names: r.Rows.Names, Values: rows}, o)

@@ -372,3 +372,17 @@ func TestAPendingJoinHandsOutNothingToTheOldTeam(t *testing.T) {
 		bo types
 	`)
 }
+
+func TestARowWithAnUnknownCategoryIsExplainedWithItsOwnWeights(t *testing.T) {
+	play(t, `
+		ana types
+		bo types data=shared join=ana model=knn
+		cy types data=shared join=ana
+		bo edits case
+		bo types
+		cy labels 2
+		cy asks here
+		all wait 120ms
+		cy asks
+	`)
+}
