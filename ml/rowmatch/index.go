@@ -143,9 +143,8 @@ func (g grid) hash(row Encoded) (hash uint64) {
 // Search returns the matching table rows for each row in asked, after rounding both to the coarser of their precisions. The
 // returned Catalog says how likely a match is by coincidence.
 func (x *Index) Search(asked []Encoded) (equals [][]Entry, _ *Catalog) {
-	g := x.gridOf(asked)
-	for j, step := range x.own.steps {
-		g.steps[j] = max(g.steps[j], step)
+	g := x.sharedGrid(asked)
+	for j := range g.steps {
 		if g.hasGaps[j] != x.own.hasGaps[j] { // ignore the feature: the side without gaps may have filled them in
 			g.steps[j] = math.Inf(1)
 		}
@@ -158,6 +157,15 @@ func (x *Index) Search(asked []Encoded) (equals [][]Entry, _ *Catalog) {
 		}
 	}
 	return equals, c
+}
+
+// sharedGrid returns the grid of asked, but nowhere finer than the table's.
+func (x *Index) sharedGrid(asked []Encoded) grid {
+	g := x.gridOf(asked)
+	for j, step := range x.own.steps {
+		g.steps[j] = max(g.steps[j], step)
+	}
+	return g
 }
 
 func (c *Catalog) equalTo(hash uint64) []Entry {
@@ -210,25 +218,43 @@ func (x *Index) shareOfTwins(equals []Entry, key func(row int) string) (share fl
 // picks the one returned least often so far; turns holds these counts by row, and Find updates it. All results are -1 if
 // coincidence could explain the matches.
 func (x *Index) Find(asked []Encoded, answers []string, turns map[int]int) []int {
-	none := slices.Repeat([]int{-1}, len(asked))
+	const maxTried = 1000 // limits the work when very many rows are equal
 	equals, c := x.Search(asked)
-	found, count := slices.Clone(none), 0
+	count := 0
 	for k := range asked {
-		const maxTried = 1000 // limits the work when very many rows are equal
-		for _, e := range equals[k][:min(len(equals[k]), maxTried)] {
-			if (found[k] < 0 || turns[e.Row] < turns[found[k]]) && hasAnswer(&x.table, e.Row, answers[k]) {
+		equals[k] = equals[k][:min(len(equals[k]), maxTried)]
+		if slices.ContainsFunc(equals[k], func(e Entry) bool { return hasAnswer(&x.table, e.Row, answers[k]) }) {
+			count++
+		}
+	}
+	found := slices.Repeat([]int{-1}, len(asked))
+	if !IsBeyondChance(count, len(asked), c.chanceWithAnswer) {
+		return found
+	}
+	g := x.sharedGrid(asked)
+	for k, row := range asked {
+		for _, e := range equals[k] {
+			isRarer := found[k] < 0 || turns[e.Row] < turns[found[k]]
+			if isRarer && hasAnswer(&x.table, e.Row, answers[k]) && !g.differ(row, x.table.Encode(e.Row)) {
 				found[k] = e.Row
 			}
 		}
 		if found[k] >= 0 {
 			turns[found[k]]++
-			count++
 		}
 	}
-	if !IsBeyondChance(count, len(asked), c.chanceWithAnswer) {
-		return none
-	}
 	return found
+}
+
+// differ reports whether two rows have different values for a feature that both have. Search cannot tell: it ignores a
+// feature altogether if only one side has gaps in it.
+func (g grid) differ(a, b Encoded) bool {
+	for j := range min(len(a.Numbers), len(b.Numbers)) {
+		if math.Abs(a.Numbers[j]-b.Numbers[j]) >= g.steps[j] { // false for a gap, which is NaN
+			return true
+		}
+	}
+	return false
 }
 
 // hasAnswer reports whether a table row has the given answer: a label in any spelling, or a number within 0.1%.
