@@ -71,6 +71,23 @@ func TestANumber(t *testing.T) {
 	p.clean()
 }
 
+func TestACommaInANumberIsDecimalOrRefused(t *testing.T) {
+	p := open(t, startNodes(t, houses(t), 1)[0].PageLink())
+	p.ready()
+	for typed, want := range map[string]string{"85,5": "85.5", "0,125": "0.125", "1.250": "1.25", " 1e2": "100"} {
+		p.click("#clear")
+		p.enter("#value-0", typed)
+		p.click("#ask")
+		p.see("#answer", "area\u00a0"+want+":")
+	}
+	for _, typed := range []string{"1,250", "-1,250", "1.250,5", "big"} {
+		p.click("#clear")
+		p.enter("#value-0", typed)
+		p.holds(`!document.getElementById("form").checkValidity()`)
+	}
+	p.clean()
+}
+
 // A thermometer always says the same. most is how far off it thinks that it is.
 type thermometer struct{ says, most float64 }
 

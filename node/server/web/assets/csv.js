@@ -10,11 +10,16 @@ const mostText = 200_000;
  * takeChoices calls use with each file that a field gets. With the password it takes folders, too, as upload.js has them.
  * It returns a function that calls use again with the last choice.
  * When "Predict locally" changes, it calls discard with a notice to replace the result. A rerun could send private rows.
+ * After other changes of the node, the result stays, below a warning.
  */
 export function takeChoices(id, use, discard) {
   let last;
   const field = byId(id);
+  const outdated = el("p", { id: `${id}-outdated`, class: "banner warn", hidden: true },
+    "The node has changed or restarted since this result. To update it, choose the file again.");
+  for (const name of ["restarted", "settings-changed"]) addEventListener(name, () => { outdated.hidden = !last; });
   const take = (choice) => {
+    if (choice) outdated.hidden = true;
     last = choice ?? last;
     showName(field, last?.name);
     if (choice) use(choice);
@@ -22,10 +27,11 @@ export function takeChoices(id, use, discard) {
   addEventListener("here-changed", () => {
     if (last) discard(el("p", { class: "muted" }, `\u201cPredict locally\u201d has changed. Choose ${last.name} again.`));
     last = undefined;
+    outdated.hidden = true;
     showName(field);
   });
   field.onchange = () => take(field.files[0]);
-  field.after(el("p", { class: "private" }, chooser(id, ["", "Choose a folder"], take)[1]));
+  field.after(el("p", { class: "private" }, chooser(id, ["", "Choose a folder"], take)[1]), outdated);
   addEventListener("dropped", (event) => {
     const isFolder = event.detail.entries[0]?.isDirectory;
     if (event.defaultPrevented || !hasPassword() || !field.offsetParent) return;

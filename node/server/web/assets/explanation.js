@@ -1,5 +1,5 @@
 // Shapley values, as a sum that leads from the base value to the prediction.
-import { el, line, sentence, svg, table, whole } from "./dom.js";
+import { colour, el, line, sentence, svg, table, whole } from "./dom.js";
 import { rounded } from "./number.js";
 import { term } from "./terms.js";
 
@@ -40,7 +40,7 @@ function contributionTable({ class: label, base, output, contributions, without 
     [term("Base value"), cell(format(base))],
     ...shown.map(({ column, value, effect }) => [
       [whole(`${column} `), el("small", { class: "muted" }, String(value ?? ""))],
-      cell(signed(effect), signedBar(effect / (largest || 1))),
+      cell(signed(effect), signedBar(effect / (largest || 1), label)),
     ]),
     [[label ? `Probability of ${label}` : "Prediction", without && `, without ${without.join(", ")}`], cell(format(output))],
   ]);
@@ -58,9 +58,12 @@ function withRestSummed(contributions) {
   return [...contributions.slice(0, shownContributions - 1), { column: `${rest.length} other features`, effect }];
 }
 
-/** @param {number} x from -1, the left end, to 1 */
-function signedBar(x) {
+/**
+ * @param {number} x from -1, the left end, to 1
+ * @param {string} [label] the explained class, whose colour marks what supports it
+ */
+function signedBar(x, label) {
   const place = { x: `${50 + 50 * Math.min(x, 0)}%`, width: `${50 * Math.abs(x)}%`, height: "100%" };
   return svg("svg", { class: "bar", "aria-hidden": "true" },
-    svg("rect", { class: x < 0 ? "lowers" : "raises", ...place }), line(0.5, 0, 0.5, 1));
+    svg("rect", { class: x < 0 ? "fill lowers" : `fill ${label ? colour(label) : "accent"}`, ...place }), line(0.5, 0, 0.5, 1));
 }

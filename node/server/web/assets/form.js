@@ -1,6 +1,7 @@
 // The form: one field for each column of the node's model, and for those that only the models of others use.
 import { tidy } from "./axis.js";
 import { byId, el, keepNames, number, task } from "./dom.js";
+import { numberField, typedNumber } from "./numberfield.js";
 
 const day = 86_400_000; // ms; the node counts dates in days since 1970
 const mostBytes = 800_000; // in one question; without the password a node takes a megabyte
@@ -112,9 +113,10 @@ function input(column, attributes) {
     document.body.append(el("datalist", { id: `words-${attributes.id}` }, (column.values ?? []).map((word) => option(word))));
     attributes = { ...attributes, list: `words-${attributes.id}` };
   } else if (column.values) return el("select", attributes, el("option", { value: "" }, "unknown"), column.values.map((word) => option(word, typical(column))));
-  return el("input", {
-    ...attributes, type: column.text ? "text" : column.date ? (hasTime(column) ? "datetime-local" : "date") : "number", step: "any", placeholder: "unknown", value: typical(column),
-  });
+  attributes = { ...attributes, placeholder: "unknown", value: typical(column) };
+  const hasNoMinus = hasRange(column) && (column.min ?? 0) >= 0; // like a phone's keypad for decimals
+  if (!column.text && !column.date) return numberField({ ...attributes, inputmode: hasNoMinus ? "decimal" : "text" });
+  return el("input", { ...attributes, type: column.text ? "text" : hasTime(column) ? "datetime-local" : "date", step: "any" });
 }
 
 const option = (word, chosen) => el("option", { value: word, selected: word === chosen }, word);
@@ -136,7 +138,7 @@ export function random(column, chance) {
 export const row = () => inputs.map((field, i) => {
   if (field.value === "") return null;
   const losesDigits = /^0\d{2,}$|^\d{16,}$/.test(field.value); // a postcode or a long id
-  return field.type === "number" && !losesDigits ? field.valueAsNumber : field.value;
+  return field.matches(".numeric:valid") && !losesDigits ? Number(typedNumber(field)) : field.value;
 });
 
 /** question returns a row as the node takes it. A list is shorter than names, but has only the node's own columns. */

@@ -1,5 +1,6 @@
 // What is different if the team predicts a number. Then answers have no shares of labels.
 import { el, memberColour, place } from "./dom.js";
+import { numberField, typedNumber } from "./numberfield.js";
 import { term } from "./terms.js";
 
 /** isNumber reports whether an ensemble prediction is a number. */
@@ -36,8 +37,8 @@ export function numberLine({ votes, prediction, interval = [] }) {
 /** askNumber lets people type the right number. */
 export const askNumber = (give) => el("form", { class: "inline", onsubmit: (event) => {
   event.preventDefault();
-  give(event.target.elements.right.value).then((done) => { if (done) event.target.replaceChildren("Saved."); });
-} }, el("input", { name: "right", type: "number", step: "any", required: true, "aria-label": "True value" }), el("button", { class: "chip" }, "Save"));
+  give(typedNumber(event.target.elements.right)).then((done) => { if (done) event.target.replaceChildren("Saved."); });
+} }, numberField({ name: "right", required: true, "aria-label": "True value" }), el("button", { class: "chip" }, "Save"));
 
 const steps = 8;
 

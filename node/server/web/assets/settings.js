@@ -130,6 +130,7 @@ async function apply(settings, outcome, describe) {
   try {
     const setup = await sendAndAsk(mustLast(settings) ? "/settings?lasting=true" : "/settings", settings, outcome);
     if (!setup) return false;
+    dispatchEvent(new Event("settings-changed"));
     await refresh();
     showDone(describe(setup), setup.command);
     return true;

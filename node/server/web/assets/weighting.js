@@ -1,5 +1,6 @@
 // The settings weights, trust and for, in the tab "Team". They are apart from the members' table, which is redrawn while one types.
 import { el, whole } from "./dom.js";
+import { numberField, typedNumber } from "./numberfield.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 import { fold } from "./steps.js";
@@ -59,7 +60,7 @@ export function showWeighting(members) {
  */
 const newRow = (member) => ({
   member,
-  weight: el("input", { type: "number", min: "0", step: "any", "aria-label": `Weight of ${member.name}` }),
+  weight: numberField({ inputmode: "decimal", "aria-label": `Weight of ${member.name}` }),
   trust: el("input", { type: "checkbox", "aria-label": `Trust ${member.name}` }),
 });
 
@@ -95,7 +96,7 @@ function edited(list, nameOf, edits) {
 function save(event) {
   event.preventDefault();
   const weights = edited(saved.weights ?? [], nameIn, rows.map(({ member, weight }) =>
-    ({ entry: member.weight_entry, isEdited: weight.value !== weight.defaultValue, item: weight.value && `${member.ref}=${weight.value}` })));
+    ({ entry: member.weight_entry, isEdited: weight.value !== weight.defaultValue, item: weight.value && `${member.ref}=${typedNumber(weight)}` })));
   const trust = edited(saved.trust ?? [], String, rows.map((row) =>
     ({ entry: row.member.trust_entry, isEdited: row.trust.checked !== row.trust.defaultChecked, item: row.trust.checked ? String(row.member.ref) : "" })));
   const settings = { weights, trust, for: whose.value === saved.for ? undefined : whose.value };
