@@ -144,7 +144,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 		}()
 	}
 	if !usual { // check the input while the voters are predicting
-		r.notes = inputWarnings(view, asked)
+		r.notes = inputWarnings(view, asked, o.Batch)
 		r.unchecked = uncheckedRanges(view, asked)
 	}
 	r.setThresholds()

@@ -16,7 +16,8 @@ import (
 const maxNotes = 8
 
 // inputWarnings returns notes on likely mistakes in the rows to predict: a column or a value that no model expects.
-func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
+// isBatch says that the request has a list of rows, even if that has only one.
+func inputWarnings(view *team.View, asked question.Rows, isBatch bool) (notes []string) {
 	if asked.ArePictures() {
 		return nil
 	}
@@ -47,7 +48,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 			notes = append(notes, unusedNote(view, name))
 		}
 	}
-	notes = slices.Concat(lackingColumnNotes(view, asked), markerNotes(view.Voters, asked), notes)
+	notes = slices.Concat(lackingColumnNotes(view, asked, isBatch), markerNotes(view.Voters, asked), notes)
 	return notes[:min(len(notes), maxNotes)]
 }
 
@@ -62,8 +63,8 @@ func unusedNote(view *team.View, name string) string {
 
 // lackingColumnNotes warns if a file or a batch lacks columns that members' models need. A single row gets no warning: its
 // user probably left them out on purpose.
-func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
-	if !asked.FromFile && asked.Len() < 2 {
+func lackingColumnNotes(view *team.View, asked question.Rows, isBatch bool) (notes []string) {
+	if !isBatch && !asked.FromFile && asked.Len() < 2 {
 		return nil
 	}
 	var needs []string

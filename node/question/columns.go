@@ -20,6 +20,11 @@ func ReadColumns(own ml.Card, names Names, header []string, rows []ml.Row) (Rows
 		return Rows{}, err
 	}
 	sources := r.Values[0]
+	for j, source := range sources {
+		if source.IsUnknown() {
+			r.Padded = append(r.Padded, j)
+		}
+	}
 	r.Values = make([]ml.Row, len(rows))
 	for i, row := range rows {
 		r.Values[i] = make(ml.Row, len(sources))

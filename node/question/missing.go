@@ -32,6 +32,9 @@ func (r Rows) MissingFor(member ml.Card, names Names) string {
 	lacking := ml.Names(r.lacks(member.Columns, names))
 	for _, c := range member.Columns {
 		index := r.FindFor(names, c.Name)
+		if slices.Contains(r.Padded, index) {
+			lacking = append(lacking, c.Name)
+		}
 		if index < 0 || c.Text || c.Date != "" || c.Min == c.Max {
 			continue
 		}

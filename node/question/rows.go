@@ -21,6 +21,7 @@ type Rows struct {
 	Names
 	Values   []ml.Row
 	FromFile bool     // the rows come from a file, which may have more columns than the models need
+	Padded   []int    // indexes of the columns that a request's header lacks, and that were added as missing values
 	Notes    []string // about the parts of the request that were ignored
 
 	cells  []ml.Row     // the file's raw values; see table.Spell

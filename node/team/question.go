@@ -37,7 +37,7 @@ func (v *View) usualNumbers() []ml.Span {
 // IsUsual reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is the common
 // case, in which a round skips the conversion and the checks for each member.
 func (v *View) IsUsual(asked question.Rows) bool {
-	if v.usual == nil || asked.FromFile || !slices.Equal(asked.List, v.Schema.Names.List) {
+	if v.usual == nil || asked.FromFile || asked.Padded != nil || !slices.Equal(asked.List, v.Schema.Names.List) {
 		return false
 	}
 	for _, row := range asked.Values {

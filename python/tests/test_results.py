@@ -104,3 +104,9 @@ def test_one_row_waits_for_a_vote_that_cannot_change_its_class(share: Share) -> 
     expected = 0.9 * model.predict_proba(rows) + 0.05
     np.testing.assert_allclose(team.predict_proba(rows), expected, atol=1e-4)
     np.testing.assert_allclose(team.predict_proba(rows[:1]), expected[:1], atol=1e-4)
+
+
+def test_one_row_without_a_column_gets_a_warning(share: Share) -> None:
+    node = share(LogisticRegression().fit(X, y), X, y, held_out=False)
+    with pytest.warns(UserWarning, match="needs b,"):
+        caucus.Classifier(node).predict(X[:1].drop(columns="b"))
