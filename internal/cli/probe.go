@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/state"
+	"caucus/internal/advice"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/cli/flags"
@@ -68,10 +69,15 @@ func appOptions(m loader.Spec) (upstream.Options, error) {
 		return thisHost.Loader().ServerOptions(m, nil), nil
 	}
 	m.ForApp = true
-	m.IsQuiet = m.Label != "" // apart from the choice of the target, the notes are about training
+	m.IsQuiet = m.Label != "" // apart from the choice of target and task, the notes are about training
 	t, err := thisHost.Loader().OpenTable(m)
 	if err != nil {
 		return upstream.Options{}, err
+	}
+	for _, note := range t.Notes {
+		if m.IsQuiet && strings.HasSuffix(note, advice.UseRegression.Text) {
+			showNotes([]string{note})
+		}
 	}
 	return thisHost.Loader().ServerOptions(m, t), nil
 }
