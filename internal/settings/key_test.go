@@ -54,3 +54,12 @@ func TestWeightingAloneIsMeantForTheRunningNodeOnlyInATerminal(t *testing.T) {
 		}
 	}
 }
+
+func TestANegativeGroupSizeIsTheSameRestrictionAsZero(t *testing.T) {
+	for _, text := range []string{"-1", " -1"} { // the CLI pads negative numbers, which would pass for flags
+		s := Settings{Groups: 5}
+		if err := s.Parse(Groups, FromFile, text); err != nil || s.Groups != 0 {
+			t.Errorf("%q gives %d, and the error %v", text, s.Groups, err)
+		}
+	}
+}

@@ -34,8 +34,8 @@ func parse(k Key, before any, text string) (any, error) {
 	case bool:
 		return strconv.ParseBool(text)
 	case int:
-		n, err := strconv.ParseInt(text, 0, strconv.IntSize)
-		return int(n), err
+		n, err := strconv.ParseInt(strings.TrimSpace(text), 0, strconv.IntSize)
+		return max(int(n), 0), err // a negative size has always meant none
 	case time.Duration:
 		return time.ParseDuration(text)
 	case []string:
