@@ -94,11 +94,14 @@ function show(answer, row) {
       answer.uncalibrated > 0 && [` The votes\u2019 weighted mean is ${percent(answer.uncalibrated)}, `,
         term("calibrated"), ` to ${percent(answer.shares[answer.label])}.`],
       answer.own_part >= 0.1 && ` Self weight: your own model alone decides ${percent(answer.own_part)} of this prediction.`,
-      isNumber(answer) && answer.counted > 2 && " Extreme votes are trimmed, so that an outlier does no harm."));
+      isTrimmed(answer) && " Extreme votes are trimmed, so that an outlier does no harm."));
   fill("said", [`${byId("decided").textContent}.`, sentence(answer.summary), judgement?.lastChild.textContent].join(" "));
   fill("truth", hasPassword() && answer.counted > 0 && [el("span", { class: "muted" }, `${truthName()}:`), picker(answer.round)]);
   offerPicture(true);
 }
+
+/** @param {{method: string, counted: number}} answer with fixed weights, its method is "soft" */
+const isTrimmed = (answer) => isNumber(answer) && answer.counted > 2 && answer.method === "auto";
 
 const said = (answer, label) => (isNumber(answer) ? grouped(label) : label);
 

@@ -3,7 +3,7 @@ import { el } from "./dom.js";
 
 const ambiguous = String.raw`[1-9]\d{0,2},\d{3}\s*$`; // 1,250
 const pattern = String.raw`\s*[+\-]?(?!${ambiguous})(\d+([.,]\d*)?|[.,]\d+)([eE][+\-]?\d+)?\s*`;
-const title = "A number such as 1250 or 1.25";
+const title = "A number without a thousands separator, such as 1250 or 1.25";
 
 /**
  * numberField takes a decimal point or comma. Its form refuses anything else, and a comma that may separate thousands.
