@@ -46,7 +46,6 @@ type Options struct {
 	Here       bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
 	OutOfFold  bool          // for evaluation: ask members' nodes, not local copies, to get out-of-fold predictions
 	Unlisted   bool          // don't list the round among the recent ones, and don't announce it
-	Batch      bool          // the rows were sent as a file or a list, so the result is not gossiped even if there is only one
 	MatchIDs   bool          // look lent predictions up by id, too; only for clients with the password, as ids are easy to guess
 	IsOwner    bool          // the client has the password, so notes may repeat settings, and explanations may use centroids
 	OnVote     func(api.Vote)
@@ -144,7 +143,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 		}()
 	}
 	if !usual { // check the input while the voters are predicting
-		r.notes = inputWarnings(view, asked, o.Batch)
+		r.notes = inputWarnings(view, asked)
 		r.unchecked = uncheckedRanges(view, asked)
 	}
 	r.setThresholds()

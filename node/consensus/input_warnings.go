@@ -16,8 +16,7 @@ import (
 const maxNotes = 8
 
 // inputWarnings returns notes on likely mistakes in the rows to predict: a column or a value that no model expects.
-// isBatch says that the request has a list of rows, even if that has only one.
-func inputWarnings(view *team.View, asked question.Rows, isBatch bool) (notes []string) {
+func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	if asked.ArePictures() {
 		return nil
 	}
@@ -41,14 +40,14 @@ func inputWarnings(view *team.View, asked question.Rows, isBatch bool) (notes []
 	unused = unused[:min(len(unused), maxNotes)]
 	if hint := asked.NumberingHint(view.Self.Card.Card, unused); hint != "" {
 		notes = append([]string{hint}, notes...)
-	} else if (asked.FromFile || asked.Len() > 1) && len(unused) > 0 {
+	} else if asked.IsBulk() && len(unused) > 0 {
 		notes = append(notes, "no model receives these columns: "+question.ListNames(unused))
 	} else {
 		for _, name := range unused {
 			notes = append(notes, unusedNote(view, name))
 		}
 	}
-	notes = slices.Concat(lackingColumnNotes(view, asked, isBatch), markerNotes(view.Voters, asked), notes)
+	notes = slices.Concat(lackingColumnNotes(view, asked), markerNotes(view.Voters, asked), notes)
 	return notes[:min(len(notes), maxNotes)]
 }
 
@@ -63,8 +62,8 @@ func unusedNote(view *team.View, name string) string {
 
 // lackingColumnNotes warns if a file or a batch lacks columns that members' models need. A single row gets no warning: its
 // user probably left them out on purpose.
-func lackingColumnNotes(view *team.View, asked question.Rows, isBatch bool) (notes []string) {
-	if !isBatch && !asked.FromFile && asked.Len() < 2 {
+func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
+	if !asked.IsBatch() {
 		return nil
 	}
 	var needs []string
@@ -193,44 +192,6 @@ func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note 
 		if note != "" {
 			break
 		}
-	}
-	return note
-}
-
-// warnNewCategories warns about categories that no model card lists, such as a new clinic, if most rows have one or a model
-// relies on the column. It extends note, the column's warning so far, which may be empty.
-func warnNewCategories(note string, voters []*team.Member, asked question.Rows, column int) string {
-	if !asked.FromFile && asked.Len() < 2 { // in a single row, an unknown category is most likely a typo
-		return note
-	}
-	var known []voterColumn
-	isRelied := false
-	for _, m := range voters {
-		if onCard := columnOf(m, asked.List[column]); onCard != nil && onCard.Text {
-			c := *onCard
-			// A card omits rare categories (c.Hidden counts them), so Check accepts any value if c.Hidden > 0. If the card
-			// lists at least half of the categories, clear c.Hidden, so that Check flags every unlisted value.
-			if c.Hidden <= len(c.Values) {
-				c.Hidden = 0
-			}
-			known, isRelied = append(known, voterColumn{&c, m.IsServer()}), isRelied || slices.Contains(m.Facts.Relied(), c.Name)
-		}
-	}
-	if known == nil {
-		return note
-	}
-	sample, unlisted := asked.Values[:min(len(asked.Values), 200)], 0
-	for _, row := range sample {
-		if !slices.ContainsFunc(known, func(c voterColumn) bool { return c.check(row[column]) == "" }) {
-			unlisted++
-		}
-	}
-	const warning = "these predictions can be worse than the validation score"
-	switch isMost := 2*unlisted > len(sample); {
-	case note != "" && (isMost || isRelied):
-		return fmt.Sprintf("%s. No model was validated on a new %s, so %s", note, known[0].Name, warning)
-	case isMost: // model cards omit rare categories, so an unlisted one is not necessarily new
-		return fmt.Sprintf("in most rows, %s has a category that is rare or absent in the training data, so %s", known[0].Name, warning)
 	}
 	return note
 }

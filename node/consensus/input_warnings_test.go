@@ -9,6 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
 	"caucus/node/team"
@@ -68,6 +69,87 @@ func TestANoteSaysHowAServerGetsTheMarkersInAFile(t *testing.T) {
 		notes := consensus.Ask(t.Context(), v, chunk.Rows, consensus.Options{}).Notes()
 		if got, _, _ := strings.Cut(strings.Join(notes, "|"), ". "); got != want || len(notes) > 1 {
 			t.Errorf("%q: %q", csv, notes)
+		}
+	}
+}
+
+// described is a confident classifier with the given columns and facts.
+type described struct {
+	says
+	columns []ml.Column
+	facts   *ml.Facts
+}
+
+func (d described) Card() ml.Card {
+	card := d.says.Card()
+	card.Columns, card.Facts = d.columns, d.facts
+	return card
+}
+
+// askNamed sends one row by name, alone or as a list.
+func askNamed(t *testing.T, v *team.View, row map[string]ml.Value, isList bool) *api.Consensus {
+	t.Helper()
+	features := []api.Features{{ByName: row}}
+	rows, err := question.Read(v.Self.Card.Card, v.Self.Names, features)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if isList {
+		rows.MarkAsList(features)
+	}
+	return consensus.Ask(t.Context(), v, rows, consensus.Options{WaitAll: true}).Consensus
+}
+
+func TestARareCategoryDoesNotHideANewOne(t *testing.T) {
+	for _, c := range []struct {
+		hidden      int
+		value, want string
+	}{
+		{0, "barn", `unknown category "barn" for type: choose one of flat, house`},
+		{1, "barn", `the category "barn" of type is rare or absent in the training data`},
+		{1, "Flat", ""},
+		{3, "barn", ""}, // most categories are rare, as with towns
+	} {
+		column := ml.Column{Name: "type", Text: true, Values: []string{"flat", "house"}, Hidden: c.hidden}
+		v := viewOf(0, described{says: 0.9, columns: []ml.Column{column}})
+		got := askNamed(t, v, map[string]ml.Value{"type": ml.ParseCell(c.value)}, false)
+		if strings.Join(got.Notes, "|") != c.want {
+			t.Errorf("%+v: got %q", c, got.Notes)
+		}
+	}
+}
+
+func TestAListOfRowsMustNameEveryFeature(t *testing.T) {
+	v := viewOf(0, described{says: 0.9, columns: []ml.Column{{Name: "x", Max: 100}, {Name: "y", Max: 100}}})
+	for _, c := range []struct {
+		row           map[string]ml.Value
+		isList, warns bool
+	}{
+		{map[string]ml.Value{"x": ml.Number(1)}, true, true},
+		{map[string]ml.Value{"x": ml.Number(1)}, false, false},
+		{map[string]ml.Value{"x": ml.Number(1), "y": {}}, true, false},
+	} {
+		notes := askNamed(t, v, c.row, c.isList).Notes
+		if strings.Contains(strings.Join(notes, "|"), "needs y") != c.warns {
+			t.Errorf("%+v: got %q", c, notes)
+		}
+	}
+}
+
+func TestAnUnmeasuredModelIsNotConfidentWithoutATeammatesKeyFeature(t *testing.T) {
+	columns := []ml.Column{{Name: "x", Max: 100}, {Name: "y", Max: 100}}
+	measured := described{0.9, columns, &ml.Facts{Relies: []ml.Reliance{{Column: "y", Loss: 0.9}}}}
+	for name, c := range map[string]struct {
+		other described
+		doubt string
+	}{
+		"unmeasured":              {described{0.9, columns, nil}, "the models rely on y, which is missing"},
+		"measured not to need it": {described{0.9, columns, &ml.Facts{}}, ""},
+		"trained without it":      {described{0.9, columns[:1], nil}, ""},
+	} {
+		got := askNamed(t, viewOf(0, measured, c.other), map[string]ml.Value{"x": ml.Number(10)}, false)
+		if got.Doubt != c.doubt {
+			t.Errorf("%s: the doubt is %q, want %q", name, got.Doubt, c.doubt)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, fo
 	}
 	matched, canAskNode := m, !r.options.Here && m.AnsweredBy(nil).CanVote()
 	// An edited row keeps its id. So ids are not used for made-up variants, nor for a single row that the member can predict.
-	prefersLive := r.options.Live || !r.isBatch()
+	prefersLive := r.options.Live || !r.isBulk()
 	if !r.options.Internal && (!prefersLive || !canAskNode) {
 		matched, found.otherRows = m.MatchedByID(rows, r.ids(), r.Self.Profile)
 	}
@@ -41,13 +41,13 @@ func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, fo
 	if found.byID {
 		found.onlyByID = byCells.CountUnknown(rows) - found.notLent
 	}
-	if found.notLent > 0 && r.isBatch() {
+	if found.notLent > 0 && r.isBulk() {
 		found.differing = answers.DifferingColumn(rows)
 	}
 	return matched, found
 }
 
-func (r *Round) isBatch() bool { return (r.Rows.FromFile || r.Rows.Len() > 1) && !r.options.Internal }
+func (r *Round) isBulk() bool { return r.Rows.IsBulk() && !r.options.Internal }
 
 // withoutAnswers returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
 // rows.
@@ -65,7 +65,7 @@ func (r *Round) withoutAnswers(m *team.Member, found lookup) voter {
 
 // notLentNotes names the members whose lent predictions miss some rows of a batch, with the likely cause and its remedy.
 func (r *Round) notLentNotes() (notes []string) {
-	if !r.isBatch() {
+	if !r.isBulk() {
 		return nil
 	}
 	var texts []string
@@ -108,7 +108,7 @@ func (r *Round) onlyByIDNote() []string {
 	}
 	const text = "lent predictions of %s were matched only by %s, since your feature values differ. They are for the original rows, and ignore your edits"
 	note := fmt.Sprintf(text, withAnd(names), r.Self.IDColumn())
-	if r.isBatch() && !r.options.Live && !r.options.Here {
+	if r.isBulk() && !r.options.Live && !r.options.Here {
 		note += ". While a lender is online, you can query its live model instead (--live)"
 	}
 	return []string{note}

@@ -15,14 +15,35 @@ func (r *Round) missingColumnsDoubt(row int, t tally) string {
 	var names []string
 	weight := 0.0
 	for i := range r.voters {
-		if v := &r.voters[i]; t.weights[i] > 0 && v.lacksKeyColumn && v.ballots[row].MissingLoss > 0 {
-			weight, names = weight+t.weights[i], append(names, v.lacks[0])
+		if name := r.missingKeyColumn(&r.voters[i], row); name != "" && t.weights[i] > 0 {
+			weight, names = weight+t.weights[i], append(names, name)
 		}
 	}
 	if weight < 0.5 {
 		return ""
 	}
 	return missingColumnsText(names)
+}
+
+// missingKeyColumn returns a column that v's model relies on and the row lacks, or "". If that was never measured, as for
+// a notebook, the model is taken to rely on those of its columns that a teammate's does.
+func (r *Round) missingKeyColumn(v *voter, row int) string {
+	switch {
+	case v.lacksKeyColumnIn(row):
+		return v.lacks[0]
+	case len(v.lacks) == 0 || v.Facts.KnowsReliance():
+		return ""
+	}
+	for i := range r.voters {
+		if other := &r.voters[i]; other.lacksKeyColumnIn(row) && slices.Contains(v.lacks, other.lacks[0]) {
+			return other.lacks[0]
+		}
+	}
+	return ""
+}
+
+func (v *voter) lacksKeyColumnIn(row int) bool {
+	return v.lacksKeyColumn && v.ballots[row].MissingLoss > 0
 }
 
 // missingColumnsNotes warns if a batch lacks a column that some voter relies on. For a single row, missingColumnsDoubt gives
@@ -34,7 +55,7 @@ func (r *Round) missingColumnsNotes() []string {
 			names = append(names, v.lacks[0])
 		}
 	}
-	if names == nil || r.Rows.Len() == 1 && !r.Rows.FromFile {
+	if names == nil || !r.Rows.IsBatch() {
 		return nil
 	}
 	return []string{missingColumnsText(names) + " in most or all rows, so predictions can be much worse than the validation score"}

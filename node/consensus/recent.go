@@ -109,7 +109,7 @@ func appendBounded[T any](list []T, item T) []T {
 
 // isPrivate reports whether the result must stay on this node: its row had to, it is a batch, or no teammate has the same task.
 func (r *Round) isPrivate() bool {
-	return r.options.Here || r.options.Batch || r.Consensus.Invited == 1 && len(r.Away) == 0
+	return r.options.Here || r.Rows.IsBatch() || r.Consensus.Invited == 1 && len(r.Away) == 0
 }
 
 // IsUnlisted reports whether the round is kept out of the list of recent rounds. That is for rounds that no person asked for,

@@ -48,7 +48,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	}
 	given, notes := asked.Values, []string(nil)
 	if m.OtherTask != "" || !view.IsUsual(asked) {
-		given, notes = view.Similarity().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked, false)
+		given, notes = view.Similarity().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked)
 	}
 	notes = append(notes, asked.Notes...)
 	ballots, err := voteAlone(ctx, view, m, given)

@@ -68,7 +68,7 @@ func (r *Round) stopEarly(waited time.Duration) bool {
 	switch {
 	case r.options.WaitAll:
 		return false
-	case r.Rows.Len() == 1 && !r.Rows.FromFile && r.decided(0):
+	case !r.Rows.IsBulk() && r.decided(0):
 		stopped.notNeeded = true
 		stopped.reason = "not needed: its vote cannot change the prediction"
 	case r.onlySlowArePending():
@@ -99,7 +99,7 @@ func (r *Round) skippedDoubt(row int) string {
 // lostVotesNotes names the members that have shed a batch, or were skipped. Clients before 0.9.0 show notes, but know
 // neither case.
 func (r *Round) lostVotesNotes() (notes []string) {
-	if !r.isBatch() {
+	if !r.isBulk() {
 		return nil
 	}
 	if names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy && v.ballots == nil }); names != nil {

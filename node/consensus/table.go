@@ -31,7 +31,6 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 	if q.Preview {
 		out.Preview = &api.TablePreview{Columns: table.Header(), Unvoted: make([]int, len(out.Members))}
 	}
-	o.Batch = true
 	var text strings.Builder
 	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma(), exact: q.Exact}
 	w.Comma = table.Separator()

@@ -12,19 +12,16 @@ func ReadColumns(own ml.Card, names Names, header []string, rows []ml.Row) (Rows
 	for j, name := range header {
 		indexes.ByName[name] = ml.Number(float64(j))
 	}
-	r, err := arrange(own, names, []api.Features{indexes})
+	features := []api.Features{indexes}
+	r, err := arrange(own, names, features)
 	if err != nil {
 		return Rows{}, err
 	}
 	if err := checkDensity(own, len(rows), len(rows)*len(header)); err != nil {
 		return Rows{}, err
 	}
+	r.MarkAsList(features)
 	sources := r.Values[0]
-	for j, source := range sources {
-		if source.IsUnknown() {
-			r.Padded = append(r.Padded, j)
-		}
-	}
 	r.Values = make([]ml.Row, len(rows))
 	for i, row := range rows {
 		r.Values[i] = make(ml.Row, len(sources))

@@ -6,6 +6,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/train"
+	"caucus/node/api"
 	"caucus/node/api/shell"
 )
 
@@ -25,6 +26,23 @@ func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 		}
 	}
 	return lacking
+}
+
+// MarkAsList records that r was read from a request's list of rows, and which columns none of them has, not even as null.
+func (r *Rows) MarkAsList(features []api.Features) {
+	r.IsList = true
+	if r.ArePictures() {
+		return
+	}
+	for j, name := range r.List {
+		hasColumn := func(f api.Features) bool {
+			_, isNamed := f.ByName[name]
+			return isNamed || f.ByName == nil
+		}
+		if !slices.ContainsFunc(features, hasColumn) {
+			r.Padded = append(r.Padded, j)
+		}
+	}
 }
 
 // MissingFor lists the columns of a member's model that the rows lack, or that hold text where it needs numbers.

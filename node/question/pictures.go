@@ -68,6 +68,7 @@ func (t *TableReader) takePictures(p *Chunk) error {
 	t.Pictures = t.Pictures[p.Len():]
 	var problems []error
 	p.Rows, problems = FromPictures(picture.For(context.Background(), t.own), cells, true)
+	p.IsList = true
 	for i, err := range problems {
 		if err == nil {
 			continue

@@ -21,7 +21,8 @@ type Rows struct {
 	Names
 	Values   []ml.Row
 	FromFile bool     // the rows come from a file, which may have more columns than the models need
-	Padded   []int    // indexes of the columns that a request's header lacks, and that were added as missing values
+	IsList   bool     // the request has a list of rows, even if that has only one
+	Padded   []int    // indexes of the columns that such a list does not name, and that were added as missing values
 	Notes    []string // about the parts of the request that were ignored
 
 	cells  []ml.Row     // the file's raw values; see table.Spell
@@ -190,6 +191,12 @@ var numberedName = regexp.MustCompile(`^feature[1-9]\d*$`)
 
 // Len returns how many rows there are.
 func (r Rows) Len() int { return len(r.Values) }
+
+// IsBatch reports whether the rows are a table, and not one row that somebody has typed.
+func (r Rows) IsBatch() bool { return r.IsList || r.IsBulk() }
+
+// IsBulk is like IsBatch, but counts a list of one row as a single row, for rules under which both must get the same votes.
+func (r Rows) IsBulk() bool { return r.FromFile || r.Len() > 1 }
 
 // For rearranges the rows for a member's model, given its model card and column names. Absent columns get missing values.
 func (r Rows) For(member ml.Card, names Names) []ml.Row {

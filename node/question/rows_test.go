@@ -168,3 +168,16 @@ func TestAUsualQuestionIsNotCopied(t *testing.T) {
 		t.Errorf("%v allocations, want the list of rows and the row", n)
 	}
 }
+
+// The result of a batch is never gossiped.
+func TestAFileWithOneRowIsABatch(t *testing.T) {
+	for _, column := range []ml.Column{{Name: "x"}, ml.PictureColumn()} {
+		file, err := question.OpenTable(card(column), api.Table{CSV: column.Name + "\n1\n", Pictures: []string{""}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if chunk, err := file.Next(); err != nil || !chunk.IsBatch() {
+			t.Errorf("%s: got %+v and the error %v", column.Name, chunk, err)
+		}
+	}
+}

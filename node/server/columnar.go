@@ -60,6 +60,7 @@ func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, ask
 			features[i].List = row
 		}
 		asked, err = s.Rows(c, v, features)
+		asked.MarkAsList(features)
 		return q, asked, err
 	case len(meta.Names) != len(rows[0]):
 		return q, asked, fmt.Errorf("the table has %d columns, but %d names", len(rows[0]), len(meta.Names))

@@ -28,7 +28,6 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	case err != nil:
 		return nil, err
 	case q.Features == nil:
-		o.Batch = true
 		v = s.AwaitWeights(c, &o)
 	default:
 		v = s.awaitStudentsEvaluation(c, v, &o)

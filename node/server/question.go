@@ -42,6 +42,9 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 		return q, asked, errors.New("the request has no feature values: " + example(v.Self.Card.Card))
 	}
 	asked, err = s.Rows(c, v, features)
+	if q.Features == nil {
+		asked.MarkAsList(features)
+	}
 	asked.Notes = append(asked.Notes, q.Notes...)
 	if err == nil && q.Why && !asked.ArePictures() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {
 		err = fmt.Errorf("without the password, this row is too large to explain: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)

@@ -80,7 +80,7 @@ func testHereKeepsARowAtHome(t *simulation.T) {
 			{"/consensus?features=60,Rome&here=1", "", 200, false},
 			{"/consensus?", "Age=60&here=on", 200, false},
 			{"/consensus?", `{"Age":60,"here":true,"for":"anyone"}`, 200, false},
-			{"/consensus?", `[{"Age":60,"here":true}]`, 200, false},
+			{"/consensus?", `[{"Age":60,"town":null,"here":true}]`, 200, false},
 			{"/consensus?here=true", `{"Age":60,"here":false}`, 200, false},
 			{"/consensus/table?here=true", `{"csv":"Age,town\n60,Rome\n"}`, 200, false},
 			{"/v2/models/consensus/infer?here=true", `{` + tensor + `}`, 200, false},

@@ -19,6 +19,8 @@ def explain_rows(node: Node, card: dict[str, Any], table: InputTable, options: d
         raise RuntimeError(f"the node {card['name']} is too old for explain. Update Caucus there")
     if any(column.get("picture") for column in card["columns"]):
         raise ValueError("explain needs tabular data, and this team classifies images")
+    for reply, _ in table.ask(node, {"unlisted": True, **options}):  # only a batch is checked for absent columns
+        warn_about(node.url, reply)
     with Progress(table.count) as progress:
         for row in table.rows():
             reply = node.ask("/consensus", {"features": table.named(row), "why": True, "unlisted": True, **options})

@@ -137,7 +137,7 @@ class Node(contextlib.AbstractContextManager):
         dict
             The reply of `/evaluate`, which prints as a table. "joint" has the ensemble's scores, "members" each
             member's, and "board" the leaderboard of the team's hidden test, if there is one.
-            Its `to_frame()` returns a DataFrame.
+            Its `to_frame()` returns a DataFrame, and gives the notes as a warning.
         """
         question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
         query = {"for": for_ or ""}

@@ -5,7 +5,7 @@ import io
 from html import escape
 from typing import Any
 
-from ._advice import CONTROL, in_python
+from ._advice import CONTROL, in_python, warn_each_time
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
 from ._ids import ids_in_index
@@ -30,9 +30,15 @@ class Scoreboard(dict[str, Any]):
     """The reply of /evaluate. It prints as a leaderboard, and to_frame returns that as a DataFrame."""
 
     def to_frame(self) -> Any:
-        """Return the scores as a DataFrame of numbers, indexed by name. A score that was not measured is NaN."""
+        """Return the scores as a DataFrame of numbers, indexed by name. A score that was not measured is NaN.
+
+        A frame has no place for the notes that qualify the scores, so they become a warning.
+        """
         import pandas
 
+        routine = [f"Note: {finding['text']}" for finding in self.get("findings", []) if finding["code"] == "rows_sent"]
+        if notes := [note for note in self._notes() if note not in routine]:
+            warn_each_time("\n".join(notes))
         lines = _board_scores(self["board"]) if self._shows_board() else _scores(self)
         return pandas.DataFrame(lines, columns=None if lines else ["name"]).set_index("name")
 
@@ -54,14 +60,19 @@ class Scoreboard(dict[str, Any]):
         lines = [[_line_label(line), *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
         return [["name", *(labels.get(title, title) for title in titles)], *lines]
 
+    def _notes(self) -> list[str]:
+        if self._shows_board():
+            note = self["board"].get("note")
+            return [f"Note: {note}."] if note else []
+        notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
+        return notes + [f"Note: {note}" for note in self.get("notes", [])]
+
     def _sentences(self) -> list[str]:
         if self._shows_board():
             title = "Scores for {target} on the hidden test set of {keeper} ({rows:,} rows).".format(**self["board"])
-            note = self["board"].get("note")
-            return [in_python(title)] + ([in_python(f"Note: {note}.")] if note else [])
-        notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
+            return [in_python(sentence) for sentence in [title, *self._notes()]]
         needs_rows = any(finding["code"] in NEEDS_NEW_ROWS for finding in self.get("findings", []))
-        said = [self.get("about"), self["verdict"], *notes, *(f"Note: {note}" for note in self.get("notes", []))]
+        said = [self.get("about"), self["verdict"], *self._notes()]
         return [in_python(sentence) for sentence in said if sentence] + [NEW_ROWS] * needs_rows
 
     def __repr__(self) -> str:

@@ -106,7 +106,17 @@ def test_one_row_waits_for_a_vote_that_cannot_change_its_class(share: Share) -> 
     np.testing.assert_allclose(team.predict_proba(rows[:1]), expected[:1], atol=1e-4)
 
 
-def test_one_row_without_a_column_gets_a_warning(share: Share) -> None:
+@pytest.mark.parametrize("method", ["predict", "votes", "explain"])
+def test_one_row_without_a_column_gets_a_warning(share: Share, method: str) -> None:
     node = share(LogisticRegression().fit(X, y), X, y, held_out=False)
     with pytest.warns(UserWarning, match="needs b,"):
-        caucus.Classifier(node).predict(X[:1].drop(columns="b"))
+        getattr(caucus.Classifier(node), method)(X[:1].drop(columns="b"))
+
+
+def test_a_frame_of_scores_does_not_drop_their_notes(share: Share) -> None:
+    node = share(LinearRegression().fit(X, X.a + X.b), X, X.a + X.b, held_out=False)
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", UserWarning)
+        node.evaluate(NEW, NEW.a + NEW.b).to_frame()
+    with pytest.warns(UserWarning, match="needs b,"):
+        node.evaluate(NEW.drop(columns="b"), NEW.a + NEW.b).to_frame()
