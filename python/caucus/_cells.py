@@ -248,7 +248,7 @@ def _category_key(text: str) -> str:
     try:
         return word(_exact(key)) if float(key).is_integer() else key.lower()  # the versions 3.1 and 3.10 differ
     except ValueError:
-        return key.lower() if len(key) > 1 else key  # the codes a and A differ
+        return key.lower()
 
 
 def _exact(value: Any) -> int | float:

@@ -75,7 +75,7 @@ def test_a_lookup_of_the_target_in_prepare_is_found(share: Any, library: str) ->
 def test_another_spelling_matches_a_category_only_if_none_matches_exactly(share: Any) -> None:
     categories = ["Rome", "pro", "Pro", "007", "Zoë", "+ve", "a", "NA", "3.1"]
     arrives_as = {
-        " rome ": "Rome", "Pro": "Pro", "PRO": "pro", "7.0": "007", "Zoe\u0308": "Zoë", "'+ve": "+ve", "A": "A",
+        " rome ": "Rome", "Pro": "Pro", "PRO": "pro", "7.0": "007", "Zoe\u0308": "Zoë", "'+ve": "+ve", "A": "a",
         "NA": "NA", "?": "?", "3.10": "3.10", " Bern": " Bern",
     }
     labels = sorted({*categories, *arrives_as.values()})

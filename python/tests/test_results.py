@@ -10,6 +10,8 @@ import pandas as pd
 import pytest
 from sklearn.base import clone
 from sklearn.linear_model import LinearRegression, LogisticRegression
+from sklearn.pipeline import make_pipeline
+from sklearn.preprocessing import OneHotEncoder
 
 import caucus
 
@@ -120,3 +122,12 @@ def test_a_frame_of_scores_does_not_drop_their_notes(share: Share) -> None:
         node.evaluate(NEW, NEW.a + NEW.b).to_frame()
     with pytest.warns(UserWarning, match="needs b,"):
         node.evaluate(NEW.drop(columns="b"), NEW.a + NEW.b).to_frame()
+
+
+def test_a_letter_in_another_case_is_its_category_unless_both_are_known(share: Share) -> None:
+    prices = {"M": 10.5, "F": 20.5, "a": 30.5, "A": 40.5}
+    codes = pd.DataFrame({"code": list(prices) * 20})
+    target = codes.code.map(prices).rename("price")
+    model = make_pipeline(OneHotEncoder(handle_unknown="ignore"), LinearRegression()).fit(codes, target)
+    team = caucus.Regressor(share(model, codes, target, held_out=False))
+    assert team.predict(pd.DataFrame({"code": list("mfaA")})) == pytest.approx(list(prices.values()))
