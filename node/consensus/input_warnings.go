@@ -27,7 +27,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 		case view.Self.RowIDs != nil && j == asked.Find(view.Self.IDColumn()): // new ids are expected
 		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip empty columns, except a file's that no model uses
 		case view.HasColumn(name):
-			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
+			if note := valueNote(view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
 			}
 			if note := utcNote(view.Voters, asked, j); note != "" {

@@ -119,6 +119,21 @@ func TestARareCategoryDoesNotHideANewOne(t *testing.T) {
 	}
 }
 
+func TestANoteNamesTheMostFrequentNewCategory(t *testing.T) {
+	for hidden := range 2 {
+		column := ml.Column{Name: "type", Text: true, Values: []string{"flat", "house"}, Hidden: hidden}
+		v := viewOf(0, described{says: 0.9, columns: []ml.Column{column}})
+		rows := question.Rows{Names: v.Self.Names}
+		for cell := range strings.FieldsSeq("flat barn flat hose flat hose flat") {
+			rows.Values = append(rows.Values, ml.Row{ml.ParseCell(cell)})
+		}
+		notes := consensus.Ask(t.Context(), v, rows, consensus.Options{}).Notes()
+		if len(notes) != 1 || !strings.Contains(notes[0], `"hose"`) {
+			t.Errorf("with %d rare categories: %q", hidden, notes)
+		}
+	}
+}
+
 func TestAListOfRowsMustNameEveryFeature(t *testing.T) {
 	v := viewOf(0, described{says: 0.9, columns: []ml.Column{{Name: "x", Max: 100}, {Name: "y", Max: 100}}})
 	for _, c := range []struct {

@@ -9,31 +9,53 @@ import (
 	"caucus/node/team"
 )
 
-// warnNewCategories warns about categories that no model card lists, such as a new clinic or a typo. It extends note, the
-// column's warning so far, which may be empty. Cards omit rare categories, so an unlisted one is not necessarily new.
-func warnNewCategories(note string, voters []*team.Member, asked question.Rows, column int) string {
+// valueNote warns about a column's odd values, or returns "". Of the categories that no model card lists, such as a new
+// clinic or a typo, it names the most frequent. Cards omit rare categories, so an unlisted one is not necessarily new.
+func valueNote(voters []*team.Member, asked question.Rows, column int) string {
 	known, isRelied := listedCategories(voters, asked.List[column])
 	if known == nil {
-		return note
+		return oddValueNote(voters, asked, column)
 	}
-	isUnlisted := func(row ml.Row) bool {
-		return !slices.ContainsFunc(known, func(c voterColumn) bool { return c.check(row[column]) == "" })
+	commonest, count := unlistedCategories(known, asked.Values, column)
+	if count == 0 {
+		return ""
 	}
-	first := slices.IndexFunc(asked.Values, isUnlisted)
-	if first < 0 {
-		return note
+	note := oddValueNote(voters, question.Rows{Names: asked.Names, Values: []ml.Row{commonest}}, column)
+	if note == "" { // a teammate's numeric column may accept that value, and not the others
+		note = oddValueNote(voters, asked, column)
 	}
 	const rare, warning = "rare or absent in the training data", "these predictions can be worse than the validation score"
-	isMost := asked.IsBulk() && holdsForMost(asked.Values, isUnlisted)
+	isMost := asked.IsBulk() && 2*count > asked.Len()
 	switch name := known[0].Name; {
 	case note == "" && isMost:
 		return fmt.Sprintf("in most rows, %s has a category that is %s, so %s", name, rare, warning)
 	case note == "" && !hasOtherType(voters, name):
-		return fmt.Sprintf("the category %.100q of %s is %s", asked.Values[first][column], name, rare)
+		return fmt.Sprintf("the category %.100q of %s is %s", commonest[column], name, rare)
 	case note != "" && (isMost || isRelied && asked.IsBulk()): // in a single row, it is most likely a typo
 		return fmt.Sprintf("%s. No model was validated on a new %s, so %s", note, name, warning)
 	}
 	return note
+}
+
+// unlistedCategories counts the rows whose category none of the known columns has, and returns one with the most frequent.
+func unlistedCategories(known []voterColumn, rows []ml.Row, column int) (commonest ml.Row, total int) {
+	const maxDistinct = 200 // checking an unlisted category is slow, and every row may have another
+	counts, most := map[string]int{}, 0
+	for i, row := range rows {
+		if len(counts) == maxDistinct {
+			return commonest, total * len(rows) / i
+		}
+		category := row[column].String()
+		if counts[category] == 0 && slices.ContainsFunc(known, func(c voterColumn) bool { return c.check(row[column]) == "" }) {
+			continue
+		}
+		total++
+		counts[category]++
+		if counts[category] > most {
+			commonest, most = row, counts[category]
+		}
+	}
+	return commonest, total
 }
 
 // listedCategories returns the voters' categorical columns with this name, and whether some model relies on it. If a card
@@ -60,15 +82,4 @@ func hasOtherType(voters []*team.Member, name string) bool {
 		c := columnOf(m, name)
 		return c != nil && !c.Text
 	})
-}
-
-// holdsForMost reports whether more than half of the first 200 rows pass a test.
-func holdsForMost(rows []ml.Row, test func(ml.Row) bool) bool {
-	sample, passed := rows[:min(len(rows), 200)], 0
-	for _, row := range sample {
-		if test(row) {
-			passed++
-		}
-	}
-	return 2*passed > len(sample)
 }
