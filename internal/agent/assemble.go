@@ -24,7 +24,8 @@ type spec struct {
 	given settings.Settings // those that the user has just stated
 	last  *settings.Last    // the node's last start; nil for a command that starts no node
 
-	taken *hiddentest.HandOut // the table of a teammate, if the model is trained on one
+	taken     *hiddentest.HandOut // the table of a teammate, if the model is trained on one
+	isPreview bool                // only a privacy report is made, and nothing is saved
 }
 
 func specOf(d resume.Decision) spec {

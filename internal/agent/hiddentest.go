@@ -202,7 +202,11 @@ func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Setti
 		if !isAgreed(question, model.Yes) {
 			return hiddentest.Config{}, question
 		}
-		h.Terminal.Say("Note: you have agreed to this: %s", question.Text)
+		agreement := "you have agreed"
+		if model.isPreview {
+			agreement = "the report assumes that you agree"
+		}
+		h.Terminal.Say("Note: %s to this: %s", agreement, question.Text)
 	}
 	h.Terminal.Notes(outcome.News.Notes())
 	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden, Edits: outcome.News.Edits}, nil

@@ -13,6 +13,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/onnx"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/node/privacy"
 )
@@ -39,13 +40,17 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 			return sheet, refuseSettings(typed, file.Name)
 		}
 	}
-	dir, err := os.MkdirTemp("", "caucus-")
+	past, err := h.peekHistory(typed)
 	if err != nil {
 		return sheet, err
 	}
-	defer os.RemoveAll(dir)
+	if past.dir, err = os.MkdirTemp("", "caucus-"); err != nil {
+		return sheet, err
+	}
+	defer os.RemoveAll(past.dir)
+	wanted.isPreview = true
 	wanted.Yes = settings.YesToAll // report the most that could leave
-	own, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, history{dir: dir}, false)
+	own, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, past, false)
 	if err != nil {
 		return sheet, err
 	}
@@ -59,15 +64,27 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 		facts.File = filepath.Base(wanted.Data) // name the user's file, not the training split made from it for students
 	}
 	ofNode := facts.Sheet()
-	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
-	if last := settings.Choose(h.savedNodes(), request); last != nil && !request.OtherTask(last) {
-		if more := last.Effective.SharesBeyond(typed); !more.IsEmpty() {
-			const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
-			ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, more.Flags())})
-		}
+	if more := past.settings.SharesBeyond(typed); !more.IsEmpty() {
+		const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
+		ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, more.Flags())})
 	}
 	ofNode.Sections = append(sheet.Sections, ofNode.Sections...)
 	return ofNode, nil
+}
+
+// peekHistory returns the history of the saved node that these settings would restart, if any. It decides which rows of a
+// handed-out table stay hidden.
+func (h *Host) peekHistory(typed settings.Settings) (past history, err error) {
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
+	last := settings.Choose(h.savedNodes(), request)
+	if last == nil || request.OtherTask(last) {
+		return past, nil
+	}
+	past.settings = last.Effective
+	if typed.HandOut {
+		past.state, err = hiddentest.Peek(last.Path)
+	}
+	return past, err
 }
 
 // inspect reads a .caucus file for its privacy report.
