@@ -123,6 +123,9 @@ func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
 	if err != nil {
 		return err
 	}
+	if n := len(task.Columns); n > irisFeatures && a.file == "" && a.pairs == nil && len(a.row) == 0 {
+		say("Note: the prompts ask for only 4 of your %d features. To send all, give the URLs, and then NAME=VALUE pairs or a file", n)
+	}
 	if a.urls == nil {
 		a.names = []string{"KNN", "RandForest", "SVM"}
 		if a.urls, a.row, err = promptURLs(in, a.names, a.row); err != nil {

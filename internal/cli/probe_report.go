@@ -138,7 +138,9 @@ func printReading(server *upstream.Server, r upstream.Report) {
 		if card.Number != nil {
 			rows = "rows"
 		}
-		lines = append(lines, fmt.Sprintf("On %d %s of your table: %s", len(r.Losses), rows, lossText(stat.Mean(r.Losses, nil), card)))
+		score := lossText(stat.Mean(r.Losses, nil), card)
+		lines = append(lines, fmt.Sprintf("On %d %s of your table: %s", len(r.Losses), rows, score),
+			"So few rows only check the setup. For a score: caucus aggregate URL TEST.csv")
 	}
 	printSection("Caucus reads "+cmp.Or(server.Reads(), "its vote"), lines...)
 	showNotes(server.Notes())
