@@ -22,7 +22,7 @@ import (
 type spec struct {
 	loader.Spec
 	given settings.Settings // those that the user has just stated
-	last  *settings.Last    // the node's last start; nil for a command that starts no node
+	last  *settings.Last    // the node's last start; nil for a command that concerns no saved node
 
 	taken     *hiddentest.HandOut // the table of a teammate, if the model is trained on one
 	isPreview bool                // only a privacy report is made, and nothing is saved

@@ -165,9 +165,6 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, 
 
 // otherTests returns the hidden tests of the user's other nodes.
 func (h *Host) otherTests(model spec) (tests []hiddentest.OtherTest) {
-	if model.last == nil { // a report hands out nothing
-		return nil
-	}
 	for _, n := range h.exportNodes(model.last) {
 		contest, _ := hiddentest.Peek(n.Path) // that node reports a damaged file, in which no row can be recognised
 		if n.IsSelf || contest.IsEmpty() {

@@ -40,7 +40,12 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 			return sheet, refuseSettings(typed, file.Name)
 		}
 	}
-	past, err := h.peekHistory(typed)
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
+	last := settings.Choose(h.savedNodes(), request)
+	if wanted.HandOut {
+		wanted.last = last
+	}
+	past, err := peekHistory(wanted.last)
 	if err != nil {
 		return sheet, err
 	}
@@ -64,24 +69,21 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 		facts.File = filepath.Base(wanted.Data) // name the user's file, not the training split made from it for students
 	}
 	ofNode := facts.Sheet()
-	if more := past.settings.SharesBeyond(typed); !more.IsEmpty() {
-		const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
-		ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, more.Flags())})
+	if last != nil && !request.OtherTask(last) {
+		if more := last.Effective.SharesBeyond(typed); !more.IsEmpty() {
+			const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
+			ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, more.Flags())})
+		}
 	}
 	ofNode.Sections = append(sheet.Sections, ofNode.Sections...)
 	return ofNode, nil
 }
 
-// peekHistory returns the history of the saved node that these settings would restart, if any. It decides which rows of a
-// handed-out table stay hidden.
-func (h *Host) peekHistory(typed settings.Settings) (past history, err error) {
-	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
-	last := settings.Choose(h.savedNodes(), request)
-	if last == nil || request.OtherTask(last) {
-		return past, nil
-	}
-	past.settings = last.Effective
-	if typed.HandOut {
+// peekHistory reads the history of a saved node, which may be nil or running. It decides which rows of a handed-out table
+// stay hidden.
+func peekHistory(last *settings.Last) (past history, err error) {
+	if last != nil {
+		past.settings = last.Effective
 		past.state, err = hiddentest.Peek(last.Path)
 	}
 	return past, err
