@@ -112,6 +112,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
 		f.Trust.Reason, f.Trust.Margin = "the weights were fitted on labelled rows", 0
 	}
+	out.Notes = slices.Concat(out.Notes, v.Notes) // such as a misspelt name in --weights, which the pack cannot repeat
 	f.renumberTrust(ids)
 	packed := slices.DeleteFunc(slices.Clone(v.Voters), func(m *team.Member) bool { return ids[m.ID] == "" })
 	if note := v.MutedWarning(packed...).ForOwner(); note != "" {
