@@ -89,6 +89,20 @@ func dummyValue(c *ml.Column, yes bool) ml.Value {
 	return ml.Text(c.Values[1])
 }
 
+// IsDummyFor reports whether the named column of r is decoded into one of a member's categorical columns.
+func (r Rows) IsDummyFor(name string, columns []ml.Column, names Names) bool {
+	for i := range min(len(name), 100) {
+		if name[i] != '_' {
+			continue
+		}
+		j, ok := names.indexes[name[:i]]
+		if ok && (columns[j].Hidden > 0 || slices.Contains(columns[j].Values, name[i+1:])) && r.Sources(name[:i], names) == nil {
+			return true
+		}
+	}
+	return false
+}
+
 // fromDummies reverses one-hot encoding for column c: if c is sex and row i of r has sex_female=1, rows[i][index] becomes
 // female.
 func (r Rows) fromDummies(rows []ml.Row, index int, c *ml.Column) {

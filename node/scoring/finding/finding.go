@@ -76,7 +76,7 @@ var (
 const (
 	knownPersons = ` had the same {{printf "%.40s" .column}} as a row of your table. ` +
 		"If that means the same person, the scores may be optimistic for new persons"
-	equalRows = " had the same features as a row of your table, and got your model's out-of-fold prediction. " +
+	equalRows = " had the same features as a row of your table, up to rounding, and got your model's out-of-fold prediction. " +
 		"Live predictions may differ"
 	replacedRows = " of your table matched a labelled row. Each such pair counts as one row, even if it is from two persons"
 )
