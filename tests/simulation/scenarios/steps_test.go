@@ -196,14 +196,16 @@ func (s *scenario) leave(p *person, _ []string) {
 
 func (s *scenario) remove(p *person, words []string) {
 	other := s.person(words[0])
-	s.members(p)
+	teamBefore, _ := s.members(p)
 	before := p.token()
 	wasInTeam := s.meetings[[2]*person{p, other}].token == before // a non-member can only be taken off a leaderboard
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)
+	isReplyLost := err != nil && p.storedToken() != before
 	for _, member := range s.people {
-		if slices.Contains(removed.Unconfirmed, member.Name) {
+		wasOffline := !slices.Contains(online(teamBefore), member.Name)
+		if slices.Contains(removed.Unconfirmed, member.Name) || isReplyLost && wasOffline && member.storedToken() == before {
 			member.missedRemoval = before
 		}
 	}

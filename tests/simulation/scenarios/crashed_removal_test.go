@@ -1,0 +1,23 @@
+//go:build full || simulate
+
+package scenarios
+
+import "testing"
+
+// The remover crashes before it can say who was offline. Those members must still be told that they are locked out.
+func TestARemovalOutlastsTheCrashOfItsNode(t *testing.T) {
+	play(t, `
+		bo lags cy 250ms
+		bo lags di 250ms
+		ana types
+		bo types join=ana
+		cy types join=bo
+		di types join=cy
+		bo types
+		cy is-killed
+		cy types
+		bo crashes-at 7
+		bo removes ana
+		bo types
+	`)
+}
