@@ -81,7 +81,7 @@ func (f Facts) StopExternalModel() string {
 // StayHere returns the command that keeps all rows on this machine.
 func (f Facts) StayHere() string {
 	if f.HandedOut > 0 {
-		return f.With("here", "true") + " --hand-out=false"
+		return f.With("hand-out", "false") + " --here" // a restart, which takes both flags: "caucus set" has no --hand-out
 	}
 	return f.With("here", "true")
 }
