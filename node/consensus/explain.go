@@ -73,7 +73,7 @@ func (r *Round) missingFeatures(varied *Round) []string {
 		if !v.voted(0) {
 			continue
 		}
-		for _, c := range v.Columns {
+		for _, c := range given.Lacks(v.Columns, v.Names) {
 			mayName := r.options.IsOwner || r.Rows.Has(c.Name) || r.Self.Names.Has(c.Name)
 			if mayName && !given.Has(c.Name) && !missing.Has(c.Name) {
 				missing.Add(c.Name)
@@ -88,7 +88,8 @@ func (r *Round) missingFeatures(varied *Round) []string {
 func (r *Round) explainedFeatures() (features []shapley.Feature) {
 	for j, name := range r.Rows.List {
 		isTarget := ml.ColumnKey(name) == ml.ColumnKey(r.Self.Target)
-		if r.HasColumn(name) && !isTarget && r.Rows.HasValue(j) {
+		isRead := r.HasColumn(name) || isDecoded(r.Voters, r.Rows, name)
+		if isRead && !isTarget && r.Rows.HasValue(j) {
 			features = append(features, shapley.Feature{Index: j, Column: r.describeColumn(name)})
 		}
 	}

@@ -22,7 +22,6 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	}
 	var unused []string
 	for j, name := range asked.List {
-		decodesIt := func(m *team.Member) bool { return m.Profile != nil && asked.IsDummyFor(name, m.Columns, m.Names) }
 		switch {
 		case asked.IsTarget(j):
 		case view.Self.RowIDs != nil && j == asked.Find(view.Self.IDColumn()): // new ids are expected
@@ -34,7 +33,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 			if note := utcNote(view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
 			}
-		case slices.ContainsFunc(view.Voters, decodesIt):
+		case isDecoded(view.Voters, asked, name):
 		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // no warning if a file includes the target column
 			unused = append(unused, name)
 		}
@@ -49,7 +48,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 			notes = append(notes, unusedNote(view, name))
 		}
 	}
-	notes = slices.Concat(lackingColumnNotes(view, asked), markerNotes(view.Voters, asked), notes)
+	notes = slices.Concat(lackingColumnNotes(view, asked), oneHotNotes(view, asked), markerNotes(view.Voters, asked), notes)
 	return notes[:min(len(notes), maxNotes)]
 }
 

@@ -137,7 +137,7 @@ func TestANoteNamesTheMostFrequentNewCategory(t *testing.T) {
 func TestADecodedOneHotColumnIsNotCalledUnknown(t *testing.T) {
 	v := viewOf(0, described{says: 0.9, columns: []ml.Column{{Name: "house_type", Text: true, Values: []string{"flat", "barn"}}}})
 	notes := askNamed(t, v, map[string]ml.Value{"house_type_flat": ml.Number(1), "house_type_tent": ml.Number(0)}, true).Notes
-	if len(notes) != 1 || !strings.Contains(notes[0], "house_type_tent") {
+	if len(notes) != 2 || !strings.Contains(notes[0], `"house_type_flat" were decoded`) || !strings.Contains(notes[1], "house_type_tent") {
 		t.Errorf("got %q", notes)
 	}
 }

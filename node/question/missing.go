@@ -10,9 +10,9 @@ import (
 	"caucus/node/api/shell"
 )
 
-// lacks returns those of a member's columns that n cannot supply, even by one-hot encoding or decoding. member is the index
+// Lacks returns those of a member's columns that n cannot supply, even by one-hot encoding or decoding. member is the index
 // of the names in columns.
-func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
+func (n Names) Lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 	given := map[int]bool{}
 	for key := range n.alike {
 		for _, d := range member.dummies[key] {
@@ -47,7 +47,7 @@ func (r *Rows) MarkAsList(features []api.Features) {
 
 // MissingFor lists the columns of a member's model that the rows lack, or that hold text where it needs numbers.
 func (r Rows) MissingFor(member ml.Card, names Names) string {
-	lacking := ml.Names(r.lacks(member.Columns, names))
+	lacking := ml.Names(r.Lacks(member.Columns, names))
 	for _, c := range member.Columns {
 		index := r.FindFor(names, c.Name)
 		if slices.Contains(r.Padded, index) {
@@ -81,7 +81,7 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	}
 	var names []string
 	var strongest ml.Column
-	for _, c := range file.lacks(own.Columns, ownNames) {
+	for _, c := range file.Lacks(own.Columns, ownNames) {
 		if names = append(names, c.Name); c.Tells > strongest.Tells {
 			strongest = c
 		}

@@ -129,5 +129,15 @@ def test_a_letter_in_another_case_is_its_category_unless_both_are_known(share: S
     codes = pd.DataFrame({"code": list(prices) * 20})
     target = codes.code.map(prices).rename("price")
     model = make_pipeline(OneHotEncoder(handle_unknown="ignore"), LinearRegression()).fit(codes, target)
-    team = caucus.Regressor(share(model, codes, target, held_out=False))
+    team = caucus.Regressor(share(model, codes, target, as_="number", held_out=False))
     assert team.predict(pd.DataFrame({"code": list("mfaA")})) == pytest.approx(list(prices.values()))
+
+
+def test_one_hot_input_is_explained_with_a_warning(share: Share) -> None:
+    homes = pd.DataFrame({"kind": ["flat", "house"] * 30})
+    price = homes.kind.map({"flat": 10.5, "house": 30.5}).rename("price")
+    model = make_pipeline(OneHotEncoder(handle_unknown="ignore"), LinearRegression()).fit(homes, price)
+    team = caucus.Regressor(share(model, homes, price, as_="number", held_out=False))
+    with pytest.warns(UserWarning, match="were decoded"):
+        explained = team.explain(pd.get_dummies(homes)[1:2])
+    assert explained["values"][0] == pytest.approx([0, 10], abs=0.01)
