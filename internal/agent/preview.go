@@ -41,7 +41,9 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 		}
 	}
 	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
-	last := settings.Choose(h.savedNodes(), request)
+	nodes := h.savedNodes()
+	last := settings.Choose(nodes, request)
+	isSaved := last != nil && !request.OtherTask(last)
 	if wanted.HandOut {
 		wanted.last = last
 	}
@@ -62,6 +64,9 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 	own.RestartCommand = func(setting, value string) string {
 		changed := typed.Without(settings.Key(setting))
 		_ = changed.Parse(settings.Key(setting), settings.FromFlag, value) // the report's own values are valid
+		if isSaved && typed.Name == "" { // if that node is running, the flags alone would start a second one
+			return resume.Restart(last.NameAmong(nodes), changed.Flags())
+		}
 		return resume.Command(changed.Flags())
 	}
 	facts := h.assemble(own, wanted.Settings).PrivacyFacts()
@@ -69,7 +74,7 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 		facts.File = filepath.Base(wanted.Data) // name the user's file, not the training split made from it for students
 	}
 	ofNode := facts.Sheet()
-	if last != nil && !request.OtherTask(last) {
+	if isSaved {
 		if more := last.Effective.SharesBeyond(typed); !more.IsEmpty() {
 			const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."
 			ofNode.Sections[0].Lines = slices.Insert(ofNode.Sections[0].Lines, 0, api.SheetLine{Text: fmt.Sprintf(text, more.Flags())})
