@@ -13,6 +13,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/question"
+	"caucus/node/scoring/collect"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
 	"caucus/node/scoring/validation"
@@ -41,6 +42,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	var waiting []validation.Row
 	var total, answered, unreadable int // all rows, those with a target, and images that could not be read
 	var notes []string
+	var found []api.EvaluationFinding
 	var lacking []api.EvaluationFinding // notes says the same in free text, which a saved report withholds
 	var missing string                  // names the members that did not vote on some batch
 	for part, err := file.Next(); err != io.EOF; part, err = file.Next() {
@@ -54,6 +56,9 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		if missing = cmp.Or(missing, r.Missing()); answered == 0 {
 			notes = r.Notes()
 			lacking = scoredWithout(v, part.Rows, votes)
+		}
+		if total == 0 && o.IsOwner && len(v.Voters) > 1 && !v.IsFixed() && e.isMostlyLabelled(part) {
+			found = append(found, finding.FittedOnFile.With())
 		}
 		if len(waiting) >= fileBatchRows {
 			e.addFile(ctx, board, waiting)
@@ -74,7 +79,6 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	}
 	e.addFile(ctx, board, waiting)
 	e.saveSwaps(board)
-	var found []api.EvaluationFinding
 	if unlabelled := total - answered - unreadable; unlabelled > 0 {
 		found = append(found, finding.WithoutTarget.With("rows", unlabelled))
 	}
@@ -90,6 +94,21 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(file.Notes, notes)...)
 	evaluation.Findings = append(evaluation.Findings, lacking...)
 	return evaluation, nil
+}
+
+// isMostlyLabelled reports whether over half of a chunk's rows are labelled rows too. Each of these matches only once.
+func (e *Evaluator) isMostlyLabelled(part *question.Chunk) bool {
+	unmatched, matches := map[uint64]int{}, 0
+	for _, row := range slices.Concat(e.Labelled()) {
+		unmatched[collect.Hash(row.Features)]++
+	}
+	for k := 0; k < part.Len() && len(unmatched) > 0; k++ {
+		if key := collect.Hash(part.Known(k)); unmatched[key] > 0 {
+			unmatched[key]--
+			matches++
+		}
+	}
+	return 2*matches > part.Len()
 }
 
 // scoredWithout names the features that each member lacked when it voted on rows.

@@ -65,6 +65,7 @@ var (
 		`{{with .column}}. To group them, give each row its {{printf "%.40s" .}}, and sort the file by it{{end}}`}
 	UngroupedLabelled = Kind{"ungrouped", "if a person has several labelled rows, the 95% CIs may be too narrow"}
 
+	FittedOnFile  = Kind{"fitted_on_file", "these rows match labelled rows that the weights were fitted on, so the ensemble's score may be optimistic"}
 	WithoutTarget = Kind{"without_target", `skipped {{rows .rows ""}} without a target`}
 	ScoredWithout = Kind{"scored_without", "{{.member}} was scored without {{.columns}}, which its model uses and some or all of these rows lack"}
 
