@@ -150,6 +150,9 @@ func (s *scenario) checkListedAreTogether() {
 		if maySplit && strings.Contains(fmt.Sprint(team.AdminNotes), "the team has split") {
 			continue
 		}
+		if s.isTokenLost() && strings.Contains(team.JoinProblem, "no teammate with the new join link is online") {
+			continue
+		}
 		for _, other := range listed {
 			isTogether := slices.Contains(online(team), other.Name) && p.storedToken() == other.storedToken()
 			// Whoever joins another team without leaving stays on the old one's list.
@@ -158,6 +161,13 @@ func (s *scenario) checkListedAreTogether() {
 			}
 		}
 	}
+}
+
+// isTokenLost reports whether the last remover has left the team, and nobody has its token. Then nobody can catch up.
+func (s *scenario) isTokenLost() bool {
+	last := s.removals[len(s.removals)-1]
+	hasToken := func(p *person) bool { return p.storedToken() == last.token }
+	return !last.by.isSettledSince(last.time) && !slices.ContainsFunc(s.people, hasToken)
 }
 
 // generateRemovals writes a scenario in which members sleep through removals, among equals or under an administrator.

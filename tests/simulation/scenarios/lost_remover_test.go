@@ -21,3 +21,21 @@ func TestARemovalOutlastsTheCrashOfItsNode(t *testing.T) {
 		bo types
 	`)
 }
+
+func TestMembersAreToldIfNobodyHasTheNewLink(t *testing.T) {
+	play(t, `
+		ana resumes
+		bo follows ana
+		di follows ana
+		ed follows ana
+		cy resumes
+		all wait 30s
+		bo is-killed
+		ed is-killed
+		di expels ana keeping
+		di follows cy
+		bo resumes
+		ed resumes
+		all heal
+	`)
+}
