@@ -64,7 +64,7 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 	own.RestartCommand = func(setting, value string) string {
 		changed := typed.Without(settings.Key(setting))
 		_ = changed.Parse(settings.Key(setting), settings.FromFlag, value) // the report's own values are valid
-		if isSaved && typed.Name == "" { // if that node is running, the flags alone would start a second one
+		if isSaved && typed.Name == "" {                                   // if that node is running, the flags alone would start a second one
 			return resume.Restart(last.NameAmong(nodes), changed.Flags())
 		}
 		return resume.Command(changed.Flags())
