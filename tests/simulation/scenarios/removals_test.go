@@ -50,6 +50,11 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 	}
 	r.isVoid = err != nil
 	r.listed = slices.Concat(online(before), reply.Kept, []string{p.Name})
+	if after, err := p.API().Members(s.t.Context()); keepOffline && err == nil {
+		// A member who returns during the removal is neither online before, nor kept as offline.
+		wasUnknown := func(name string) bool { return !knows(before, s.person(name)) }
+		r.listed = append(r.listed, slices.DeleteFunc(online(after), wasUnknown)...)
+	}
 	r.listed = slices.DeleteFunc(r.listed, func(name string) bool { return name == victim.Name })
 	return []removal{r}, err
 }

@@ -39,3 +39,17 @@ func TestMembersAreToldIfNobodyHasTheNewLink(t *testing.T) {
 		all heal
 	`)
 }
+
+func TestAKeptMemberReturnsDuringTheRemoval(t *testing.T) {
+	play(t, `
+		ana resumes
+		bo follows ana
+		cy follows ana
+		di follows ana
+		ed follows di
+		ed moves-to 1
+		all wait 30s
+		cy moves-to 1
+		ed expels bo keeping
+	`)
+}
