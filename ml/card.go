@@ -108,7 +108,7 @@ func (c Column) Example() string {
 	return table.Decimal(c.Typical)
 }
 
-// CommonCategories returns the column's most common categories. Package groups uses them as one-hot features.
+// CommonCategories returns the column's most common categories. Package centroids uses them as one-hot features.
 func (c *Column) CommonCategories() []string {
 	const limit = 10
 	return c.Values[:min(len(c.Values), limit)]

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/ml/internal/phrase"
+	"caucus/internal/phrase"
 	"caucus/ml/table"
 )
 

@@ -1,6 +1,6 @@
 package ml
 
-// An image model takes either the columns of an embedding (see package picture) or the file itself, in PictureColumn. A
+// An image model takes either the columns of an embedding (see package images) or the file itself, in PictureColumn. A
 // request carries both, and each member receives the columns that its card lists.
 
 // PictureTarget is the target name of every image model, since a folder of images has no column names.

@@ -17,8 +17,8 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
+	"caucus/node/input"
 	"caucus/node/names"
-	"caucus/node/question"
 	"caucus/node/scoring"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
@@ -129,7 +129,7 @@ type addOnStatus struct {
 	adoptNames     func(context.Context, *team.View)
 	namesNote      func() (note string, adopted bool)
 	labels         func() api.Labels
-	extraColumns   func(features question.Names) []string
+	extraColumns   func(features input.Names) []string
 	newTableNote   func() string
 	teamHasHandOut func() bool
 	fetchTable     func(context.Context) error
@@ -142,7 +142,7 @@ var noAddOns = addOnStatus{
 	adoptNames:     func(context.Context, *team.View) {},
 	namesNote:      func() (string, bool) { return "", false },
 	labels:         func() api.Labels { return api.Labels{} },
-	extraColumns:   func(question.Names) []string { return nil },
+	extraColumns:   func(input.Names) []string { return nil },
 	newTableNote:   func() string { return "" },
 	teamHasHandOut: func() bool { return false },
 }

@@ -14,8 +14,8 @@ import (
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/uploads"
@@ -35,7 +35,7 @@ type Config struct {
 	DisplayName string                       // overrides the name that other members see
 	Model       ml.Model                     // the model that votes
 	Params      map[string]string            // Model's hyperparameters as the user typed them, shown in a student's GET /tries
-	Groups      *groups.Set                  // summary of the training rows for other members; nil sends none
+	Groups      *centroids.Set               // summary of the training rows for other members; nil sends none
 	Table       *dataset.Dataset             // training data, also used to score the members' models; requires Groups
 	MinRows     int                          // categories in fewer rows are kept private; Groups must be built with the same minimum
 	File        string                       // path of the training data, for messages; may be empty

@@ -9,7 +9,7 @@ import (
 
 	"caucus/cluster/reach"
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/api"
 )
 
@@ -95,7 +95,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		row[i] = ml.Parse(c.Example())
 	}
 	if card.TakesFile() {
-		row[0] = picture.Sample()
+		row[0] = images.Sample()
 	}
 	answers, err := model.Predict(ctx, []ml.Row{row})
 	switch {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -31,7 +31,7 @@ func startLender(t *simulation.T, root, name, kind string, table *dataset.Datase
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentCopy: file, Groups: groups.Of(table, 0, model.Card())}, join...)
+	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentCopy: file, Groups: centroids.Of(table, 0, model.Card())}, join...)
 }
 
 // answers returns the predictions for some flowers, and who gave them.

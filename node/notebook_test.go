@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
@@ -51,7 +51,7 @@ func startSlowNotebook(t *simulation.T, root, target string, least int, takes ti
 	}
 	time.AfterFunc(takes, func() { given <- votes })
 	return run(t, root, node.Config{
-		Name: "ana", Model: model, Table: table, Groups: groups.Of(table, least, card), MinRows: least, HeldOut: given,
+		Name: "ana", Model: model, Table: table, Groups: centroids.Of(table, least, card), MinRows: least, HeldOut: given,
 	})
 }
 

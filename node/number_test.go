@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -66,7 +66,7 @@ func sellers(t *simulation.T, wrong int, unit float64) []*running {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: fmt.Sprint("seller-", i+1), Model: model, Groups: groups.Of(table, 0, model.Card())}
+		c := node.Config{Name: fmt.Sprint("seller-", i+1), Model: model, Groups: centroids.Of(table, 0, model.Card())}
 		nodes = append(nodes, run(t, root, c, nodes[:min(i, 1)]...))
 	}
 	eventually(t, "5", func() string { return fmt.Sprint(len(nodes[0].Members(t.Context()).Members)) })

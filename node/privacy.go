@@ -11,9 +11,9 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/model/answers"
+	"caucus/node/input"
+	"caucus/node/model/lentpredictions"
 	"caucus/node/privacy"
-	"caucus/node/question"
 	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 	"caucus/node/team/compare"
@@ -32,7 +32,7 @@ func (c Config) wholeCard() ml.Card { return c.Model.Card().CountingPersons(c.Pe
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.RedactedCard(), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
-	card.LentAnswers, card.RowIDs = answers.Count(c.LentCopy), c.RowIDs
+	card.LentAnswers, card.RowIDs = lentpredictions.Count(c.LentCopy), c.RowIDs
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
@@ -47,7 +47,7 @@ func (c Config) card() team.Card {
 	return card
 }
 
-func (c Config) lendsModel() bool { return c.LentCopy != nil && !answers.Is(c.LentCopy) }
+func (c Config) lendsModel() bool { return c.LentCopy != nil && !lentpredictions.Is(c.LentCopy) }
 
 func (c Config) unlistedCategories() []string {
 	if !c.lendsModel() {
@@ -61,7 +61,7 @@ func (c Config) InCopy() string {
 	if c.lendsModel() {
 		return privacy.InCopy(c.wholeCard(), c.unlistedCategories(), c.MinRows)
 	}
-	text := privacy.InAnswers(answers.Count(c.LentCopy))
+	text := privacy.InAnswers(lentpredictions.Count(c.LentCopy))
 	if c.RowIDs != nil {
 		text += fmt.Sprintf(" Anyone who guesses a value of %s can also read its prediction, and your out-of-fold prediction for it.", c.RowIDs.Column)
 	}
@@ -113,7 +113,7 @@ func (n *Node) droppedInputsNote(v *team.View, m *team.Member) string {
 	}
 	const text = "its model uses columns that you have dropped: %s. It gets them from any row or file that you predict or evaluate. " +
 		"Remove them from your inputs, or keep inputs on this machine (--here)"
-	return fmt.Sprintf(text, question.ListNames(names))
+	return fmt.Sprintf(text, input.ListNames(names))
 }
 
 // countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.

@@ -11,7 +11,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/internal/advice"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/api/shell"
 	"caucus/node/team"
@@ -106,7 +106,7 @@ func (c Config) privacyFlags() (flags string) {
 	if c.Table != nil && c.Table.PersonColumn != "" {
 		flags += shell.Flag("person", c.Table.PersonColumn)
 	}
-	if c.MinRows > groups.MinRows || c.MinRows == 0 {
+	if c.MinRows > centroids.MinRows || c.MinRows == 0 {
 		flags += fmt.Sprint(" --groups ", c.MinRows)
 	}
 	if c.Here {

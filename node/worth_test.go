@@ -15,8 +15,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -36,7 +36,7 @@ func owner(t testing.TB, name, csv string) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
+	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
 }
 
 // town returns houses whose usual price is multiplied by a factor.

@@ -12,10 +12,11 @@ import (
 // longest folder that contains it. It may import packages of that folder and of earlier lines, but not of a neighbour on
 // its own line. A * stands for each subfolder.
 var layers = [][]string{
-	{"internal/advice", "internal/ballast"},
+	{"internal/plain"},
+	{"internal/advice", "internal/ballast", "internal/phrase"},
 	{"ml", "cluster"},
 	{"node/api", "internal/output"},
-	{"node/question", "node/event", "node/queue"},
+	{"node/input", "node/event", "node/queue"},
 	{"node/model/upstream/curl"},
 	{"node/model/upstream/wire"},
 	{"node/model/upstream/contract"}, // the executor knows nothing of detection

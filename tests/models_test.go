@@ -11,17 +11,17 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/modeltest"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/pack"
 	"caucus/node/export"
-	"caucus/node/model/answers"
+	"caucus/node/input"
 	"caucus/node/model/lent"
-	"caucus/node/question"
+	"caucus/node/model/lentpredictions"
 	"caucus/node/team"
 )
 
@@ -137,13 +137,13 @@ func TestLentPredictionsConform(t *testing.T) {
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
 		original := must(train.New(t.Context(), data, train.Options{Kind: "linear"}))
 		card := original.Card()
-		w := answers.NewWriter(original, card, nil)
-		if err := w.Add(t.Context(), question.Rows{Names: question.NamesOf(card.Columns), Values: petals}); err != nil {
+		w := lentpredictions.NewWriter(original, card, nil)
+		if err := w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: petals}); err != nil {
 			t.Fatal(err)
 		}
-		centroids := groups.Of(data, 5, card)
+		centroids := centroids.Of(data, 5, card)
 		w.AddMeans(t.Context(), centroids)
-		m := must(answers.Read(must(w.File()), card))
+		m := must(lentpredictions.Read(must(w.File()), card))
 		t.Run("by row", func(t *testing.T) {
 			checkModel(t, m, petals, ml.Properties{InProcess: true, Fast: true, Lendable: true})
 		})

@@ -20,7 +20,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/settings"
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/pack"
@@ -229,7 +229,7 @@ func TestStoredPackWithUncountedWords(t *testing.T) {
 func TestStoredPictures(t *testing.T) {
 	r := release{version: "0.5.0"}
 	cy := startWith(t, r.path("cups.caucus"), node.Config{Name: "cy", StateRoot: r.copyState(t, "2026-12-26", nil)})
-	dark := api.Features{List: ml.Row{ml.Text(picture.Inline(must(os.ReadFile(r.path("dark.png")))))}}
+	dark := api.Features{List: ml.Row{ml.Text(images.Inline(must(os.ReadFile(r.path("dark.png")))))}}
 	if got := must(cy.Consensus(t.Context(), dark, api.Options{})); got.Label != "dark" {
 		t.Errorf("got %+v", got)
 	}
@@ -248,7 +248,7 @@ func TestAStoredModelStillSeesAFineGrain(t *testing.T) {
 	if err := png.Encode(&file, stripes); err != nil {
 		t.Fatal(err)
 	}
-	asked := api.Features{List: ml.Row{ml.Text(picture.Inline(file.Bytes()))}}
+	asked := api.Features{List: ml.Row{ml.Text(images.Inline(file.Bytes()))}}
 	if got := must(n.Consensus(t.Context(), asked, api.Options{})); got.Label != "stripes" {
 		t.Errorf("got %+v", got)
 	}

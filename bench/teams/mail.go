@@ -10,8 +10,8 @@ import (
 	"caucus/cluster/machine"
 	"caucus/node"
 	"caucus/node/addon/lend"
-	"caucus/node/model/answers"
-	"caucus/node/question"
+	"caucus/node/input"
+	"caucus/node/model/lentpredictions"
 )
 
 // StartByMail is like Start, but the nodes never connect: each loads the others' exported files, as with --with. If s.Lend is
@@ -45,9 +45,9 @@ func (s Setup) StartByMail(tables, asked []Rows) (nodes []Node, stop func()) {
 
 func answersTo(asked []Rows, c node.Config) []byte {
 	card := c.Model.Card().Redacted(c.MinRows)
-	w := answers.NewWriter(c.Model, card, nil)
+	w := lentpredictions.NewWriter(c.Model, card, nil)
 	for _, rows := range asked {
-		file, err := question.Open(card, rows.Test().CSV, nil)
+		file, err := input.Open(card, rows.Test().CSV, nil)
 		Check(err)
 		for chunk, err := file.Next(); err != io.EOF; chunk, err = file.Next() {
 			Check(err)

@@ -13,8 +13,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -89,7 +89,7 @@ func (s Setup) config(i int, rows Rows) node.Config {
 	model, err := train.New(context.Background(), table, train.Options{Kind: s.Kinds[i%len(s.Kinds)]})
 	Check(err)
 	c := node.Config{
-		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: s.For,
+		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()), For: s.For,
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}
 	if s.Lend {

@@ -15,8 +15,8 @@ import (
 	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/tablefile"
-	"caucus/node/model/answers"
-	"caucus/node/question"
+	"caucus/node/input"
+	"caucus/node/model/lentpredictions"
 )
 
 // copyAnswers returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
@@ -37,12 +37,12 @@ func (h *Host) copyAnswers(ctx context.Context, d *draft, wanted spec) ([]byte, 
 
 // predictRows returns an answers file for the rows that next returns until io.EOF. rows is their total number. With
 // d.RowIDs, they must have the column id.
-func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, next func() (question.Rows, error)) ([]byte, error) {
+func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, next func() (input.Rows, error)) ([]byte, error) {
 	card := d.RedactedCard()
-	if err := answers.Check(card, rows); err != nil {
+	if err := lentpredictions.Check(card, rows); err != nil {
 		return nil, err
 	}
-	w := answers.NewWriter(d.Model, card, d.Policy.Dropped)
+	w := lentpredictions.NewWriter(d.Model, card, d.Policy.Dropped)
 	if d.RowIDs != nil {
 		if err := w.UseIDs(id, rows); err != nil {
 			return nil, err
@@ -75,7 +75,7 @@ func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, n
 // so that a teammate who asks about the same file gets identical rows, and finds their predictions.
 func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]byte, error) {
 	card := d.RedactedCard()
-	if err := answers.Check(card, 1); err != nil {
+	if err := lentpredictions.Check(card, 1); err != nil {
 		return nil, err
 	}
 	file, err := os.Open(path)
@@ -89,19 +89,19 @@ func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]by
 	if err != nil {
 		return nil, err
 	}
-	text, rows, err := reader.Part(answers.MaxRows(card)+1, math.MaxInt)
-	if err := cmp.Or(err, answers.Check(card, rows)); err != nil {
+	text, rows, err := reader.Part(lentpredictions.MaxRows(card)+1, math.MaxInt)
+	if err := cmp.Or(err, lentpredictions.Check(card, rows)); err != nil {
 		return nil, err
 	}
-	asked, err := question.Open(card, text, nil)
+	asked, err := input.Open(card, text, nil)
 	if err != nil {
 		return nil, err
 	}
 	h.note(d, slices.Concat(reader.Notes(), asked.Notes)...)
-	return h.predictRows(ctx, d, rows, id, func() (question.Rows, error) {
+	return h.predictRows(ctx, d, rows, id, func() (input.Rows, error) {
 		chunk, err := asked.Next()
 		if err != nil {
-			return question.Rows{}, err
+			return input.Rows{}, err
 		}
 		return chunk.Rows, nil
 	})

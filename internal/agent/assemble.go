@@ -12,7 +12,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
@@ -118,7 +118,7 @@ func (h *Host) assemble(d draft, wanted settings.Settings) node.Config {
 }
 
 // groups clusters the model's rows into groups of at least minRows. It returns nil if minRows is 0, or there are no rows.
-func (d *draft) groups(minRows int) (set *groups.Set) {
+func (d *draft) groups(minRows int) (set *centroids.Set) {
 	byRows := d.Model.Card()
 	card := byRows.CountingPersons(d.PersonCounts)
 	switch {
@@ -126,7 +126,7 @@ func (d *draft) groups(minRows int) (set *groups.Set) {
 	case d.parent.rows != nil:
 		set = d.groupsOfParent(card.Columns, minRows)
 	case d.Table != nil:
-		set = groups.Of(d.Table, minRows, card)
+		set = centroids.Of(d.Table, minRows, card)
 	}
 	if set != nil && len(card.RareCategories(minRows)) > len(byRows.RareCategories(minRows)) {
 		set.Columns = set.ColumnsOf(card) // the model's own card lists more categories than the centroids have
@@ -140,17 +140,17 @@ func (d *draft) fewCentroidsNote(minRows int) []string {
 	if minRows <= 0 || d.lacksPersons || d.Table == nil || d.Table.Persons == nil {
 		return nil
 	}
-	count := len(cmp.Or(d.groups(minRows), &groups.Set{}).Rows)
+	count := len(cmp.Or(d.groups(minRows), &centroids.Set{}).Rows)
 	if count >= enough {
 		return nil
 	}
 	const text = "a centroid needs %d persons, so your table has only %d to test teammates on. " +
 		"A faulty one may go unnoticed, unless it lends its model or you label rows"
-	return []string{fmt.Sprintf(text, max(minRows, groups.MinRows), count)}
+	return []string{fmt.Sprintf(text, max(minRows, centroids.MinRows), count)}
 }
 
 // groupsOfParent clusters a notebook's rows by the columns that are not dropped.
-func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
+func (d *draft) groupsOfParent(all []ml.Column, minRows int) *centroids.Set {
 	var kept []int
 	for j, c := range all {
 		if !slices.Contains(d.Policy.Dropped, c.Name) {
@@ -170,7 +170,7 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *groups.Set {
 		}
 		return values
 	}
-	set := groups.OfRows(columns, len(rows), row, minRows, persons)
+	set := centroids.OfRows(columns, len(rows), row, minRows, persons)
 	if set != nil && len(kept) < len(all) {
 		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
 	}

@@ -12,7 +12,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -141,7 +141,7 @@ func TestCompose(t *testing.T) {
 }
 
 func TestTheDefaultsAreThoseOfTheNode(t *testing.T) {
-	if s := settings.Defaults(); s.Groups != groups.MinRows || s.DrainTimeout != node.DefaultDrainTimeout || !s.IsEmpty() {
+	if s := settings.Defaults(); s.Groups != centroids.MinRows || s.DrainTimeout != node.DefaultDrainTimeout || !s.IsEmpty() {
 		t.Errorf("got %+v", s)
 	}
 }

@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"caucus/internal/agent/resume"
+	"caucus/internal/plain"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 	"caucus/node/model/upstream/curl"
 )
 

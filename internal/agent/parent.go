@@ -19,7 +19,7 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/export"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/heldout"
 )
 
@@ -130,23 +130,23 @@ const parentID = "the id of the row"
 
 // lentBatches returns a function that yields the rows whose predictions are lent, and then io.EOF. If the parent sends ids,
 // each row ends with one.
-func (p fromParent) lentBatches(card ml.Card) func() (question.Rows, error) {
-	names, missing := question.NamesOf(card.Columns), p.lentCount
+func (p fromParent) lentBatches(card ml.Card) func() (input.Rows, error) {
+	names, missing := input.NamesOf(card.Columns), p.lentCount
 	if p.ids != nil {
 		names.Add(parentID)
 	}
-	return func() (question.Rows, error) {
+	return func() (input.Rows, error) {
 		switch {
 		case len(p.lentParts) > 0:
-			part := question.Rows{Names: names}
+			part := input.Rows{Names: names}
 			err := json.Unmarshal(p.lentParts[0], &part.Values)
 			p.lentParts = p.lentParts[1:]
 			missing -= len(part.Values)
 			return part, err
 		case missing != 0:
-			return question.Rows{}, fmt.Errorf("%d of %d rows were not received", missing, p.lentCount)
+			return input.Rows{}, fmt.Errorf("%d of %d rows were not received", missing, p.lentCount)
 		}
-		return question.Rows{}, io.EOF
+		return input.Rows{}, io.EOF
 	}
 }
 

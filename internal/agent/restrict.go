@@ -8,8 +8,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
+	"caucus/node/input"
 	"caucus/node/privacy"
-	"caucus/node/question"
 )
 
 // restrict applies --drop and --person to a model and its rows, as far as reading the table has not. It says which of
@@ -22,12 +22,12 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 	isOwnFile := wanted.HasTable() && !wanted.IsForeign // Iris and a handed-out table are no secret
 	if d.Table != nil && d.Table.NotDropped != nil && (isOwnFile || wanted.HandOut) {
 		const text = "your table has no column %s to drop. If it has another name here, drop that too"
-		h.note(d, fmt.Sprintf(text, question.ListNames(d.Table.NotDropped)))
+		h.note(d, fmt.Sprintf(text, input.ListNames(d.Table.NotDropped)))
 	}
 	isArray := d.parent.rows != nil && card.Find("feature0") >= 0
 	if isArray && slices.ContainsFunc(wanted.Drop, func(name string) bool { return card.Find(name) < 0 }) {
 		const text = "X has no column names, so %s may be among the features that teammates see. Name them with columns="
-		h.note(d, fmt.Sprintf(text, question.ListNames(wanted.Drop)))
+		h.note(d, fmt.Sprintf(text, input.ListNames(wanted.Drop)))
 	}
 	h.addParentTable(d, wanted.Drop)
 	switch {

@@ -10,12 +10,12 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
+	"caucus/internal/plain"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 	"caucus/node/event"
 )

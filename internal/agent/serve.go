@@ -16,9 +16,9 @@ import (
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/node"
-	"caucus/node/model/answers"
+	"caucus/node/input"
+	"caucus/node/model/lentpredictions"
 	"caucus/node/privacy"
-	"caucus/node/question"
 )
 
 // A Command is a call of "caucus serve".
@@ -111,7 +111,7 @@ func (h *Host) showWhatLeaves(config node.Config) {
 		h.Terminal.Say("Note: %v", config.NotLent)
 	case config.LentCopy != nil:
 		what := "model"
-		if answers.Is(config.LentCopy) {
+		if lentpredictions.Is(config.LentCopy) {
 			what = "predictions"
 		}
 		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
@@ -126,7 +126,7 @@ func (h *Host) showWhatLeaves(config node.Config) {
 		}
 	}
 	if names != nil {
-		h.Terminal.Say("Members from files: %s.", question.ListNames(names))
+		h.Terminal.Say("Members from files: %s.", input.ListNames(names))
 	}
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)

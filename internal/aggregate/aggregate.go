@@ -11,8 +11,8 @@ import (
 	"sync"
 
 	"caucus/ml"
+	"caucus/node/input"
 	"caucus/node/model/upstream"
-	"caucus/node/question"
 	"caucus/node/vote"
 )
 
@@ -77,7 +77,7 @@ func (p *Poll) Classes() []string {
 func (p *Poll) hasTask() bool { return p.Task.Labels != nil || p.Task.Number != nil }
 
 // Ask sends the rows to all apps at once, and counts their votes.
-func (p *Poll) Ask(ctx context.Context, rows question.Rows) []Result {
+func (p *Poll) Ask(ctx context.Context, rows input.Rows) []Result {
 	answers := make([][]answer, len(p.Apps))
 	var all sync.WaitGroup
 	for i, app := range p.Apps {
@@ -107,7 +107,7 @@ func (p *Poll) Err() error {
 		const text = "the file has only the classes %s, so the scores would be wrong.\n" +
 			"If an app spells them differently, map the values of all apps, as in --reply-values healthy=0,ill=1,0=0,1=1.\n" +
 			"If the file lacks a class, name them all with --label-names or --data. For regression, add --as number"
-		return fmt.Errorf(text, question.ListNames(p.Task.Labels))
+		return fmt.Errorf(text, input.ListNames(p.Task.Labels))
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 }):
 		return errors.New("none of the servers gave an answer")
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 && a.Weight > 0 }):

@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/input"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/wire"
-	"caucus/node/question"
 )
 
 // An App is a model server in a poll.
@@ -57,13 +57,13 @@ func (p *Poll) Warnings(a *App) (warnings []string) {
 			"Confirm or change that order with --feature-names")
 	}
 	if a.missing != nil {
-		warnings = append(warnings, "it gets no value for "+question.ListNames(a.missing))
+		warnings = append(warnings, "it gets no value for "+input.ListNames(a.missing))
 	}
 	return warnings
 }
 
 // ask returns an answer for each row.
-func (a *App) ask(ctx context.Context, p *Poll, given question.Rows) []answer {
+func (a *App) ask(ctx context.Context, p *Poll, given input.Rows) []answer {
 	answers, err := a.predict(ctx, p, given)
 	if err != nil {
 		answers = slices.Repeat([]answer{{err: err}}, given.Len())
@@ -76,7 +76,7 @@ func (a *App) ask(ctx context.Context, p *Poll, given question.Rows) []answer {
 	return answers
 }
 
-func (a *App) predict(ctx context.Context, p *Poll, given question.Rows) (answers []answer, err error) {
+func (a *App) predict(ctx context.Context, p *Poll, given input.Rows) (answers []answer, err error) {
 	if a.server == nil {
 		if a.server, err = upstream.Open(ctx, a.Source, p.Task); err != nil {
 			return nil, err
@@ -98,7 +98,7 @@ func (a *App) predict(ctx context.Context, p *Poll, given question.Rows) (answer
 }
 
 // arrange returns the rows in the order of the app's features, and sets a.missing.
-func (a *App) arrange(p *Poll, server *upstream.Server, given question.Rows) []ml.Row {
+func (a *App) arrange(p *Poll, server *upstream.Server, given input.Rows) []ml.Row {
 	card := server.Card()
 	a.missing = nil
 	for _, c := range card.Columns {
@@ -110,7 +110,7 @@ func (a *App) arrange(p *Poll, server *upstream.Server, given question.Rows) []m
 		card = ml.Card{Columns: p.Unnamed}
 		a.missing = nil
 	}
-	return given.For(card, question.NamesOf(card.Columns))
+	return given.For(card, input.NamesOf(card.Columns))
 }
 
 // inTask returns a prediction in the classes of the task. A Caucus node has its own, perhaps in another order.

@@ -5,14 +5,14 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/node/input"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
-	"caucus/node/question"
 )
 
 // findOtherClass returns a class that the app predicts and the task lacks, or "". To count that as an abstention would
 // hide the app's mistakes. So it asks again without classes: the made-up rows, and one row for each distinct error.
-func (a *App) findOtherClass(ctx context.Context, p *Poll, given question.Rows, answers []answer) string {
+func (a *App) findOtherClass(ctx context.Context, p *Poll, given input.Rows, answers []answer) string {
 	if a.classless == nil {
 		task := p.Task
 		task.Labels = nil

@@ -17,8 +17,8 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
+	"caucus/node/input"
 	"caucus/node/model/upstream/contract"
-	"caucus/node/question"
 	"caucus/node/scoring/metrics"
 )
 
@@ -124,7 +124,7 @@ func (f *File) Predict(ctx context.Context, chunk api.Table) (reply api.ScoredTa
 	if !card.Predicts() {
 		card.Number = &ml.NumberCard{} // the reader wants a task, but needs it only for a target
 	}
-	rows, err := question.OpenTable(card, chunk)
+	rows, err := input.OpenTable(card, chunk)
 	if err != nil {
 		return reply, err
 	}
@@ -162,7 +162,7 @@ func (f *File) Predict(ctx context.Context, chunk api.Table) (reply api.ScoredTa
 const minStep = 16
 
 // truth returns the true target of a row as the votes spell it, or "". The table may have class indexes.
-func (f *File) truth(part *question.Chunk, row int) string {
+func (f *File) truth(part *input.Chunk, row int) string {
 	if part.Truth[row] == "" || f.scores == nil {
 		return ""
 	}
@@ -217,7 +217,7 @@ func (f *File) Notes() (notes []string) {
 	if f.guessesClasses && slices.ContainsFunc(f.Apps, needsClasses) {
 		const text = "the classes are those in the file, in this order: %s. " +
 			"If the apps have more, or number them differently, list them with --label-names"
-		notes = append(notes, fmt.Sprintf(text, question.ListNames(f.Task.Labels)))
+		notes = append(notes, fmt.Sprintf(text, input.ListNames(f.Task.Labels)))
 	}
 	return notes
 }

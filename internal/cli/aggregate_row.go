@@ -10,14 +10,14 @@ import (
 	"caucus/internal/aggregate"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/node/input"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/curl"
 	"caucus/node/model/upstream/wire"
-	"caucus/node/question"
 )
 
 // classicRow returns the row of four numbers. They are an Iris flower, unless the poll's task says otherwise.
-func classicRow(p *aggregate.Poll, row ml.Row) question.Rows {
+func classicRow(p *aggregate.Poll, row ml.Row) input.Rows {
 	iris := dataset.Iris()
 	if p.Task.Columns == nil {
 		p.Task.Columns = iris.Columns
@@ -30,11 +30,11 @@ func classicRow(p *aggregate.Poll, row ml.Row) question.Rows {
 	if len(p.Task.Columns) == len(row) {
 		p.Unnamed = p.Task.Columns
 	}
-	return question.Rows{Names: question.NamesOf(p.Task.Columns[:width]), Values: []ml.Row{row[:width]}}
+	return input.Rows{Names: input.NamesOf(p.Task.Columns[:width]), Values: []ml.Row{row[:width]}}
 }
 
 // namedRow returns the row of NAME=VALUE pairs, which are the features unless the poll's task has some.
-func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (question.Rows, error) {
+func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (input.Rows, error) {
 	features := ml.Names(p.Task.Columns)
 	if p.Task.Columns == nil {
 		p.GuessedOrder = aggregate.AsTyped
@@ -46,11 +46,11 @@ func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (question.R
 		_, isUnused := p.Task.Table.FindUnused(name)
 		switch {
 		case slices.Contains(names, name):
-			return question.Rows{}, usageError("%s is given twice", name)
+			return input.Rows{}, usageError("%s is given twice", name)
 		case p.GuessedOrder == aggregate.AsTyped:
 			p.Task.Columns = append(p.Task.Columns, upstream.ExampleColumn(name, value))
 		case ml.FindName(features, name) < 0 && !isUnused:
-			return question.Rows{}, usageError("%s is not a feature. The features are %s", name, strings.Join(features, ", "))
+			return input.Rows{}, usageError("%s is not a feature. The features are %s", name, strings.Join(features, ", "))
 		}
 		names = append(names, name)
 		row = append(row, ml.ParseCell(value))
@@ -60,11 +60,11 @@ func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (question.R
 	if p.Task.Labels == nil && p.Task.Number == nil && fitsTask {
 		p.Task.Labels = task.Labels
 	}
-	return question.Rows{Names: question.NewNames(names), Values: []ml.Row{row}}, nil
+	return input.Rows{Names: input.NewNames(names), Values: []ml.Row{row}}, nil
 }
 
 // voteOnRow prints each vote. Only the result goes to standard output, where scripts read it.
-func (a *aggregation) voteOnRow(ctx context.Context, p *aggregate.Poll, row question.Rows) error {
+func (a *aggregation) voteOnRow(ctx context.Context, p *aggregate.Poll, row input.Rows) error {
 	printsIndex := a.pairs == nil && p.Task.Number == nil // as the original script does
 	result := p.Ask(ctx, row)[0]
 	for i, v := range result.Votes {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/plain"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 )
 
 func doctorCommand(a *asker) *cobra.Command {

@@ -11,9 +11,9 @@ import (
 
 	"caucus/internal/cli/flags"
 	"caucus/internal/output"
+	"caucus/internal/plain"
 	"caucus/internal/settings"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 	"caucus/node/privacy"
 )
 

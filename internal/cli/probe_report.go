@@ -11,10 +11,10 @@ import (
 
 	"caucus/internal/agent/loader"
 	"caucus/ml"
+	"caucus/node/input"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/sniff"
-	"caucus/node/question"
 )
 
 // probeError adds the likely cause to the reason why an app does not vote.
@@ -148,7 +148,7 @@ func printReading(server *upstream.Server, r upstream.Report) {
 		say("Note: %d of %d test rows were refused. For example, %s", n, n+r.Tried, r.Refused[0])
 	}
 	if r.Untyped != nil {
-		say("Note: a node also tests which value types the app expects for %s, so its votes may differ", question.ListNames(r.Untyped))
+		say("Note: a node also tests which value types the app expects for %s, so its votes may differ", input.ListNames(r.Untyped))
 	}
 	if r.Unread != nil {
 		say("Note: %d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0])

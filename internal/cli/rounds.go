@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/plain"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 )
 
 func roundsCommand(a *asker) *cobra.Command {

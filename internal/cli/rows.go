@@ -11,7 +11,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/tablefile"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
@@ -33,7 +33,7 @@ func (a *asker) namesInput(ctx context.Context, arg string, saves bool) bool {
 	if arg == batch.Stdin || isTableFile(arg) || batch.HasPictures(arg) {
 		return true
 	}
-	if picture.HasExtension(arg) {
+	if images.HasExtension(arg) {
 		return saves
 	}
 	row, _ := readRow([]string{arg})
@@ -111,19 +111,19 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 
 // withPicture returns the row that was typed, or the image that it names if the team predicts from images.
 func withPicture(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
-	if len(args) != 1 || !picture.HasExtension(args[0]) && !state.Exists(args[0]) {
+	if len(args) != 1 || !images.HasExtension(args[0]) && !state.Exists(args[0]) {
 		return row, nil
 	}
 	card, err := c.Card(ctx)
 	switch {
 	case err != nil:
 		return row, err
-	case !card.IsPictures() && len(card.Columns) > 1 && state.Exists(args[0]) && picture.HasExtension(args[0]):
+	case !card.IsPictures() && len(card.Columns) > 1 && state.Exists(args[0]) && images.HasExtension(args[0]):
 		return row, batch.ErrNoPictures
 	case !card.IsPictures():
 		return row, nil
 	}
-	cell, err := picture.Cell(ctx, args[0], c.IsLocal)
+	cell, err := images.Cell(ctx, args[0], c.IsLocal)
 	if err != nil {
 		return row, fmt.Errorf("%s: %w", args[0], err)
 	}

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"caucus/internal/plain"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 )
 

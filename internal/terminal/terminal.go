@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"caucus/internal/advice"
-	"caucus/node/api/plain"
+	"caucus/internal/plain"
 	"caucus/node/api/shell"
 )
 

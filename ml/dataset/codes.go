@@ -8,8 +8,8 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
-	"caucus/ml/internal/phrase"
 )
 
 // unknownCode matches the numbers that surveys and instruments write for "unknown", such as -1, -9, 999 or 888.

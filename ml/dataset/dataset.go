@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
-	"caucus/ml/internal/phrase"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"

@@ -11,8 +11,8 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
-	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
 )
 

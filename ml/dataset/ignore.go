@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"caucus/internal/advice"
-	"caucus/ml/internal/phrase"
+	"caucus/internal/phrase"
 	"caucus/ml/table"
 )
 

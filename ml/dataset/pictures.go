@@ -11,9 +11,9 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
-	"caucus/ml/internal/phrase"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 )
@@ -21,8 +21,8 @@ import (
 // openPictures reads a folder with one subfolder per label, or a table whose only feature is the file name of an image.
 // For any other file it returns nil.
 func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
-	if picture.IsFolder(path) {
-		files, notes, err := picture.Labelled(path, picture.Train)
+	if images.IsFolder(path) {
+		files, notes, err := images.Labelled(path, images.Train)
 		if err != nil {
 			return nil, err
 		}
@@ -32,12 +32,12 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 		return nil, nil
 	}
 	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) }
-	files, _ := picture.Listed(path, o.Label, isFeature) // ignore the error: Open reports it when it reads the file as a table
-	if !slices.ContainsFunc(files, func(f picture.File) bool { return f.Label != "" }) {
+	files, _ := images.Listed(path, o.Label, isFeature) // ignore the error: Open reports it when it reads the file as a table
+	if !slices.ContainsFunc(files, func(f images.File) bool { return f.Label != "" }) {
 		return nil, nil
 	}
 	notes := []string{"The model is trained on the images listed in " + path + "."}
-	_, others := picture.Columns(path, o.Label)
+	_, others := images.Columns(path, o.Label)
 	for _, name := range others {
 		if key := ml.ColumnKey(name); key != "id" && personName.MatchString(key) {
 			notes = append(notes, fmt.Sprintf("Cross-validation does not group images by %s. For a new one, the model may be much worse.", name))
@@ -50,7 +50,7 @@ var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
 
 // noteImageColumn says how to train on images, if the table at path lists image files beside other features.
 func (t *Dataset) noteImageColumn(path string) {
-	pictures, others := picture.Columns(path, t.Target)
+	pictures, others := images.Columns(path, t.Target)
 	if pictures == "" {
 		return
 	}
@@ -62,19 +62,19 @@ func (t *Dataset) noteImageColumn(path string) {
 }
 
 func mayListPictures(path string, info os.FileInfo) bool {
-	return picture.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
+	return images.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
 }
 
 // fromPictures builds a dataset with one row per readable image. The features are the image's embedding.
-func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
+func fromPictures(files []images.File, notes []string, o Options) (*Dataset, error) {
 	if o.Person != "" && !slices.Contains(o.Optional, o.Person) {
 		return nil, errors.New("images cannot be grouped by person (--person= clears the setting)")
 	}
-	files, unlabelled := picture.WithLabel(files)
+	files, unlabelled := images.WithLabel(files)
 	notes = append(notes, unlabelled...)
-	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
+	pictures, leftOut := images.Each(files, o.Layout.Progress, images.Read)
 	f := &file{Table: &tablefile.Table{Notes: append(notes, leftOut...)}, options: o}
-	t := &Dataset{Target: ml.PictureTarget, Columns: picture.EmbeddingColumns()}
+	t := &Dataset{Target: ml.PictureTarget, Columns: images.EmbeddingColumns()}
 	t.Columns[0].Averaged = true
 	var answers []string
 	for i, p := range pictures {
@@ -96,7 +96,7 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	for _, answer := range answers {
 		t.Y = append(t.Y, slices.Index(t.Labels, answer))
 	}
-	pictures = slices.DeleteFunc(pictures, func(p *picture.Descriptor) bool { return p == nil })
+	pictures = slices.DeleteFunc(pictures, func(p *images.Descriptor) bool { return p == nil })
 	t.addEmbeddings(pictures)
 	if t.Units = f.nearCopies(t, pictures); t.Units == nil {
 		t.Units = f.groupRows(t)
@@ -105,7 +105,7 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	return t, nil
 }
 
-func (t *Dataset) addEmbeddings(pictures []*picture.Descriptor) {
+func (t *Dataset) addEmbeddings(pictures []*images.Descriptor) {
 	for j := range t.Columns {
 		cells := &table.Column{Name: t.Columns[j].Name, Numbers: make([]float64, len(pictures))}
 		for i, p := range pictures {
@@ -117,16 +117,16 @@ func (t *Dataset) addEmbeddings(pictures []*picture.Descriptor) {
 
 // nearCopies returns a group id for each image. Near-duplicates get the same id, so that cross-validation keeps them in one
 // fold. It returns nil if near-duplicates are rare.
-func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
+func (f *file) nearCopies(t *Dataset, pictures []*images.Descriptor) []int32 {
 	atOnce := max(200, min(512, 3_000_000/t.Len())) // compare fewer images at a time in a large set, to save time
-	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Descriptor, len(t.Labels))
+	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*images.Descriptor, len(t.Labels))
 	for row, y := range t.Y {
 		rows[y], byLabel[y] = append(rows[y], int32(row)), append(byLabel[y], pictures[row])
 	}
 	units, copies := make([]int32, t.Len()), 0
 	var fewScenes []string
 	for y, some := range byLabel {
-		scenes, sizes := picture.Scenes(some, atOnce), make([]int, len(some))
+		scenes, sizes := images.Scenes(some, atOnce), make([]int, len(some))
 		for _, first := range scenes {
 			sizes[first]++
 		}

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/internal/parallel"
-	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
 )
 

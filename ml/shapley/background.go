@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 )
 
 // A Feature is a value of the explained row that the background varies.
@@ -21,8 +21,8 @@ type Feature struct {
 
 // A Source makes up background rows from what a node has published, so they reveal no training row.
 type Source struct {
-	Centroids *groups.Set // may be nil; a feature that they lack is drawn from its Column
-	Card      ml.Card     // of the model that the centroids belong to
+	Centroids *centroids.Set // may be nil; a feature that they lack is drawn from its Column
+	Card      ml.Card        // of the model that the centroids belong to
 }
 
 // Background returns n copies of row with other values for the features. Each follows one centroid, chosen in proportion
@@ -67,7 +67,7 @@ func strata(random *rand.Rand, n int) (u []float64) {
 //
 // The total variance is at most that of the centroids times the size of a cluster. It is also taken to be at most that of
 // a normal distribution that fills the range.
-func (s Source) spreadWithin(c *ml.Column, centroids []groups.Mean) float64 {
+func (s Source) spreadWithin(c *ml.Column, centroids []centroids.Mean) float64 {
 	if centroids == nil || c.Text || c.Date != "" {
 		return 0
 	}
@@ -98,7 +98,7 @@ func (s Source) clusters(n int) (picked []int) {
 }
 
 // fromCentroid returns a cluster's mean, or draws a category by its share. u is uniform from 0 to 1.
-func fromCentroid(c *ml.Column, given ml.Value, u float64, centroid groups.Mean) ml.Value {
+func fromCentroid(c *ml.Column, given ml.Value, u float64, centroid centroids.Mean) ml.Value {
 	if centroid.Categories == nil {
 		return number(c, given, centroid.Number, u)
 	}

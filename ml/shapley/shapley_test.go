@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/ml/shapley"
 )
 
@@ -79,7 +79,7 @@ var houses = shapley.Source{
 		{Name: "bathrooms", Min: 1, Max: 5, Typical: 1},
 		{Name: "sold", Date: "2006-01-02", Min: 0, Max: 20, Typical: 10},
 	}},
-	Centroids: &groups.Set{Rows: []int{75, 25}, Means: [][]float64{{0.96, 0.04, 0.05, 0}, {0.96, 0.04, 0.05, 1}}},
+	Centroids: &centroids.Set{Rows: []int{75, 25}, Means: [][]float64{{0.96, 0.04, 0.05, 0}, {0.96, 0.04, 0.05, 1}}},
 }
 
 func TestTheBackgroundFollowsTheCentroids(t *testing.T) {

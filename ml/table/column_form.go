@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/ml/internal/phrase"
+	"caucus/internal/phrase"
 )
 
 // form infers the column's type and format. sure is false if the decimal mark or the order of day and month is ambiguous,

@@ -3,7 +3,7 @@ package table
 import (
 	"cmp"
 
-	"caucus/ml/internal/phrase"
+	"caucus/internal/phrase"
 )
 
 // InferForms sets each column's Form, and returns notes for the user. An ambiguous decimal mark or date order follows the

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
-	"caucus/ml/internal/phrase"
+	"caucus/internal/phrase"
 	"caucus/ml/table"
 )
 

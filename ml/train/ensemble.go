@@ -10,8 +10,8 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/internal/phrase"
 	"caucus/ml/algorithms"
-	"caucus/ml/internal/phrase"
 )
 
 // An ensemble is the model of kind Auto. It predicts the weighted mean of its parts' predictions.

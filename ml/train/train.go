@@ -13,11 +13,11 @@ import (
 	"strings"
 	"weak"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/algorithms"
 	"caucus/ml/dataset"
 	"caucus/ml/internal/parallel"
-	"caucus/ml/internal/phrase"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 )

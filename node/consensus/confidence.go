@@ -8,7 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -121,7 +121,7 @@ func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) s
 	for _, text := range predictions {
 		others = append(others, withAnd(names[text])+" "+predicts(len(names[text]), text))
 	}
-	return question.ListNames(others)
+	return input.ListNames(others)
 }
 
 // extrapolatingVoter returns the voter with the highest weight if the row lies so far outside its training range that the

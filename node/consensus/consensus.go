@@ -21,7 +21,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -67,7 +67,7 @@ type Round struct {
 	*team.View
 	ID      string
 	Elapsed time.Duration
-	Rows    question.Rows
+	Rows    input.Rows
 
 	Consensus *api.Consensus // the ensemble prediction for a single row; see Batch for many rows
 
@@ -111,7 +111,7 @@ type arrival struct {
 
 // Ask asks all voters of a view at once, and returns when all have answered, the time is
 // over, or the missing votes cannot change the label.
-func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *Round {
+func Ask(ctx context.Context, view *team.View, asked input.Rows, o Options) *Round {
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	view = view.WithWeights(o.Weights)

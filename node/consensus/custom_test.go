@@ -12,7 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -93,7 +93,7 @@ func TestWhyUsesTheThreshold(t *testing.T) {
 
 func predict(t *testing.T, v *team.View) api.Prediction {
 	t.Helper()
-	one, err := consensus.AskOne(t.Context(), v, "", question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
+	one, err := consensus.AskOne(t.Context(), v, "", input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/shapley"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // What one explanation may cost each member.
@@ -60,7 +60,7 @@ func (r *Round) explain(ctx context.Context) {
 	c.Because = because(c.Explanation)
 	if missing := r.missingFeatures(varied); len(missing) > 0 {
 		const text = "The effect of missing values (%s) is part of the base value. Apart from that, %s"
-		c.Because = fmt.Sprintf(text, question.ListNames(missing), strings.ToLower(c.Because[:1])+c.Because[1:])
+		c.Because = fmt.Sprintf(text, input.ListNames(missing), strings.ToLower(c.Because[:1])+c.Because[1:])
 	}
 }
 
@@ -68,7 +68,7 @@ func (r *Round) explain(ctx context.Context) {
 // that are in the request or in this node's card.
 func (r *Round) missingFeatures(varied *Round) []string {
 	given := r.Rows.Filled()
-	missing := question.NewNames(nil)
+	missing := input.NewNames(nil)
 	for _, v := range varied.voters {
 		if !v.voted(0) {
 			continue
@@ -147,7 +147,7 @@ func (r *Round) askVariants(ctx context.Context, rows []ml.Row) *Round {
 	o.weighAlone = true // like the row to explain
 	o.MinTimeout = max(o.MinTimeout, explanationTimeout)
 	o.leftOut = r.namesOf(func(v *voter) bool { return !api.Responded(v.outcome, v.down) })
-	varied := Ask(ctx, r.View, question.Rows{Names: r.Rows.Names, Values: rows}, o)
+	varied := Ask(ctx, r.View, input.Rows{Names: r.Rows.Names, Values: rows}, o)
 	for i := range varied.voters {
 		if v := &varied.voters[i]; v.wasBusyForSome() {
 			v.outcome = api.Busy

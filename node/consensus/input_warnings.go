@@ -9,14 +9,14 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/train"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 const maxNotes = 8
 
 // inputWarnings returns notes on likely mistakes in the rows to predict: a column or a value that no model expects.
-func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
+func inputWarnings(view *team.View, asked input.Rows) (notes []string) {
 	if asked.ArePictures() {
 		return nil
 	}
@@ -42,7 +42,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	if hint := asked.NumberingHint(view.Self.Card.Card, unused); hint != "" {
 		notes = append([]string{hint}, notes...)
 	} else if asked.IsBulk() && len(unused) > 0 {
-		notes = append(notes, "no model receives these columns: "+question.ListNames(unused))
+		notes = append(notes, "no model receives these columns: "+input.ListNames(unused))
 	} else {
 		for _, name := range unused {
 			notes = append(notes, unusedNote(view, name))
@@ -63,7 +63,7 @@ func unusedNote(view *team.View, name string) string {
 
 // lackingColumnNotes warns if a file or a batch lacks columns that members' models need. A single row gets no warning: its
 // user probably left them out on purpose.
-func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
+func lackingColumnNotes(view *team.View, asked input.Rows) (notes []string) {
 	if !asked.IsBatch() {
 		return nil
 	}
@@ -81,11 +81,11 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 	for _, need := range needs[:min(len(needs), maxNotes/2)] {
 		switch names := who[need]; {
 		case asked.FromFile && names[0] == view.Self.Name && slices.Contains(train.Kinds(), view.Self.Kind):
-			// no note here: question.Open has already added a more detailed one
+			// no note here: input.Open has already added a more detailed one
 		case len(names) == 1:
 			notes = append(notes, fmt.Sprintf("%s's model needs %s, which this file lacks", names[0], need))
 		default:
-			notes = append(notes, fmt.Sprintf("the models of %s need %s, which this file lacks", question.ListNames(names), need))
+			notes = append(notes, fmt.Sprintf("the models of %s need %s, which this file lacks", input.ListNames(names), need))
 		}
 	}
 	if notes != nil {
@@ -95,7 +95,7 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 }
 
 // utcNote warns if a column has timestamps with an offset and some voter uses their hour, weekday or month, or returns "".
-func utcNote(voters []*team.Member, asked question.Rows, column int) string {
+func utcNote(voters []*team.Member, asked input.Rows, column int) string {
 	for _, m := range voters {
 		c := columnOf(m, asked.List[column])
 		if c == nil || len(c.Cycles) == 0 {
@@ -113,7 +113,7 @@ func utcNote(voters []*team.Member, asked question.Rows, column int) string {
 
 // markerNotes says that cells such as NA in a file's text columns go as missing values to a model server without a training
 // table. Nothing tells whether they are categories.
-func markerNotes(voters []*team.Member, asked question.Rows) []string {
+func markerNotes(voters []*team.Member, asked input.Rows) []string {
 	var members, columns []string
 	for _, m := range voters {
 		if !asked.FromFile || m.Profile == nil || !m.IsServer() || m.Digest != "" || m.Groups != nil {
@@ -141,7 +141,7 @@ func markerNotes(voters []*team.Member, asked question.Rows) []string {
 		return nil
 	}
 	const text = "cells such as NA in %s go to %s as missing values. If they are categories, give the server's node its training table (--data)"
-	return []string{fmt.Sprintf(text, question.WithAnd(columns), question.WithAnd(slices.Compact(members)))}
+	return []string{fmt.Sprintf(text, input.WithAnd(columns), input.WithAnd(slices.Compact(members)))}
 }
 
 // A voterColumn is a column on a voter's model card.
@@ -169,7 +169,7 @@ func columnOf(m *team.Member, name string) *ml.Column {
 }
 
 // oddValueNote describes the first value in a column that no voter's model expects, such as a new category, or returns "".
-func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note string) {
+func oddValueNote(voters []*team.Member, asked input.Rows, column int) (note string) {
 	known := make([]voterColumn, 0, 8)
 	for _, m := range voters {
 		if c := columnOf(m, asked.List[column]); c != nil {

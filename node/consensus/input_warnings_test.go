@@ -11,7 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -44,7 +44,7 @@ func TestAServerIsNotSaidToLackTextThatItGets(t *testing.T) {
 		{"onnx", "NA", true, 2},
 	} {
 		v := app{c.kind}.alone()
-		rows := question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.ParseCell(c.region), ml.ParseCell("female")}}}
+		rows := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.ParseCell(c.region), ml.ParseCell("female")}}}
 		got := consensus.Ask(t.Context(), v, rows, consensus.Options{}).Consensus
 		if slices.Contains(got.Votes[0].Lacks, "region") != c.lacks || len(got.Notes) != c.notes {
 			t.Errorf("%+v: lacks %v, notes %q", c, got.Votes[0].Lacks, got.Notes)
@@ -58,7 +58,7 @@ func TestANoteSaysHowAServerGetsTheMarkersInAFile(t *testing.T) {
 		"region,sex\nNA,female\nEU,?\n": "cells such as NA in region and sex go to ana as missing values",
 		"region,sex\n,1\nEU,NA\n":       "", // an empty cell, and a marker among numbers
 	} {
-		file, err := question.Open(v.Self.Card.Card, csv, nil)
+		file, err := input.Open(v.Self.Card.Card, csv, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -90,7 +90,7 @@ func (d described) Card() ml.Card {
 func askNamed(t *testing.T, v *team.View, row map[string]ml.Value, isList bool) *api.Consensus {
 	t.Helper()
 	features := []api.Features{{ByName: row}}
-	rows, err := question.Read(v.Self.Card.Card, v.Self.Names, features)
+	rows, err := input.Read(v.Self.Card.Card, v.Self.Names, features)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +123,7 @@ func TestANoteNamesTheMostFrequentNewCategory(t *testing.T) {
 	for hidden := range 2 {
 		column := ml.Column{Name: "type", Text: true, Values: []string{"flat", "house"}, Hidden: hidden}
 		v := viewOf(0, described{says: 0.9, columns: []ml.Column{column}})
-		rows := question.Rows{Names: v.Self.Names}
+		rows := input.Rows{Names: v.Self.Names}
 		for cell := range strings.FieldsSeq("flat barn flat hose flat hose flat") {
 			rows.Values = append(rows.Values, ml.Row{ml.ParseCell(cell)})
 		}

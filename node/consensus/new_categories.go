@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // valueNote warns about a column's odd values, or returns "". Of the categories that no model card lists, such as a new
 // clinic or a typo, it names the most frequent. Cards omit rare categories, so an unlisted one is not necessarily new.
-func valueNote(voters []*team.Member, asked question.Rows, column int) string {
+func valueNote(voters []*team.Member, asked input.Rows, column int) string {
 	known, isRelied := listedCategories(voters, asked.List[column])
 	if known == nil {
 		return oddValueNote(voters, asked, column)
@@ -20,7 +20,7 @@ func valueNote(voters []*team.Member, asked question.Rows, column int) string {
 	if count == 0 {
 		return ""
 	}
-	note := oddValueNote(voters, question.Rows{Names: asked.Names, Values: []ml.Row{commonest}}, column)
+	note := oddValueNote(voters, input.Rows{Names: asked.Names, Values: []ml.Row{commonest}}, column)
 	if note == "" { // a teammate's numeric column may accept that value, and not the others
 		note = oddValueNote(voters, asked, column)
 	}

@@ -11,14 +11,14 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // replies returns the names and notes of the replies to one row, to a batch, and to a table.
 func replies(t *testing.T, v *team.View) (missing [3]string, notes [3]string) {
 	one := answer(t, v, 10, consensus.Options{})
-	batch := consensus.Ask(t.Context(), v, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}, {ml.Number(2)}}}, consensus.Options{}).Batch()
+	batch := consensus.Ask(t.Context(), v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}, {ml.Number(2)}}}, consensus.Options{}).Batch()
 	table, err := score(t, v, api.Table{})
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func TestAnswersSayThatRareCasesAreMissed(t *testing.T) {
 				t.Errorf("%+v, reply %d: %q", c, i, notes[i])
 			}
 		}
-		one, err := consensus.AskOne(t.Context(), v, "b", question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}}}, false)
+		one, err := consensus.AskOne(t.Context(), v, "b", input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}}}, false)
 		if err != nil || slices.Contains(one.Prediction().Notes, note) != c.want[0] {
 			t.Errorf("%+v, alone: %+v, %v", c, one, err)
 		}

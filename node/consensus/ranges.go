@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -16,7 +16,7 @@ type uncheckedRange struct {
 	voters []int        // those whose cards have none
 }
 
-func uncheckedRanges(view *team.View, asked question.Rows) (unchecked []uncheckedRange) {
+func uncheckedRanges(view *team.View, asked input.Rows) (unchecked []uncheckedRange) {
 	for j, name := range asked.List {
 		u := uncheckedRange{index: j}
 		for i, m := range view.Voters {

@@ -13,7 +13,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/event"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -56,7 +56,7 @@ type castVote struct {
 
 type askedRow struct {
 	round string
-	row   question.Rows
+	row   input.Rows
 }
 
 // NewRecent returns the history of a node, and subscribes it to the announcements of old releases.

@@ -11,10 +11,10 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -50,7 +50,7 @@ func viewOf[M ml.Model](part float64, models ...M) *team.View {
 	for i, model := range models {
 		name := string(rune('a' + i))
 		m := cluster.Member{ID: identity.ID(name), Name: name, Online: true}
-		set := &groups.Set{Rows: []int{50, 50}, Means: [][]float64{{0.1}, {0.9}}}
+		set := &centroids.Set{Rows: []int{50, 50}, Means: [][]float64{{0.1}, {0.9}}}
 		if i == 0 {
 			f.Self, set.Means[1][0] = m, 0
 		} else {
@@ -62,7 +62,7 @@ func viewOf[M ml.Model](part float64, models ...M) *team.View {
 }
 
 func answer(t *testing.T, v *team.View, x float64, o consensus.Options) *api.Consensus {
-	return consensus.Ask(t.Context(), v, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}, o).Consensus
+	return consensus.Ask(t.Context(), v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}, o).Consensus
 }
 
 func TestATieSaysHowItWasBroken(t *testing.T) {
@@ -135,11 +135,11 @@ func TestASummaryDoesNotCountMembersWithTheWeight0(t *testing.T) {
 
 func TestSentences(t *testing.T) {
 	for want, v := range map[string]*team.View{
-		"2 of 3 predict yes, c predicts no":                                                              teamOf(0, 0.9, 0.9, 0.1),
-		"2 of 3 predict yes; c was not needed":                                                           teamOf(0, 1, 1, -1),
-		"2 of 3 predict yes; c timed out":                                                                teamOf(0, 0.6, 0.6, -1),
-		"2 of 3 predict yes; a timed out":                                                                teamOf(0.9, -1, 1, 1),
-		"1 of 3 predicts yes; b was not needed, c was not needed":                                        teamOf(0.9, 1, -1, -1),
+		"2 of 3 predict yes, c predicts no":                       teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 predict yes; c was not needed":                    teamOf(0, 1, 1, -1),
+		"2 of 3 predict yes; c timed out":                         teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 predict yes; a timed out":                         teamOf(0.9, -1, 1, 1),
+		"1 of 3 predicts yes; b was not needed, c was not needed": teamOf(0.9, 1, -1, -1),
 		"1 of 3 predicts yes; b and c predict no, but your model has extra weight on rows like your own": teamOf(0.9, 0.9, 0.1, 0.1),
 		"1 of 3 predicts yes; b and c predict no, but yes has the highest mean probability":              teamOf(0, 0.7, 0.42, 0.42),
 	} {
@@ -159,7 +159,7 @@ func TestPredictWaitsLongerForTheOwnModel(t *testing.T) {
 	}{{-1, "a", 30 * time.Second}, {-60, "a", time.Minute}, {-1, "b", 1505 * time.Millisecond}} {
 		synctest.Test(t, func(t *testing.T) {
 			v, start := teamOf(0, c.own, -1), time.Now()
-			_, err := consensus.AskOne(t.Context(), v, c.id, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
+			_, err := consensus.AskOne(t.Context(), v, c.id, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
 			if err == nil || err.Error() != c.id+" did not respond in time" || time.Since(start) != c.want {
 				t.Errorf("%+v: after %v: %v", c, time.Since(start), err)
 			}

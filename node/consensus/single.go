@@ -10,7 +10,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -29,7 +29,7 @@ type SingleAnswer struct {
 
 // AskOne asks one member, or this node itself if id is empty. Label indexes refer to the whole team's labels, so that a
 // script that calls /predict on several nodes can compare their predictions.
-func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows, here bool) (*SingleAnswer, error) {
+func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, here bool) (*SingleAnswer, error) {
 	m := view.Self
 	if id != "" {
 		if m = view.Member(identity.ID(id)); m == nil || m.Profile == nil {

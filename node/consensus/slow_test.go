@@ -12,7 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team"
 )
@@ -91,7 +91,7 @@ func TestASlowMemberIsSkipped(t *testing.T) {
 		}
 	})
 	withFrozenMember(t, "not for the owner, after a guest's miss", 9000, func(t *testing.T, v *team.View, _ *delayed) {
-		row := question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}
+		row := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}
 		consensus.Ask(queue.AsGuest(t.Context()), v, row, usual)
 		if got := answer(t, v, 10, usual); !hasWaited(got) {
 			t.Error(got.Summary)
@@ -99,7 +99,7 @@ func TestASlowMemberIsSkipped(t *testing.T) {
 	})
 	withFrozenMember(t, "a batch pays its own timeout once", 9000, func(t *testing.T, v *team.View, _ *delayed) {
 		answer(t, v, 10, usual)
-		rows := question.Rows{Names: v.Self.Names, Values: slices.Repeat([]ml.Row{{ml.Number(10)}}, 100)}
+		rows := input.Rows{Names: v.Self.Names, Values: slices.Repeat([]ml.Row{{ml.Number(10)}}, 100)}
 		first := consensus.Ask(t.Context(), v, rows, usual)
 		second := consensus.Ask(t.Context(), v, rows, usual)
 		got := second.Batch()
@@ -139,7 +139,7 @@ func TestAClientCannotMarkAMemberAsSlow(t *testing.T) {
 			c.delay.Store(int64(time.Second))
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second/2)
 			defer cancel()
-			consensus.Ask(ctx, v, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, o)
+			consensus.Ask(ctx, v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, o)
 			if got := answer(t, v, 10, consensus.Options{}); got.Counted != 3 {
 				t.Error(got.Summary)
 			}

@@ -10,7 +10,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -204,9 +204,9 @@ func withAnd(names []string) string {
 	case n == 1:
 		return names[0]
 	case n > limit:
-		return fmt.Sprintf("%s and %d more", question.ListNames(names[:limit-1]), n-limit+1)
+		return fmt.Sprintf("%s and %d more", input.ListNames(names[:limit-1]), n-limit+1)
 	default:
-		return question.ListNames(names[:n-1]) + " and " + names[n-1]
+		return input.ListNames(names[:n-1]) + " and " + names[n-1]
 	}
 }
 

@@ -13,14 +13,14 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // PredictTable asks all members about each row of a table, and adds the predictions as columns. It runs one round per chunk
 // of rows, and passes that round to the callback. It fails once the output exceeds about maxBytes.
 func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
-	table, err := question.OpenTable(view.Schema.Card.Card, q)
+	table, err := input.OpenTable(view.Schema.Card.Card, q)
 	if err != nil {
 		return nil, err
 	}

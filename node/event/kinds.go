@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 )
 
 // A kind says how events of one api.EventKind are shown.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/privacy"
 )
@@ -99,7 +99,7 @@ func (m Model) sharedColumns(dropped []string, minRows int) []string {
 	isDropped := func(name string) bool { return slices.Contains(dropped, name) }
 	names := slices.DeleteFunc(ml.Names(m.Card().Columns), isDropped)
 	if m.Table != nil && minRows > 0 {
-		names = append(names, ml.Names(slices.Concat(m.Table.Columns, groups.SharedConstants(m.Table)))...)
+		names = append(names, ml.Names(slices.Concat(m.Table.Columns, centroids.SharedConstants(m.Table)))...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -22,11 +22,11 @@ func TestEachRouteRefusesTheCostlyPictureOfAStranger(t *testing.T) {
 func testEachRouteRefusesTheCostlyPictureOfAStranger(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	file := []byte("RIFF\x12\x00\x00\x00WEBPVP8L\x05\x00\x00\x00\x2f\x57\xdb\xd5\x06\x00") // 7000 x 7000 pixels
-	cells, _ := json.Marshal([]string{picture.Inline(file)})
+	cells, _ := json.Marshal([]string{images.Inline(file)})
 	has(t, ana.upload("/predict", file), "400 ", "without the password")
 	has(t, ana.stranger("POST /consensus "+string(cells)), "400 ", "without the password")
 	has(t, ana.stranger(`POST /consensus/table {"csv":"picture\na\n","pictures":`+string(cells)+"}"), "400 ", "without the password")
-	cells, _ = json.Marshal([]string{picture.Inline(photo(t, 240, 40, 1)), ""})
+	cells, _ = json.Marshal([]string{images.Inline(photo(t, 240, 40, 1)), ""})
 	has(t, ana.stranger(`POST /consensus/table {"csv":"picture\na\nb\n","pictures":`+string(cells)+"}"), "200 ", "a,day")
 }
 
@@ -39,7 +39,7 @@ func testOfVeryManyLabelledPicturesASampleIsRead(t *simulation.T) {
 	test := api.TestTable{CSV: "picture,label\n" + strings.Repeat("a.jpg,day\n", 3500)}
 	file := photo(t, 240, 8, 1)
 	for i := range 3500 {
-		test.Pictures = append(test.Pictures, picture.Inline(append(file, byte(i), byte(i>>8))))
+		test.Pictures = append(test.Pictures, images.Inline(append(file, byte(i), byte(i>>8))))
 	}
 	labels, err := ana.owner.AddTable(t.Context(), test)
 	check(t, err)
@@ -63,6 +63,6 @@ func testFewStrangersAskAboutPicturesAtOnce(t *simulation.T) {
 		has(t, status, "100 Continue")
 	}
 	has(t, ana.stranger(`POST /consensus ["a"]`), "503 ", "try again")
-	cells, _ := json.Marshal([]string{picture.Inline(photo(t, 240, 40, 1))})
+	cells, _ := json.Marshal([]string{images.Inline(photo(t, 240, 40, 1))})
 	has(t, ana.asOwner("POST /consensus "+string(cells)), "200 ", `"label":"day"`)
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // DroppedFeatures returns the names of the features that drop names, in any spelling, or that are one-hot encodings of such
@@ -13,7 +13,7 @@ import (
 func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string) {
 	candidates := namesIn(drop)
 	for _, c := range features {
-		if !slices.Contains(kept, c.Name) && slices.ContainsFunc(candidates, question.NamesOf([]ml.Column{c}).Has) {
+		if !slices.Contains(kept, c.Name) && slices.ContainsFunc(candidates, input.NamesOf([]ml.Column{c}).Has) {
 			names = append(names, c.Name)
 		}
 	}
@@ -24,7 +24,7 @@ func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string)
 func OneHotFeatures(dropped, drop []string) []string {
 	candidates := namesIn(drop)
 	return slices.DeleteFunc(slices.Clone(dropped), func(name string) bool {
-		return slices.ContainsFunc(candidates, question.NewNames([]string{name}).Has)
+		return slices.ContainsFunc(candidates, input.NewNames([]string{name}).Has)
 	})
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/model/lent"
@@ -100,7 +100,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	c := lab(t, "ana", patients(1, 20))
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
-	c.Table, c.Groups, c.Drop, c.Token = table, groups.Of(table, 0, c.Model.Card()), table.Dropped, &token
+	c.Table, c.Groups, c.Drop, c.Token = table, centroids.Of(table, 0, c.Model.Card()), table.Dropped, &token
 	c.LentCopy, err = lent.Encode(c.Model, "")
 	check(t, err)
 	ana := start(t, c)

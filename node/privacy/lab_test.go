@@ -15,8 +15,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -61,7 +61,7 @@ func learning(t *simulation.T, name, text, label string) node.Config {
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	return node.Config{
-		Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()),
+		Name: name, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()),
 		Listen: "127.0.0.1:0", StateRoot: t.TempDir(), Log: slog.New(slog.DiscardHandler),
 	}
 }

@@ -18,9 +18,9 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -46,7 +46,7 @@ func photo(t testing.TB, shade uint8, width int, orientation byte) []byte {
 func linkTo(t testing.TB, name string, file []byte) string {
 	path := filepath.Join(t.TempDir(), name)
 	check(t, os.WriteFile(path, file, 0o600))
-	link, err := picture.Cell(t.Context(), path, true)
+	link, err := images.Cell(t.Context(), path, true)
 	check(t, err)
 	return link
 }
@@ -64,7 +64,7 @@ func photographer(t *simulation.T, name string) node.Config {
 	check(t, err)
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: train.Auto})
 	check(t, err)
-	c.Table, c.Groups = table, groups.Of(table, 0, c.Model.Card())
+	c.Table, c.Groups = table, centroids.Of(table, 0, c.Model.Card())
 	return c
 }
 
@@ -152,7 +152,7 @@ func testOnlyThePixelsOfAPhotoLeave(t *simulation.T) {
 	}
 	_, err := ana.owner.Evaluate(t.Context(), api.TestTable{CSV: "picture,label\nat home.jpg,day\n", Pictures: []string{link}})
 	check(t, err)
-	inline := picture.Inline(photo(t, 20, 40, 1))
+	inline := images.Inline(photo(t, 20, 40, 1))
 	_, err = ana.owner.AddLabels(t.Context(), []api.Labelled{{Features: row(link), Label: "day"}, {Features: row(inline), Label: "night"}})
 	check(t, err)
 	ana.waitUntilMeasured()

@@ -12,9 +12,9 @@ import (
 	"text/template"
 	"time"
 
+	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 	"caucus/node/api/shell"
 	"caucus/node/team"
 )

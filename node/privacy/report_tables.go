@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/onnx"
 )
 
@@ -50,7 +50,7 @@ func number(c ml.Column, x float64) string {
 }
 
 // groupsTable lists, for the privacy report, what members see of each cluster of training rows: its size and column means.
-func groupsTable(g *groups.Set, card ml.Card) [][]string {
+func groupsTable(g *centroids.Set, card ml.Card) [][]string {
 	rows := [][]string{{"rows", "centroid"}}
 	for i, means := range g.Means {
 		var parts []string

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/node/team"
 )
 
@@ -26,7 +26,7 @@ func TestTheLendingSentenceNamesWhatItCounts(t *testing.T) {
 
 func TestTheReportSuitsItsNode(t *testing.T) {
 	grouped := func(least int) Facts {
-		return Facts{Card: team.Card{Card: ml.Card{Least: least}, Groups: &groups.Set{}}}
+		return Facts{Card: team.Card{Card: ml.Card{Least: least}, Groups: &centroids.Set{}}}
 	}
 	for _, c := range []struct {
 		name  string

@@ -4,22 +4,22 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // ownColumns returns the features of this node's table, including those that only teammates use (--ignore). Without
 // a table, it returns those of the card.
-func (e *Evaluator) ownColumns(card ml.Card) question.Names {
+func (e *Evaluator) ownColumns(card ml.Card) input.Names {
 	if e.Table == nil {
-		return question.NewNames(ml.Names(card.Columns))
+		return input.NewNames(ml.Names(card.Columns))
 	}
-	return question.NewNames(slices.Concat(ml.Names(e.Table.Columns), e.Table.Ignored))
+	return input.NewNames(slices.Concat(ml.Names(e.Table.Columns), e.Table.Ignored))
 }
 
 // givenColumns returns the columns in which the rows have values about as often as this node's table. A column that
 // the table does not train on is expected in every row.
-func (e *Evaluator) givenColumns(rows question.Rows) question.Names {
+func (e *Evaluator) givenColumns(rows input.Rows) input.Names {
 	const minShare = 0.75 // of the expected number of values
 	expected := slices.Repeat([]float64{float64(rows.Len())}, len(rows.List))
 	if e.Table != nil {
@@ -29,7 +29,7 @@ func (e *Evaluator) givenColumns(rows question.Rows) question.Names {
 			}
 		}
 	}
-	given := question.NewNames(nil)
+	given := input.NewNames(nil)
 	for j, name := range rows.List {
 		values := 0.0
 		for _, row := range rows.Values {
@@ -46,7 +46,7 @@ func (e *Evaluator) givenColumns(rows question.Rows) question.Names {
 
 // lacksFeature reports for each row whether it lacks a feature of m that is in own (see ownColumns) but not in given
 // (see givenColumns). Other features do not count, or m could escape the leakage review by declaring one that nobody has.
-func lacksFeature(m *team.Member, rows question.Rows, given, own question.Names) []bool {
+func lacksFeature(m *team.Member, rows input.Rows, given, own input.Names) []bool {
 	lacks := make([]bool, rows.Len())
 	if m.Copy.IsAnswers() || m.Lacks(given) == "" {
 		return lacks

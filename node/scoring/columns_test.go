@@ -8,7 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -22,8 +22,8 @@ func TestWhichMissingFeatureExcusesAMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := &Evaluator{Config: Config{Table: table}}
-	rows := question.Rows{
-		Names:  question.NewNames([]string{"rare", "sparse"}),
+	rows := input.Rows{
+		Names:  input.NewNames([]string{"rare", "sparse"}),
 		Values: []ml.Row{{ml.Number(1), ml.Number(1)}, {ml.Parse(""), ml.Parse("")}},
 	}
 	for feature, want := range map[string][]bool{

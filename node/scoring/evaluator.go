@@ -23,8 +23,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/consensus"
@@ -55,9 +55,9 @@ type Config struct {
 type Evaluator struct {
 	Config
 	team         *team.Team
-	initialCard  ml.Card     // this node's card at startup; its columns may be renamed later
-	groups       *groups.Set // clusters of the training rows; nil if this node does not publish them
-	groupColumns []ml.Column // the columns of their centroids
+	initialCard  ml.Card        // this node's card at startup; its columns may be renamed later
+	groups       *centroids.Set // clusters of the training rows; nil if this node does not publish them
+	groupColumns []ml.Column    // the columns of their centroids
 	votes        collect.Cache
 	rechecks     rechecks
 	last         atomic.Pointer[validation.Result]

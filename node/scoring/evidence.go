@@ -10,7 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/collect"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
@@ -31,7 +31,7 @@ type LabelledRow struct {
 type HiddenTest interface {
 	// Evidence returns the rows, their targets, and the votes by row and voter. units gives related rows the same number,
 	// or is nil.
-	Evidence(v *team.View) (asked question.Rows, targets []string, votes [][]vote.Ballot, units []int32)
+	Evidence(v *team.View) (asked input.Rows, targets []string, votes [][]vote.Ballot, units []int32)
 	// SetFolds assigns those rows to cross-validation folds.
 	SetFolds(rows []validation.Row)
 }
@@ -96,7 +96,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	}
 	votes := e.askLabelled(ctx, v, q, labelled)
 	ev.LabelledCount = len(labelled)
-	ev.LabelledColumns = e.givenColumns(question.Rows{Names: q.Names, Values: q.Values[len(others):]})
+	ev.LabelledColumns = e.givenColumns(input.Rows{Names: q.Names, Values: q.Values[len(others):]})
 	persons := personGroups{table: e.Table, numbers: map[string]int{}}
 	for k, row := range e.sentRows(ev, e.HeldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
@@ -145,7 +145,7 @@ func (e *Evaluator) askLabelled(
 // sentRows prepares for scoring the votes on rows that were sent to members: labelled rows, a hidden test or a test file.
 // If such a row is also in this node's table, members with the same table were trained on it, so their out-of-fold votes
 // from ev.Table replace their replies. Missing ones are not requested: that would reveal which sent rows are in the table.
-func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []validation.Row {
+func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, asked input.Rows, answers []string, votes [][]vote.Ballot) []validation.Row {
 	if asked.Len() == 0 {
 		return nil
 	}
@@ -186,7 +186,7 @@ func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, as
 
 // newRows calls validation.NewRow for each row. inTable has each row's index in this node's training table, or -1. The index is
 // needed so that a training row does not count as its own neighbour when its similarity to the training data is measured.
-func (e *Evaluator) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []validation.Row {
+func (e *Evaluator) newRows(v *team.View, asked input.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {
 		groups[k] = e.groups.Of(row)

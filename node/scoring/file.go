@@ -12,7 +12,7 @@ import (
 	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/collect"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
@@ -27,7 +27,7 @@ const fileBatchRows = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its true targets.
 func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o consensus.Options) (*api.Evaluation, error) {
-	file, err := question.OpenTest(v.Schema.Card.Card, q)
+	file, err := input.OpenTest(v.Schema.Card.Card, q)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 }
 
 // isMostlyLabelled reports whether over half of a chunk's rows are labelled rows too. Each of these matches only once.
-func (e *Evaluator) isMostlyLabelled(part *question.Chunk) bool {
+func (e *Evaluator) isMostlyLabelled(part *input.Chunk) bool {
 	unmatched, matches := map[uint64]int{}, 0
 	for _, row := range slices.Concat(e.Labelled()) {
 		unmatched[collect.Hash(row.Features)]++
@@ -112,7 +112,7 @@ func (e *Evaluator) isMostlyLabelled(part *question.Chunk) bool {
 }
 
 // scoredWithout names the features that each member lacked when it voted on rows.
-func scoredWithout(v *team.View, rows question.Rows, votes [][]vote.Ballot) (found []api.EvaluationFinding) {
+func scoredWithout(v *team.View, rows input.Rows, votes [][]vote.Ballot) (found []api.EvaluationFinding) {
 	for j, m := range v.Voters {
 		hasVoted := slices.ContainsFunc(votes, func(row []vote.Ballot) bool { return row[j].Abstain == "" })
 		if !m.CanVote() || !hasVoted || m.Copy.IsAnswers() {

@@ -4,7 +4,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/validation"
 )
@@ -19,7 +19,7 @@ type personGroups struct {
 }
 
 // setCase gives row the Case of its person. cell returns the row's text in one of the columns.
-func (p *personGroups) setCase(row *validation.Row, columns question.Names, cell func(column int) string) {
+func (p *personGroups) setCase(row *validation.Row, columns input.Names, cell func(column int) string) {
 	if p.table == nil || p.table.Persons == nil {
 		return
 	}

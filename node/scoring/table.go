@@ -9,7 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/collect"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -121,7 +121,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 
 // onLentMeans collects votes for members that lent only their answers, in case they cannot be asked about this node's
 // cluster means. Lent predictions include one for each of the lender's own cluster means; a row gets that of the nearest mean.
-func (e *Evaluator) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows question.Rows, inTable []int) [][]vote.Ballot {
+func (e *Evaluator) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows input.Rows, inTable []int) [][]vote.Ballot {
 	q := collect.Questions{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
 	q.Answerers = func(m *team.Member) []*team.Member {
 		if rough := m.ByNearestGroup(); rough != nil && needs[m] {
@@ -146,7 +146,7 @@ func (e *Evaluator) groupOf(row int) int {
 
 // ownRows pairs the votes on this node's table with the true targets, for scoring. It drops rows whose answer no model can
 // give.
-func (e *Evaluator) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []validation.Row {
+func (e *Evaluator) ownRows(v *team.View, asked input.Rows, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	answers := make([]string, len(inTable))
 	for k, row := range inTable {
 		answers[k] = e.Table.Answer(row)
@@ -221,14 +221,14 @@ func (e *Evaluator) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, e
 	return own, err
 }
 
-func (e *Evaluator) tableRows(v *team.View, inTable []int) question.Rows {
+func (e *Evaluator) tableRows(v *team.View, inTable []int) input.Rows {
 	row := func(k int) ml.Row { return e.Table.Cells(inTable[k]) }
 	return e.asQuestions(v, e.Table.Columns, e.Table.Constant, len(inTable), row)
 }
 
 // asQuestions returns n rows in the form in which a user would send them: with the constant columns added, and with the
 // current column names of this node's model.
-func (e *Evaluator) asQuestions(v *team.View, columns, constant []ml.Column, n int, row func(int) ml.Row) question.Rows {
+func (e *Evaluator) asQuestions(v *team.View, columns, constant []ml.Column, n int, row func(int) ml.Row) input.Rows {
 	names := ml.Names(slices.Concat(columns, constant))
 	for j, name := range names {
 		if !v.Self.Names.Has(name) && len(e.initialCard.Columns) == len(v.Self.Columns) && e.initialCard.Find(name) >= 0 {
@@ -239,7 +239,7 @@ func (e *Evaluator) asQuestions(v *team.View, columns, constant []ml.Column, n i
 	for _, c := range constant {
 		rest = append(rest, ml.Parse(c.Example()))
 	}
-	asked := question.Rows{Names: question.NewNames(names)}
+	asked := input.Rows{Names: input.NewNames(names)}
 	for i := range n {
 		asked.Values = append(asked.Values, slices.Concat(row(i), rest))
 	}

@@ -13,7 +13,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/api/columnar"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -41,7 +41,7 @@ func decodeColumnar(c *gin.Context, meta any) ([]ml.Row, error) {
 }
 
 // columnarRows is questionRows for a request in the columnar format.
-func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
+func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, asked input.Rows, err error) {
 	var meta columnarMeta
 	rows, err := decodeColumnar(c, &meta)
 	if err != nil {
@@ -68,7 +68,7 @@ func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, ask
 	if err := s.admitTable(c, v, len(rows), slices.Values(meta.Names)); err != nil {
 		return q, asked, err
 	}
-	asked, err = question.ReadColumns(v.Schema.Card.Card, v.Schema.Names, meta.Names, rows)
+	asked, err = input.ReadColumns(v.Schema.Card.Card, v.Schema.Names, meta.Names, rows)
 	return q, asked, err
 }
 

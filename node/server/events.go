@@ -8,12 +8,12 @@ import (
 
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // stream runs a round, and sends each vote as a server-sent event when it arrives, followed by the ensemble prediction.
-func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o consensus.Options, quorum int) {
+func (s *Server) stream(c *gin.Context, v *team.View, asked input.Rows, o consensus.Options, quorum int) {
 	o.OnVote = func(v api.Vote) { sendEvent(c, "vote", v) }
 	r := consensus.Ask(c.Request.Context(), v, asked, o)
 	if err := s.finishRound(c, r, quorum); err != nil {

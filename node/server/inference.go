@@ -13,7 +13,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -206,7 +206,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 	return inferenceReply{ModelName: model, ID: request.ID, Outputs: wanted}, nil
 }
 
-func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked question.Rows, given api.Options) ([]output, error) {
+func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked input.Rows, given api.Options) ([]output, error) {
 	o, err := s.ParseOptions(c, &given, nil)
 	if err != nil {
 		return nil, err
@@ -225,7 +225,7 @@ func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked question.Row
 	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), s.finishRound(c, r, given.Quorum)
 }
 
-func (s *Server) inferOwnModel(c *gin.Context, v *team.View, asked question.Rows, here bool) ([]output, error) {
+func (s *Server) inferOwnModel(c *gin.Context, v *team.View, asked input.Rows, here bool) ([]output, error) {
 	one, err := s.askOne(c, v, asked, here)
 	if err != nil {
 		return nil, err

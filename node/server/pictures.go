@@ -15,15 +15,15 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 const (
-	maxPictureBody = picture.MaxBytes + 64<<10 // an image plus the other form fields
-	pictureTimeout = time.Minute               // uploads from phones are slow
+	maxPictureBody = images.MaxBytes + 64<<10 // an image plus the other form fields
+	pictureTimeout = time.Minute              // uploads from phones are slow
 	maxFormParts   = 100
 )
 
@@ -41,7 +41,7 @@ func (s *Server) isPictureForm(c *gin.Context) bool {
 // readPictureForm reads a multipart form with images. Unlike ParseMultipartForm, it never writes a file.
 func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 	if c.Request.ContentLength > maxPictureBody {
-		return q, problem(http.StatusRequestEntityTooLarge, "cannot use the image: "+picture.ErrTooLarge.Error())
+		return q, problem(http.StatusRequestEntityTooLarge, "cannot use the image: "+images.ErrTooLarge.Error())
 	}
 	given := c.Request.URL.Query()
 	form, err := c.Request.MultipartReader()
@@ -52,7 +52,7 @@ func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 		}
 		var content []byte
 		if content, err = io.ReadAll(part); part.FileName() != "" {
-			q.Instances = append(q.Instances, api.Features{List: ml.Row{ml.Text(picture.Inline(content))}})
+			q.Instances = append(q.Instances, api.Features{List: ml.Row{ml.Text(images.Inline(content))}})
 		} else {
 			given.Add(part.FormName(), string(content))
 		}
@@ -72,26 +72,26 @@ func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 }
 
 // pictureRows reads rows that have one value each, the image.
-func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
-	if len(features) > question.MaxPictures {
-		return question.Rows{}, fmt.Errorf("%d images are too many: send at most %d at once", len(features), question.MaxPictures)
+func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Features) (input.Rows, error) {
+	if len(features) > input.MaxPictures {
+		return input.Rows{}, fmt.Errorf("%d images are too many: send at most %d at once", len(features), input.MaxPictures)
 	}
 	var cells []string
 	for _, f := range features {
 		values := slices.AppendSeq(f.List, maps.Values(f.ByName))
 		if len(values) != 1 {
-			return question.Rows{}, errors.New(howToAsk)
+			return input.Rows{}, errors.New(howToAsk)
 		}
 		cells = append(cells, values[0].String())
 	}
 	if err := s.checkLinks(c, cells); err != nil {
-		return question.Rows{}, err
+		return input.Rows{}, err
 	}
-	ctx := picture.For(c.Request.Context(), v.Schema.Card.Card)
+	ctx := images.For(c.Request.Context(), v.Schema.Card.Card)
 	if !s.HasPassword(c.Request) {
-		ctx = picture.Untrusted(ctx)
+		ctx = images.Untrusted(ctx)
 	}
-	asked, problems := question.FromPictures(ctx, cells, v.NeedsPixels())
+	asked, problems := input.FromPictures(ctx, cells, v.NeedsPixels())
 	if i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); i >= 0 {
 		return asked, fmt.Errorf("cannot use image %d: %w", i+1, problems[i])
 	}
@@ -100,7 +100,7 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 
 // checkLinks refuses cells that refer to local files, unless the owner sent them.
 func (s *Server) checkLinks(c *gin.Context, cells []string) error {
-	if slices.ContainsFunc(cells, picture.IsLink) && !s.HasPassword(c.Request) {
+	if slices.ContainsFunc(cells, images.IsLink) && !s.HasPassword(c.Request) {
 		return problem(http.StatusUnauthorized, "a link to a file needs the password: send the image itself")
 	}
 	return nil
@@ -111,15 +111,15 @@ func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
 	if s.HasPassword(c.Request) {
 		return nil
 	}
-	ctx, size := picture.Untrusted(c.Request.Context()), 0
+	ctx, size := images.Untrusted(c.Request.Context()), 0
 	for i, cell := range cells {
 		if cell == "" { // this row has no image
 			continue
 		}
-		if cells[i], err = picture.Shrink(ctx, cell); err != nil {
+		if cells[i], err = images.Shrink(ctx, cell); err != nil {
 			return fmt.Errorf("cannot use image %d: %w", i+1, err)
 		}
-		if size += len(cells[i]); size > picture.MaxBytes {
+		if size += len(cells[i]); size > images.MaxBytes {
 			return fmt.Errorf("these images are too large without the password: send at most %d at once", max(1, i))
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team"
 )
@@ -32,7 +32,7 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 }
 
 // askOne asks this node's model, or the member in the path /via/:id.
-func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here bool) (*consensus.SingleAnswer, error) {
+func (s *Server) askOne(c *gin.Context, v *team.View, asked input.Rows, here bool) (*consensus.SingleAnswer, error) {
 	id := c.Param("id")
 	one, err := consensus.AskOne(c.Request.Context(), v, id, asked, here)
 	switch {

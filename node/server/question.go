@@ -17,12 +17,12 @@ import (
 	"caucus/ml"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // questionRows parses a prediction request, and returns it with the rows to predict.
-func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
+func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, asked input.Rows, err error) {
 	if isColumnar(c) {
 		return s.columnarRows(c, v)
 	}
@@ -94,16 +94,16 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 }
 
 // Rows converts a request's features to rows. It limits their number.
-func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
+func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (input.Rows, error) {
 	if v.Schema.IsPictures() {
 		return s.pictureRows(c, v, features)
 	}
 	if err := s.admitTable(c, v, len(features), namesIn(features)); err != nil {
-		return question.Rows{}, err
+		return input.Rows{}, err
 	}
 	for i, f := range features {
 		if len(f.List)+len(f.ByName) == 0 { // a tiny request could hold thousands of empty rows
-			return question.Rows{}, fmt.Errorf("row %d has no values", i+1)
+			return input.Rows{}, fmt.Errorf("row %d has no values", i+1)
 		}
 	}
 	return v.Rows(features)

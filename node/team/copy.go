@@ -9,7 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/ml/rowmatch"
 )
 
@@ -42,8 +42,8 @@ type Answers interface {
 	DifferingColumn(rows []ml.Row) string // names the column that keeps rows from being found, if that is known
 	// WithIDs returns Answers for exactly these rows, which also match by id. ok is false if the ids mean other rows.
 	WithIDs(rows []ml.Row, ids []string, lent rowmatch.Association) (_ ml.Model, ok bool)
-	Needs(column int) bool               // reports whether this column is part of the key for looking up a row
-	ByNearestGroup(*groups.Set) ml.Model // gives the prediction for the nearest cluster mean, for evaluation; may be nil
+	Needs(column int) bool                  // reports whether this column is part of the key for looking up a row
+	ByNearestGroup(*centroids.Set) ml.Model // gives the prediction for the nearest cluster mean, for evaluation; may be nil
 }
 
 // IsAnswers reports whether the copy holds stored predictions (Answers) instead of a model. c may be nil.

@@ -8,10 +8,10 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/ml/train"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team/compare"
 	"caucus/node/vote/weight"
@@ -60,7 +60,7 @@ type Answerer struct {
 // A Profile is a member's model card, plus values derived from it for comparing the member with others.
 type Profile struct {
 	Card
-	Names      question.Names // finds a column by its name
+	Names      input.Names // finds a column by its name
 	Importance weight.Importance
 	model      ml.Model // this node's model, or a remote one; nil if the card was invalid
 	version    uint32
@@ -75,9 +75,9 @@ type Profile struct {
 // A Card describes a member's model and data to its teammates. Non-members see only the embedded ml.Card.
 type Card struct {
 	ml.Card
-	Format int         `json:"format"`
-	Groups *groups.Set `json:"summary,omitempty"`
-	Lends  bool        `json:"lends,omitempty"` // teammates may fetch a copy of the model
+	Format int            `json:"format"`
+	Groups *centroids.Set `json:"summary,omitempty"`
+	Lends  bool           `json:"lends,omitempty"` // teammates may fetch a copy of the model
 
 	// MembersOnly tells each teammate to hide this member's votes, lent model and column ranges from clients that lack that
 	// teammate's password. Since format 4.
@@ -126,7 +126,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 		card.RowIDs = nil
 	}
 	card.Order = card.Order[:min(len(card.Order), 32)]
-	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
+	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: input.NamesOf(card.Columns)}
 	p.builtIn = p.IsBuiltIn()
 	p.paces = &paces{}
 	p.Importance = weight.ImportanceOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges

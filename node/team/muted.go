@@ -5,7 +5,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/internal/advice"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // IDs is a set of members.
@@ -45,7 +45,7 @@ func (t Trust) MutedNote(members ...*Member) string {
 	case 1:
 		return names[0] + " is " + t.mutedBecause()
 	}
-	return question.WithAnd(names) + " are " + t.mutedBecause()
+	return input.WithAnd(names) + " are " + t.mutedBecause()
 }
 
 func (t Trust) mutedAmong(members []*Member) (muted []*Member) {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // picturesSince is the first release that knows images.
@@ -47,8 +47,8 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout ti
 	for next := 0; next < len(asked); {
 		var files []ml.Row
 		var indexes []int
-		for size := 0; next < len(asked) && size < messageBytes && len(files) < question.MaxPictures; next++ {
-			if cell, _ := picture.Pixels(ctx, asked[next].At(0).String()); cell != "" { // abstain if the file is gone
+		for size := 0; next < len(asked) && size < messageBytes && len(files) < input.MaxPictures; next++ {
+			if cell, _ := images.Pixels(ctx, asked[next].At(0).String()); cell != "" { // abstain if the file is gone
 				files, indexes, size = append(files, ml.Row{ml.Text(cell)}), append(indexes, next), size+len(cell)
 			}
 		}

@@ -6,12 +6,12 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // Rows parses the rows of a request, using the columns of v.Schema.
-func (v *View) Rows(features []api.Features) (question.Rows, error) {
-	return question.Read(v.Schema.Card.Card, v.Schema.Names, features)
+func (v *View) Rows(features []api.Features) (input.Rows, error) {
+	return input.Read(v.Schema.Card.Card, v.Schema.Names, features)
 }
 
 // usualNumbers returns, for each column of v.Schema, the range of numbers that all voters can take without conversion; see
@@ -36,7 +36,7 @@ func (v *View) usualNumbers() []ml.Span {
 
 // IsUsual reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is the common
 // case, in which a round skips the conversion and the checks for each member.
-func (v *View) IsUsual(asked question.Rows) bool {
+func (v *View) IsUsual(asked input.Rows) bool {
 	if v.usual == nil || asked.FromFile || asked.Padded != nil || !slices.Equal(asked.List, v.Schema.Names.List) {
 		return false
 	}
@@ -54,7 +54,7 @@ func (v *View) IsUsual(asked question.Rows) bool {
 }
 
 // OfflineExpert names an offline member that has most of the training rows similar to row, or returns "".
-func (v *View) OfflineExpert(row question.Rows) string {
+func (v *View) OfflineExpert(row input.Rows) string {
 	if v.missed == nil {
 		return ""
 	}

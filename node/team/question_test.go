@@ -6,7 +6,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // A usual question skips all reading. So reading must not change it for any voter.
@@ -41,7 +41,7 @@ func TestUsualQuestions(t *testing.T) {
 		{"a number among words", "70", false, words},
 	} {
 		v := build(c.change)
-		asked := question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Parse(c.value)}}}
+		asked := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Parse(c.value)}}}
 		if got := v.IsUsual(asked); got != c.usual {
 			t.Errorf("%s: usual is %v", c.name, got)
 		}
@@ -56,7 +56,7 @@ func TestUsualQuestions(t *testing.T) {
 func TestAValueThatOnlyTeammatesKnow(t *testing.T) {
 	v := build(func(_, _, cy *mate) { cy.card.Columns[0] = ml.Column{Name: "weight", Min: 60, Max: 61, Typical: 60} })
 	for asked, want := range map[float64]float64{62: 62, 80: 66, 20: 55, 7000: 7000} {
-		got := v.Similarity().RowsFor(2, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(asked)}}})
+		got := v.Similarity().RowsFor(2, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(asked)}}})
 		if got[0][0] != ml.Number(want) {
 			t.Errorf("for %v, cy gets %v, want %v", asked, got[0][0], want)
 		}

@@ -5,7 +5,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // RowIDs is on the card of a member that matches rows by an id column (--id). It has no id.
@@ -29,11 +29,11 @@ func (c Card) IDColumn() string {
 }
 
 // IsTrainingRow reports for each asked row whether it is the row of this node's table that has its id.
-type IsTrainingRow func(asked question.Rows, ids []string) []bool
+type IsTrainingRow func(asked input.Rows, ids []string) []bool
 
 // IDsOf returns the id under which each asked row may be found in lent predictions, or "". It returns nil if this node has no
 // id column, or the rows lack it. A training row gets "", because a test row may have the same id.
-func (v *View) IDsOf(asked question.Rows) []string {
+func (v *View) IDsOf(asked input.Rows) []string {
 	if v.Self.RowIDs == nil {
 		return nil
 	}

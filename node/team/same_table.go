@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // A Match grades the evidence that two members were trained on the same table. SameGroups or higher means the same table.
@@ -70,7 +70,7 @@ func (p *Profile) MismatchedColumn(other *Profile) (column string, lacks bool) {
 }
 
 // Lacks names a column that p's model may rely on but that is missing from the given columns, or returns "".
-func (p *Profile) Lacks(asked question.Names) string {
+func (p *Profile) Lacks(asked input.Names) string {
 	const maxSpare = 10 // many unimportant columns can be important together
 	for n, j := range p.Lacking(asked) {
 		if _, isSpare := slices.BinarySearch(p.Spare, j); !isSpare || n == maxSpare {
@@ -81,7 +81,7 @@ func (p *Profile) Lacks(asked question.Names) string {
 }
 
 // Lacking returns the indexes of all of p's columns that are missing from the given columns, whether important or not.
-func (p *Profile) Lacking(asked question.Names) (indexes []int) {
+func (p *Profile) Lacking(asked input.Names) (indexes []int) {
 	for j, c := range p.Columns {
 		isDummyOf := func(name string) bool {
 			return strings.HasPrefix(ml.ColumnKey(c.Name), ml.ColumnKey(name)) && p.Names.Find(name) < 0 && p.Names.Has(name)

@@ -9,7 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team/compare"
 )
 
@@ -47,7 +47,7 @@ func otherTarget(a, b *Profile) string {
 		return "the classes of one of the two models are not known yet"
 	}
 	if !shareLabel(a, b) && (x == "" || y == "" || ml.AreNumbers(a.Labels) != ml.AreNumbers(b.Labels)) {
-		return fmt.Sprintf("its classes are %s, and this node's are %s. Use the same class labels in both tables", question.ListNames(b.Labels), question.ListNames(a.Labels))
+		return fmt.Sprintf("its classes are %s, and this node's are %s. Use the same class labels in both tables", input.ListNames(b.Labels), input.ListNames(a.Labels))
 	}
 	return ""
 }
@@ -58,7 +58,7 @@ func differentKinds(a, b *Profile) string {
 		if p.Number != nil {
 			return "a number (regression)"
 		}
-		return "the classes " + question.ListNames(p.Labels)
+		return "the classes " + input.ListNames(p.Labels)
 	}
 	return fmt.Sprintf("it predicts %s, and this node predicts %s. Both need the same task: classification or regression", what(b), what(a))
 }
@@ -179,7 +179,7 @@ func (m *Member) file() *compare.File {
 	}
 	if m.IsPictures() {
 		f.Card = f.ForDisplay()
-		f.Names = question.NamesOf(f.Columns)
+		f.Names = input.NamesOf(f.Columns)
 	}
 	return f
 }

@@ -8,7 +8,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/team/compare"
 	"caucus/node/vote/weight"
@@ -92,7 +92,7 @@ type Credit struct {
 }
 
 // fits reports whether c has one valid score for each cluster of rows in s. Both may be untrusted input from another node.
-func (c Credit) fits(s *groups.Set) bool {
+func (c Credit) fits(s *centroids.Set) bool {
 	outside := func(x float64) bool { return !(x >= 0 && x <= 1) }
 	return s != nil && len(c.Right) == len(s.Rows) && !slices.ContainsFunc(c.Right, outside)
 }

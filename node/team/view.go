@@ -10,7 +10,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team/compare"
 	"caucus/node/vote/similarity"
@@ -137,7 +137,7 @@ func Build(f Facts) *View {
 		v.Notes = append(v.Notes, m.Name+": "+m.NamesakeNote())
 	}
 	if outdated != nil {
-		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
+		v.Notes = append(v.Notes, input.ListNames(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
 	v.Notes = append(v.Notes, v.noGainNotes()...)
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })

@@ -10,8 +10,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/groups"
-	"caucus/node/question"
+	"caucus/ml/centroids"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -35,7 +35,7 @@ func build(change func(ana, bo, cy *mate)) *team.View {
 			Member: cluster.Member{ID: identity.ID(name), Name: name, Online: true, Since: time.Date(2026, 1, 1, 10, 32, 0, 0, time.UTC)},
 			card: team.Card{
 				Card:   ml.Card{Target: "grade", Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "weight", Min: 40, Max: 90, Typical: 60}}},
-				Format: 3, Lends: true, Groups: &groups.Set{Rows: []int{50}, Means: [][]float64{{0.1}}},
+				Format: 3, Lends: true, Groups: &centroids.Set{Rows: []int{50}, Means: [][]float64{{0.1}}},
 			},
 		})
 	}
@@ -115,7 +115,7 @@ func TestWhatBecomesOfAMember(t *testing.T) {
 func TestWhoIsAwayAndKnowsBest(t *testing.T) {
 	v := build(func(_, _, cy *mate) { cy.gone, cy.card.Groups.Means[0][0] = true, 0.9 })
 	for weight, want := range map[float64]string{45: "", 85: "cy"} {
-		if got := v.OfflineExpert(question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(weight)}}}); got != want {
+		if got := v.OfflineExpert(input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(weight)}}}); got != want {
 			t.Errorf("%v: got %q, want %q", weight, got, want)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
@@ -94,7 +94,7 @@ func (v *View) LabelledScore(m *Member) *api.LabelledScore {
 
 // sharesOfAnyRow returns each voter's share of a prediction for a row that is equally near to all training rows.
 func (v *View) sharesOfAnyRow() []float64 {
-	anywhere := question.Rows{Names: v.Self.Names, Values: []ml.Row{make(ml.Row, len(v.Self.Columns))}}
+	anywhere := input.Rows{Names: v.Self.Names, Values: []ml.Row{make(ml.Row, len(v.Self.Columns))}}
 	similarity := v.Similarity().Locate(anywhere, nil)[0].Weights
 	neutral := vote.Ballot{Probabilities: slices.Repeat([]float64{1 / float64(len(v.Labels))}, len(v.Labels))}
 	votes := slices.Repeat([]vote.Ballot{{Abstain: "it cannot vote"}}, len(v.Voters))
@@ -132,7 +132,7 @@ func (v *View) copiesNotes() (notes []string) {
 	}
 	for _, copies := range names[1:] {
 		if len(copies) > 1 {
-			notes = append(notes, question.WithAnd(copies)+" are copies of one model, and share one vote")
+			notes = append(notes, input.WithAnd(copies)+" are copies of one model, and share one vote")
 		}
 	}
 	return notes

@@ -10,7 +10,7 @@ import (
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/model/bridge"
 	"caucus/node/model/llm"
 	"caucus/node/model/upstream"
@@ -21,7 +21,7 @@ func namesOfServer(m Spec, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
-		if files, _, err := picture.Labelled(m.Data, picture.Train); err == nil { // fails if the data is a list, not a folder
+		if files, _, err := images.Labelled(m.Data, images.Train); err == nil { // fails if the data is a list, not a folder
 			o.Pictures = files
 		}
 	case t != nil:

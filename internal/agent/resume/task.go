@@ -8,7 +8,7 @@ import (
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/tablefile"
 	"caucus/node"
 )
@@ -34,10 +34,10 @@ func TaskReader(term *terminal.Terminal, load func(string) (ml.Model, error)) fu
 }
 
 func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string, load func(string) (ml.Model, error)) settings.Task {
-	if picture.IsFolder(s.Data) { // don't read the pictures: that is slow, and the task is always the same
-		return settings.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn()))}
+	if images.IsFolder(s.Data) { // don't read the pictures: that is slow, and the task is always the same
+		return settings.Task{Target: ml.PictureTarget, Columns: ml.Names(append(images.EmbeddingColumns(), ml.PictureColumn()))}
 	}
-	if info, err := os.Stat(s.Data); err == nil && picture.IsFile(info) { // skip pipes: reading one would leave nothing for the node
+	if info, err := os.Stat(s.Data); err == nil && images.IsFile(info) { // skip pipes: reading one would leave nothing for the node
 		o := dataset.Options{Label: s.Label, As: s.As, TeamLabels: teamLabels, Layout: tablefile.Layout{Sheet: s.Sheet, Progress: term.Progress("reading")}}
 		o.ForApp = s.IsExternal()
 		o.Drop = s.Drop

@@ -16,7 +16,7 @@ import (
 
 	"caucus/internal/output"
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
@@ -49,7 +49,7 @@ type job struct {
 	card    api.Card
 	client  *api.Client
 	options api.Options
-	input   *input
+	input   *openedFile
 	format  format
 	in      *tablefile.Reader
 	forms   []table.Form // each input column's number or date format; nil if the input is a pipe
@@ -66,7 +66,7 @@ type job struct {
 	skipped   ml.Row    // the input row that nextCopied has read last
 	waitShown time.Time // when showWaiting last printed
 
-	pictures []picture.File // one image per input row, if the team predicts from images
+	pictures []images.File // one image per input row, if the team predicts from images
 	progress func(part float64)
 }
 

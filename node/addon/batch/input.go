@@ -13,29 +13,29 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/tablefile"
 )
 
 // Stdin is the path that means standard input.
 const Stdin = "-"
 
-// An input is an opened file, folder or pipe.
-type input struct {
+// An openedFile is an opened file, folder or pipe.
+type openedFile struct {
 	file  *os.File
 	pipe  io.Reader // replaces file if that can be read only once
 	size  int64
 	close func()
 }
 
-func openPath(path string) (*input, error) {
-	in := &input{file: os.Stdin, close: func() {}}
+func openPath(path string) (*openedFile, error) {
+	in := &openedFile{file: os.Stdin, close: func() {}}
 	if path != Stdin {
 		file, err := os.Open(path)
 		if err != nil {
 			return nil, explainPath(path, err)
 		}
-		in = &input{file: file, close: func() { file.Close() }}
+		in = &openedFile{file: file, close: func() { file.Close() }}
 	}
 	info, err := in.file.Stat()
 	if err != nil {
@@ -43,7 +43,7 @@ func openPath(path string) (*input, error) {
 		return nil, err
 	}
 	offset, _ := in.file.Seek(0, io.SeekCurrent) // a script may have read the first lines of standard input
-	if info.IsDir() || picture.IsFile(info) && offset == 0 {
+	if info.IsDir() || images.IsFile(info) && offset == 0 {
 		in.size = info.Size()
 		return in, nil
 	}
@@ -69,14 +69,14 @@ func explainPath(path string, err error) error {
 }
 
 // spool copies piped Parquet to a temporary file, since its metadata is at the end.
-func spool(pipe io.Reader) (*input, error) {
+func spool(pipe io.Reader) (*openedFile, error) {
 	const failed = "copying the piped Parquet file: %w. Name the file instead, or set TMPDIR"
 	file, err := os.CreateTemp("", "caucus-*.parquet")
 	if err != nil {
 		return nil, fmt.Errorf(failed, err)
 	}
 	isRemoved := os.Remove(file.Name()) == nil // so a killed process leaves nothing, except on Windows
-	in := &input{file: file, close: func() {
+	in := &openedFile{file: file, close: func() {
 		file.Close()
 		if !isRemoved {
 			os.Remove(file.Name())
@@ -90,7 +90,7 @@ func spool(pipe io.Reader) (*input, error) {
 }
 
 // rows returns a reader at the first row, which replaces any earlier one. For a pipe, call it only once.
-func (in *input) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
+func (in *openedFile) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
 	if in.pipe != nil {
 		return tablefile.Open(in.pipe, layout)
 	}
@@ -102,7 +102,7 @@ func (in *input) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
 }
 
 // excerpt returns nil if the first rows cannot be read. Reading all rows then reports the error.
-func (in *input) excerpt(layout tablefile.Layout) (e *excerpt) {
+func (in *openedFile) excerpt(layout tablefile.Layout) (e *excerpt) {
 	if in.pipe != nil {
 		e, in.pipe = peekExcerpt(in.pipe, layout)
 	} else if _, err := in.file.Seek(0, io.SeekStart); err == nil {
@@ -118,7 +118,7 @@ func (j *job) openInput(ctx context.Context) (err error) {
 		return j.openPictures(ctx, j.input.file)
 	}
 	j.Layout.Partitioned = true
-	if picture.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasPictures(j.Data) {
+	if images.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasPictures(j.Data) {
 		return ErrNoPictures
 	}
 	j.Layout.Names = ml.Names(j.card.Columns)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/tablefile"
 )
 
@@ -19,7 +19,7 @@ func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
 		"id,cat,dog 8,0.5,0.5":       `needs a column "id"`,
 	} {
 		names, row, _ := strings.Cut(text, " ")
-		s := sample{excerpt: excerpt{names: strings.Split(names, ","), separator: ','}, folder: []picture.File{{Path: "test/7.jpg"}}}
+		s := sample{excerpt: excerpt{names: strings.Split(names, ","), separator: ','}, folder: []images.File{{Path: "test/7.jpg"}}}
 		s.Say, s.card.Target = func(string, ...any) {}, "label"
 		for cell := range strings.SplitSeq(row, ",") {
 			s.values = append(s.values, []string{cell})

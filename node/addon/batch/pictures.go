@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
@@ -21,26 +21,26 @@ const picturesPerRequest = 16
 // ErrNoPictures is returned if the input is images, but the team predicts from a table.
 var ErrNoPictures = errors.New("the team uses tabular data. To classify images, start a node with a folder: caucus serve photos/")
 
-// pictureCells encodes each image for a request (see picture.Cell). An unreadable one gets an empty cell and a note.
-func pictureCells(ctx context.Context, c *api.Client, files []picture.File) (cells, notes []string) {
-	return picture.Each(files, nil, func(path string) (string, error) { return picture.Cell(ctx, path, c.IsLocal) })
+// pictureCells encodes each image for a request (see images.Cell). An unreadable one gets an empty cell and a note.
+func pictureCells(ctx context.Context, c *api.Client, files []images.File) (cells, notes []string) {
+	return images.Each(files, nil, func(path string) (string, error) { return images.Cell(ctx, path, c.IsLocal) })
 }
 
 // testPictures reads a labelled test set of images from a folder, or from a table that lists them.
 func testPictures(ctx context.Context, c *api.Client, path, column string, persisted bool) (test api.TestTable, notes []string, err error) {
-	var files []picture.File
+	var files []images.File
 	var leftOut []string
-	if picture.IsFolder(path) {
-		files, notes, err = picture.Labelled(path, picture.Test)
+	if images.IsFolder(path) {
+		files, notes, err = images.Labelled(path, images.Test)
 	} else {
 		test.Here = !persisted && staysLocal(ctx, c)
 		files, err = listed(path, column, test.Here)
-		files, notes = picture.WithLabel(files)
+		files, notes = images.WithLabel(files)
 	}
 	if err != nil {
 		return test, nil, err
 	}
-	test.CSV = picture.Names(files, 2)
+	test.CSV = images.Names(files, 2)
 	test.Pictures, leftOut = pictureCells(ctx, c, files)
 	return test, append(notes, leftOut...), nil
 }
@@ -58,23 +58,23 @@ func staysLocal(ctx context.Context, c *api.Client) bool {
 
 // listed returns the image files named in the table at path. Unless stayHere is set, they may be sent to other machines,
 // so files outside the table's folder are refused.
-func listed(path, label string, stayHere bool) ([]picture.File, error) {
-	files, err := picture.Listed(path, label, nil)
+func listed(path, label string, stayHere bool) ([]images.File, error) {
+	files, err := images.Listed(path, label, nil)
 	if files == nil && err == nil {
 		err = errors.New("the team classifies images, but this table names no image files next to it. Name a folder of images")
 	}
 	if err != nil || stayHere {
 		return files, err
 	}
-	return files, picture.CheckInside(path, files)
+	return files, images.CheckInside(path, files)
 }
 
 // openPictures is openInput for a team that predicts from images. For a folder, the input rows are the file names.
 func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 	var rows io.Reader = file
-	if picture.IsFolder(j.Data) || picture.HasExtension(j.Data) {
-		j.pictures, err = picture.All(j.Data)
-		rows = strings.NewReader(picture.Names(j.pictures, 1))
+	if images.IsFolder(j.Data) || images.HasExtension(j.Data) {
+		j.pictures, err = images.All(j.Data)
+		rows = strings.NewReader(images.Names(j.pictures, 1))
 		if j.sample != nil {
 			j.sample.folder = j.pictures
 		}
@@ -104,6 +104,6 @@ func (j *job) nextPictures(ctx context.Context, from, rows int) []string {
 
 // HasPictures reports whether path is a folder with images.
 func HasPictures(path string) bool {
-	files, _ := picture.All(path)
-	return picture.IsFolder(path) && files != nil
+	files, _ := images.All(path)
+	return images.IsFolder(path) && files != nil
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/server"
 )
 
@@ -36,7 +36,7 @@ func Start(srv *server.Server, files Uploads) UploadReader {
 }
 
 // readFile converts the table file in the request body to clean CSV.
-func (s UploadReader) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
+func (s UploadReader) readFile(c *gin.Context) (any, error) { return input.ReadFile(c.Request.Body) }
 
 // readUpload is like readFile, but also takes Parquet files and folders. It accepts these only from this machine, because the
 // code that parses them trusts the sizes that a file states about itself.
@@ -60,7 +60,7 @@ func (s UploadReader) readRemote(c *gin.Context) (*api.File, error) {
 	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.server.Team.Now().Schema.IsPictures() {
 		return nil, api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
 	}
-	return question.ReadFile(c.Request.Body)
+	return input.ReadFile(c.Request.Body)
 }
 
 // WithTest calls use with the labelled rows in the request body, and with notes on how they were read.

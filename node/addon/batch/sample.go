@@ -14,7 +14,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 )
@@ -37,10 +37,10 @@ type sample struct {
 
 	// These fields describe the model and the input.
 	card          ml.Card
-	labels        []string       // empty if the team predicts a number
-	probabilities bool           // the user passed --probabilities
-	input         *excerpt       // first rows of the input file; nil for a folder
-	folder        []picture.File // the input images, if the input is a folder
+	labels        []string      // empty if the team predicts a number
+	probabilities bool          // the user passed --probabilities
+	input         *excerpt      // first rows of the input file; nil for a folder
+	folder        []images.File // the input images, if the input is a folder
 
 	plan    plan
 	written outputStats
@@ -219,7 +219,7 @@ func (s *sample) hasAnswers(column int) bool {
 func (s *sample) pictureNamer(column int) func(path string) string {
 	stem := func(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 	for _, nameOf := range []func(string) string{filepath.Base, stem} {
-		if slices.ContainsFunc(s.folder, func(f picture.File) bool { return slices.Contains(s.values[column], nameOf(f.Path)) }) {
+		if slices.ContainsFunc(s.folder, func(f images.File) bool { return slices.Contains(s.values[column], nameOf(f.Path)) }) {
 			return nameOf
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // Settings says which training table a starting node gives to the members, and what it tests their models on.
@@ -311,7 +311,7 @@ func (c *change) makeOffer() {
 	}
 	c.Hidden = &Test{
 		IsHidden: true, path: c.Source.path, file: shared.pick(hiddenRows).clone(), label: c.answer, drawn: c.table.Drawn,
-		version: c.table.version(c.answer), lastVersion: c.old.version(c.answer), columns: question.NewNames(c.table.Names),
+		version: c.table.version(c.answer), lastVersion: c.old.version(c.answer), columns: input.NewNames(c.table.Names),
 	}
 	for _, name := range c.old.Targets {
 		if c.NewName(name) == c.answer {

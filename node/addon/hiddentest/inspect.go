@@ -9,7 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // inspect checks a test file for mistakes that would make its scores meaningless, and adds notes or returns an error.
@@ -17,7 +17,7 @@ func (t *Test) inspect(own ml.Card) error {
 	hasColumn := func(c ml.Column) bool { return t.asked.Has(c.Name) }
 	if !own.IsPictures() && len(own.Columns) > 0 && !slices.ContainsFunc(own.Columns, hasColumn) {
 		return fmt.Errorf("%s has the target, but none of the features (%s). Merge it with the file that has them",
-			t.path, question.ListNames(ml.Names(own.Columns)))
+			t.path, input.ListNames(ml.Names(own.Columns)))
 	}
 	answers := rowmatch.Count(t.answers)
 	if len(answers) == 1 {
@@ -34,7 +34,7 @@ func (t *Test) inspect(own ml.Card) error {
 	}
 	if unknown != nil {
 		t.Notes = append(t.Notes, fmt.Sprintf("your test set has %s of a class that your table lacks: %s. A model that was not trained on it gets them wrong",
-			ml.CountRows(rowsWithUnknown), question.ListNames(unknown)))
+			ml.CountRows(rowsWithUnknown), input.ListNames(unknown)))
 	}
 	if name := t.givenAwayBy(own); name != "" {
 		t.isGivenAway = true
@@ -50,7 +50,7 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 		return ""
 	}
 	facts := cmp.Or(own.Facts, &ml.Facts{})
-	given := t.asked.For(own, question.NamesOf(own.Columns))
+	given := t.asked.For(own, input.NamesOf(own.Columns))
 	for j, column := range own.Columns {
 		cells := make([]string, len(given))
 		for i, row := range given {

@@ -18,7 +18,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/scoring/collect"
 	"caucus/node/scoring/validation"
@@ -149,7 +149,7 @@ func otherTask(self, m *team.Member) string {
 	case m.Target != "" && self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(self.Target):
 		return fmt.Sprintf("it predicts %s, not %s", reach.Printable(m.Target, 60), self.Target)
 	case m.Labels != nil && self.Labels != nil:
-		return fmt.Sprintf("its classes or features differ from those of the test, whose classes are %s", question.ListNames(self.Labels))
+		return fmt.Sprintf("its classes or features differ from those of the test, whose classes are %s", input.ListNames(self.Labels))
 	}
 	return fmt.Sprintf(`its table does not match that of %s: "caucus compare" shows where`, self.Name)
 }
@@ -282,7 +282,7 @@ func (k *scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 // Evidence returns the hidden test as data for fitting the voting weights: its rows, their true labels, and the votes by
 // row and voter. units gives related rows (such as one person's) the same number, or is nil if all are independent. All
 // results are empty if this node owns no test.
-func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot, units []int32) {
+func (c *Contest) Evidence(v *team.View) (asked input.Rows, answers []string, all [][]vote.Ballot, units []int32) {
 	k := c.scorekeeper
 	if k == nil {
 		return asked, nil, nil, nil

@@ -7,7 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api/shell"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // News lists the consequences of changing the competition's table or test, which the test's owner must see or confirm.
@@ -176,5 +176,5 @@ func nameColumns(names []string) string {
 	if len(names) == 1 {
 		return "column " + names[0]
 	}
-	return "columns " + question.ListNames(names)
+	return "columns " + input.ListNames(names)
 }

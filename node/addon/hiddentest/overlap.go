@@ -7,7 +7,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/heldout"
 )
 
@@ -69,7 +69,7 @@ func similarRows(whole *dataset.Dataset, file *textTable) [][]int {
 	if test.makeInputs(card) != nil { // the file has no rows to look up, or is invalid, which OpenTest reports
 		return nil
 	}
-	return heldout.RowsOf(whole, test.asked.For(card, question.NamesOf(card.Columns)), test.answers)
+	return heldout.RowsOf(whole, test.asked.For(card, input.NamesOf(card.Columns)), test.answers)
 }
 
 // restoreByID undoes edits to test rows, so that they can be found in the full table: each test row gets the cells of the

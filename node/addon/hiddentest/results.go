@@ -15,7 +15,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -72,7 +72,7 @@ func (s State) findTest(t *Test) (index int, edits []string) {
 	if closest != nil {
 		edits = closest.countAllEdits(t.answer).phrases(t.isNumber)
 		t.cells, t.key = closest.merged(), s.Tests[found].Key
-		t.columns = question.NewNames(t.cells.Names)
+		t.columns = input.NewNames(t.cells.Names)
 		for k, row := range t.inFile {
 			t.ids[k] = t.cells.Rows[row].ID
 		}

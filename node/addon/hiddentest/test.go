@@ -11,12 +11,12 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // maxTested limits the rows that a test asks about. More would hardly make the score more precise.
@@ -28,14 +28,14 @@ type Test struct {
 	IsHidden bool     // the test was split off the competition's training table, and is not a separate file
 
 	path     string
-	file     *textTable     // the raw rows; nil after Prepare
-	label    string         // name of the target column; if empty, it is guessed as "caucus evaluate" does
-	pictures []string       // a link to each row's image; nil for a table
-	ids      []uint64       // private ID of each row; --drop does not change it, so the test stays the same test
-	version  uint64         // hash of the test's rows and their labels
-	table    string         // digest of the table that is handed out with the test, or ""
-	columns  question.Names // the columns that the file has or once had, under their latest names
-	warnings []string       // shown to everyone on the leaderboard
+	file     *textTable  // the raw rows; nil after Prepare
+	label    string      // name of the target column; if empty, it is guessed as "caucus evaluate" does
+	pictures []string    // a link to each row's image; nil for a table
+	ids      []uint64    // private ID of each row; --drop does not change it, so the test stays the same test
+	version  uint64      // hash of the test's rows and their labels
+	table    string      // digest of the table that is handed out with the test, or ""
+	columns  input.Names // the columns that the file has or once had, under their latest names
+	warnings []string    // shown to everyone on the leaderboard
 
 	// Set only if IsHidden.
 	drawn        []uint64 // IDs of the rows that were hidden when the competition began
@@ -55,7 +55,7 @@ type Test struct {
 
 // questions holds a test's rows in the form and order in which members are asked.
 type questions struct {
-	asked    question.Rows
+	asked    input.Rows
 	hashes   []uint64 // of each row of asked
 	answers  []string
 	target   string
@@ -72,7 +72,7 @@ type questions struct {
 func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *HandOut) (t *Test, err error) {
 	t = &Test{path: path}
 	t.setOffered(offered)
-	switch isFolder := picture.IsFolder(path) && tablefile.Parts(path) == nil; {
+	switch isFolder := images.IsFolder(path) && tablefile.Parts(path) == nil; {
 	case isFolder && !own.IsPictures():
 		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Use a file such as test.csv", path)
 	case own.IsPictures():
@@ -97,7 +97,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 		return err
 	}
 	t.cells = recordOf(file, file.counters())
-	t.columns = question.NewNames(file.names)
+	t.columns = input.NewNames(file.names)
 	t.ids, t.file = t.cells.keys(), file.without(drop...)
 	for i, id := range t.ids {
 		t.cells.Rows[i].ID = id
@@ -110,16 +110,16 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 		return fmt.Errorf("%s lacks the target column %s. Use a file that has it, or hand out your table (--hand-out), which holds out a test set", t.path, own.Target)
 	}
 	t.answer = t.file.names[answer]
-	known := question.NamesOf(own.Columns)
+	known := input.NamesOf(own.Columns)
 	t.unused = slices.DeleteFunc(slices.Clone(file.names), func(name string) bool {
-		return name == t.answer || known.Overlaps(question.NewNames([]string{name}))
+		return name == t.answer || known.Overlaps(input.NewNames([]string{name}))
 	})
 	others := slices.DeleteFunc(slices.Clone(t.unused), func(name string) bool {
 		return !slices.Contains(t.file.names, name) || offered != nil && ml.FindName(offered.Columns, name) >= 0
 	})
 	if len(others) > 0 {
 		t.file = t.file.without(others...)
-		t.Notes = append(t.Notes, "these test columns are not sent to members, since your model does not use them: "+question.ListNames(others))
+		t.Notes = append(t.Notes, "these test columns are not sent to members, since your model does not use them: "+input.ListNames(others))
 	}
 	return nil
 }
@@ -142,12 +142,12 @@ func (t *Test) note() string { return strings.Join(t.warnings, "; ") }
 func (t *Test) warn(warning string) { t.warnings = append(t.warnings, warning) }
 
 func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (err error) {
-	var files []picture.File
+	var files []images.File
 	if isFolder {
-		files, t.Notes, err = picture.Labelled(path, picture.Test)
-	} else if files, err = picture.Listed(path, "", nil); err == nil {
-		err = picture.CheckInside(path, files)
-		files, t.Notes = picture.WithLabel(files)
+		files, t.Notes, err = images.Labelled(path, images.Test)
+	} else if files, err = images.Listed(path, "", nil); err == nil {
+		err = images.CheckInside(path, files)
+		files, t.Notes = images.WithLabel(files)
 	}
 	if err == nil && files == nil {
 		return fmt.Errorf("this node classifies images, and %s has none. Use a folder with one subfolder per class", path)
@@ -155,7 +155,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 	names := []string{"picture", "label"}
 	t.file, t.label, t.answer = newTextTable(names, names), "label", "label"
 	for _, file := range files {
-		link, _ := picture.Cell(ctx, file.Path, true) // ignore the error: a row without a link is left out
+		link, _ := images.Cell(ctx, file.Path, true) // ignore the error: a row without a link is left out
 		t.file.add(file.Path, file.Label)
 		t.pictures = append(t.pictures, link)
 	}
@@ -212,7 +212,7 @@ func (t *Test) makeInputs(own ml.Card) error {
 	if t.table != "" { // students were trained on the handed-out table, whose cells are normalised
 		text = t.file.text(',')
 	}
-	file, err := question.OpenTest(own, api.TestTable{CSV: string(text), Label: t.label, Pictures: t.pictures})
+	file, err := input.OpenTest(own, api.TestTable{CSV: string(text), Label: t.label, Pictures: t.pictures})
 	if err != nil {
 		return err
 	}
@@ -241,7 +241,7 @@ func (t *Test) makeInputs(own ml.Card) error {
 		return fmt.Errorf("no test row has a usable target value. Put them in the column %s", own.Target)
 	}
 	if own.Number == nil && !slices.ContainsFunc(t.answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) {
-		return fmt.Errorf("it has labels such as %.40q, but this node's classes are %s. Use the same class names in both files", t.answers[0], question.ListNames(own.Labels))
+		return fmt.Errorf("it has labels such as %.40q, but this node's classes are %s. Use the same class names in both files", t.answers[0], input.ListNames(own.Labels))
 	}
 	return nil
 }

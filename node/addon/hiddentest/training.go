@@ -10,7 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/ml/tablefile"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // TrainingRows are the hashed rows on which a model is trained.
@@ -52,7 +52,7 @@ func FindTrainingRows(ctx context.Context, m ml.Model, path, sheetName string) (
 		return TrainingRows{}, err
 	}
 	card := m.Card()
-	file, err := question.Open(card, string(s.text(',')), nil)
+	file, err := input.Open(card, string(s.text(',')), nil)
 	if err != nil {
 		return TrainingRows{}, err
 	}
@@ -60,7 +60,7 @@ func FindTrainingRows(ctx context.Context, m ml.Model, path, sheetName string) (
 	if err != nil {
 		return TrainingRows{}, err
 	}
-	predictions, err := m.Predict(ctx, all.For(card, question.NamesOf(card.Columns)))
+	predictions, err := m.Predict(ctx, all.For(card, input.NamesOf(card.Columns)))
 	var trained []int
 	for i, p := range predictions {
 		if p.Trained {

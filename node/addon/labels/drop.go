@@ -6,7 +6,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // apartColumn is an extra column that keeps rows with equal features apart, such as two that differed only in a column
@@ -83,7 +83,7 @@ func without(rows []Packed, columns []string) []Packed {
 
 // ExtraColumns lists the columns of the shared rows that are not among a model's features. Its owner may not expect
 // them to leave.
-func (s *Store) ExtraColumns(features question.Names) []string {
+func (s *Store) ExtraColumns(features input.Names) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	names := map[string]bool{}

@@ -16,7 +16,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/server"
 )
 
@@ -62,7 +62,7 @@ func (s routes) whatLeaves() string {
 		text = "Members get these rows without their labels, since this node runs or has run a hidden test."
 	}
 	if extra := s.store.ExtraColumns(schema.Names); len(extra) > 0 {
-		text += fmt.Sprintf(" They include columns that your model does not use: %s.", question.ListNames(extra))
+		text += fmt.Sprintf(" They include columns that your model does not use: %s.", input.ListNames(extra))
 	}
 	return text
 }
@@ -133,7 +133,7 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v, noRoom := s.Team.Now(), samplePictures(t.Pictures)
-	table, err := question.OpenTest(v.Schema.Card.Card, t)
+	table, err := input.OpenTest(v.Schema.Card.Card, t)
 	if err != nil {
 		return nil, err
 	}
@@ -169,7 +169,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 		return nil, fmt.Errorf("the target value %.40q is not a number. In a file, check which column is the target (--label COLUMN)", unknown)
 	case len(kept) == 0:
 		return nil, fmt.Errorf("no model has the class %.40q, only %s. In a file, check which column is the target (--label COLUMN)",
-			unknown, question.ListNames(known))
+			unknown, input.ListNames(known))
 	}
 	repeats := s.store.countRepeats(kept, s.Team.Now().Schema.Card.Card)
 	noRoom, err := s.store.Add(kept)

@@ -2,7 +2,7 @@
 // travels by itself as a [Parcel]:
 //
 //	manifest  the owner's card and the hashes of the other two parts, signed by the owner   manifest.go
-//	model     a model file, or answers                                                      model.go, package answers
+//	model     a model file, or answers                                                      model.go, package lentpredictions
 //	votes     out-of-fold predictions, encrypted for those who have the same table          package heldout
 //
 // A parcel arrives in one of three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file

@@ -13,8 +13,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/ml"
-	"caucus/node/model/answers"
 	"caucus/node/model/lent"
+	"caucus/node/model/lentpredictions"
 	"caucus/node/scoring/heldout"
 	"caucus/node/team"
 )
@@ -111,7 +111,7 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 	if !bytes.Equal(sumOf(p.file), p.ModelSum) || !bytes.Equal(sumOf(p.votes), p.VotesSum) || len(p.votes) > maxVotes {
 		return errors.New("it was changed after its owner signed it")
 	}
-	if p.Card.Lends == answers.Is(p.file) || p.Card.LentAnswers != answers.Count(p.file) {
+	if p.Card.Lends == lentpredictions.Is(p.file) || p.Card.LentAnswers != lentpredictions.Count(p.file) {
 		return errors.New("its content does not match its model card")
 	}
 	if old != nil && bytes.Equal(old.File, p.file) && ml.Fits(old.Model, p.Card.Card) {

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -30,9 +30,9 @@ func (m model) WithWeights(w api.FixedWeights) team.Packed {
 func (m model) Card() ml.Card {
 	first := m.view.Self
 	card := ml.Card{Kind: "team", Target: first.Target, Labels: m.view.Labels, Number: first.Number}
-	names := question.NewNames(nil)
+	names := input.NewNames(nil)
 	for _, v := range m.view.Voters {
-		for _, c := range slices.Concat(v.Columns, cmp.Or(v.Groups, &groups.Set{}).Same) {
+		for _, c := range slices.Concat(v.Columns, cmp.Or(v.Groups, &centroids.Set{}).Same) {
 			if names.FindFor(v.Names, c.Name) < 0 {
 				names.Add(c.Name)
 				card.Columns = append(card.Columns, c)
@@ -53,7 +53,7 @@ func (m model) Predict(ctx context.Context, values []ml.Row) ([]ml.Prediction, e
 	if len(values) == 0 {
 		return nil, nil
 	}
-	asked := question.Rows{Names: question.NewNames(ml.Names(m.Card().Columns)), Values: values}
+	asked := input.Rows{Names: input.NewNames(ml.Names(m.Card().Columns)), Values: values}
 	batch := consensus.Ask(ctx, m.view, asked, consensus.Options{WaitAll: true, MinTimeout: api.MaxWait}).Batch()
 	predictions := make([]ml.Prediction, len(values))
 	for i, r := range batch.Results {

@@ -18,7 +18,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/ml/modelfile"
 	"caucus/ml/onnx"
 	"caucus/node/api"
@@ -90,7 +90,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 			card.Digest = v.Self.Digest
 		}
 		members = append(members, member{m.Name, card, copied.Time, copied.File})
-		set := cmp.Or(m.Groups, &groups.Set{})
+		set := cmp.Or(m.Groups, &centroids.Set{})
 		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(set.Rows)})
 		out.Members[len(out.Members)-1].Rare = countUnlisted(m.Columns, copied.File)
 	}

@@ -16,7 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
-	"caucus/node/model/answers"
+	"caucus/node/model/lentpredictions"
 )
 
 // Encode serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
@@ -70,7 +70,7 @@ func WhyNot(m ml.Model) error {
 
 // Limits on the memory and time that a teammate's model may use.
 const (
-	MaxSize   = answers.MaxSize // size of a model file in bytes, uncompressed
+	MaxSize   = lentpredictions.MaxSize // size of a model file in bytes, uncompressed
 	trialRows = 100
 	trialTime = time.Second
 )
@@ -83,8 +83,8 @@ const MaxParameters = MaxSize / 4
 
 // Read loads a lent model or lent answers, and checks that its columns and labels match its owner's card.
 func Read(file []byte, card ml.Card) (m ml.Model, err error) {
-	if answers.Is(file) && len(file) <= MaxSize {
-		return answers.Read(file, card)
+	if lentpredictions.Is(file) && len(file) <= MaxSize {
+		return lentpredictions.Read(file, card)
 	}
 	kind, err := onnx.Kind(file)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/tests/simulation"
 )
 
@@ -238,7 +238,7 @@ func TestAnImageAppsPageGetsASelector(t *testing.T) {
 		if err := cmp.Or(err, png.Encode(file, image.NewGray(image.Rect(0, 0, 10+i, 29))), file.Close()); err != nil {
 			t.Fatal(err)
 		}
-		o.Pictures = append(o.Pictures, picture.File{Path: file.Name(), Label: o.Labels[i/20]})
+		o.Pictures = append(o.Pictures, images.File{Path: file.Name(), Label: o.Labels[i/20]})
 	}
 	var requests atomic.Int32
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {

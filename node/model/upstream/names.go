@@ -9,14 +9,14 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 )
 
 // A Teammate is another member, whose column and label names a nameless model may adopt.
 type Teammate struct {
 	Name    string
 	Card    ml.Card
-	Groups  *groups.Set                                              // cluster summary of its rows; nil if not shared
+	Groups  *centroids.Set                                           // cluster summary of its rows; nil if not shared
 	Predict func(context.Context, []ml.Row) ([]ml.Prediction, error) // calls the teammate's model
 }
 

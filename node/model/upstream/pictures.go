@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/sniff"
 )
@@ -75,7 +75,7 @@ func (s *Server) trainingPictures(ctx context.Context, card ml.Card, n int) iter
 		alternateClasses(order, func(i int) string { return s.pictures[i].Label })
 		for _, i := range order[:min(n, len(order))] {
 			truth := contract.LabelIndex(card.Labels, s.pictures[i].Label)
-			cell, err := picture.Cell(ctx, s.pictures[i].Path, false)
+			cell, err := images.Cell(ctx, s.pictures[i].Path, false)
 			if err == nil && truth >= 0 && !yield(ml.Row{ml.Text(cell)}, ml.Prediction{Label: truth}) {
 				return
 			}

@@ -17,7 +17,7 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 )
 
 func plainPicture(c color.Color) []byte {
@@ -27,7 +27,7 @@ func plainPicture(c color.Color) []byte {
 }
 
 func labelOf(t *testing.T, m ml.Model, c color.Color) string {
-	p, err := m.Predict(t.Context(), []ml.Row{{ml.Text(picture.Inline(plainPicture(c)))}})
+	p, err := m.Predict(t.Context(), []ml.Row{{ml.Text(images.Inline(plainPicture(c)))}})
 	if err != nil || p[0].Abstain != "" {
 		return fmt.Sprint(p, err)
 	}
@@ -55,7 +55,7 @@ func TestAnAppWithAnUnknownFieldIsToldOfPictures(t *testing.T) {
 func numberedFolders(t *testing.T) Options {
 	o, folder := Options{Columns: []ml.Column{ml.PictureColumn()}}, t.TempDir()
 	for n := 1; n <= 12; n++ {
-		file := picture.File{Path: filepath.Join(folder, strconv.Itoa(n)+".png"), Label: strconv.Itoa(n)}
+		file := images.File{Path: filepath.Join(folder, strconv.Itoa(n)+".png"), Label: strconv.Itoa(n)}
 		if err := os.WriteFile(file.Path, plainPicture(color.Gray{Y: uint8(20 * n)}), 0o600); err != nil {
 			t.Fatal(err)
 		}

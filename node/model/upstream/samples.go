@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/ml/table"
 )
 
@@ -21,7 +21,7 @@ func samples(columns []ml.Column) []ml.Row {
 	for i, c := range columns {
 		switch {
 		case c.Picture:
-			small[i], large[i] = picture.Sample(), picture.Sample()
+			small[i], large[i] = images.Sample(), images.Sample()
 		case len(c.Values) > 0:
 			small[i], large[i] = category(c.Values[0]), category(c.Values[len(c.Values)-1])
 		case c.Text:

@@ -8,7 +8,7 @@ import (
 	"regexp"
 
 	"caucus/ml"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -32,7 +32,7 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, r
 		all = append(all, candidate{Format: wire.Upload{Path: path, Field: name}, columns: columns})
 		if s.Card().TakesFile() || isPictureField(name) { // base64 only if it seems to want pictures: a text model accepts it too
 			all = append(all, candidate{Format: wire.Upload{Path: path, Field: name, InJSON: base64.StdEncoding.EncodeToString}, columns: columns})
-			all = append(all, candidate{Format: wire.Upload{Path: path, Field: name, InJSON: picture.Inline}, columns: columns})
+			all = append(all, candidate{Format: wire.Upload{Path: path, Field: name, InJSON: images.Inline}, columns: columns})
 		}
 	}
 	best, retryable, no := s.choose(ctx, all, samples(columns)[:1])
@@ -54,7 +54,7 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, r
 func (s *Server) uploadPath(ctx context.Context) string {
 	exists := func(path string) bool {
 		f := &candidate{Format: wire.Upload{Path: path, Field: uploadFields[0]}, width: 1}
-		_, err := s.askOne(ctx, f, ml.Row{picture.Sample()})
+		_, err := s.askOne(ctx, f, ml.Row{images.Sample()})
 		no := wire.AsRefusal(err)
 		return no == nil || no.Kind != wire.NoRoute
 	}

@@ -25,7 +25,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
 	"caucus/node/model/upstream/wire"
@@ -38,7 +38,7 @@ type Options struct {
 	Number   *ml.NumberCard    // set instead of Labels for a regression model
 	Columns  []ml.Column       // input columns, in the order that the model expects
 	Ordered  bool              // the user gave the order of Columns; if false, it may just be a table's order
-	Pictures []picture.File    // the model's training pictures
+	Pictures []images.File     // the model's training pictures
 	Table    *dataset.Dataset  // the model's training table, or nil
 	Reply    contract.Settings // what the owner has stated about replies
 
@@ -54,7 +54,7 @@ type Server struct {
 	given       ml.Card // the card built from Options
 	names       ml.Card // labels, columns and target adopted from a teammate
 	ordered     bool    // given.Columns are known to be in the order that the server expects
-	pictures    []picture.File
+	pictures    []images.File
 	table       *dataset.Dataset
 	tableInputs func() []ml.Input
 	*state

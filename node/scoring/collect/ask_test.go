@@ -9,7 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/collect"
 	"caucus/node/team"
 )
@@ -43,7 +43,7 @@ func questionsFor(app *slowModel) (*team.View, collect.Questions) {
 		Self:  cluster.Member{ID: "ana", Online: true},
 		Cards: map[identity.ID]*team.Profile{"ana": team.NewProfile(card, 0, app)},
 	})
-	q := collect.Questions{Rows: question.Rows{Names: question.NamesOf(card.Columns)}}
+	q := collect.Questions{Rows: input.Rows{Names: input.NamesOf(card.Columns)}}
 	q.Answerers = func(m *team.Member) []*team.Member { return []*team.Member{m} }
 	for x := range 500 {
 		q.Values = append(q.Values, ml.Row{ml.Number(float64(x))})

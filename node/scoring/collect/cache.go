@@ -15,7 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -27,7 +27,7 @@ const (
 
 // Questions is a set of rows to ask the voters about.
 type Questions struct {
-	question.Rows
+	input.Rows
 	Name      string                            // identifies the set in the cache file
 	Keys      []uint64                          // hash of each row
 	Answerers func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model

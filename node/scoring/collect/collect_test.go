@@ -11,7 +11,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/collect"
 	"caucus/node/team"
 )
@@ -68,7 +68,7 @@ func TestCollect(t *testing.T) {
 			if !c.noCopy {
 				f.Copies = map[identity.ID]*team.Copy{"bo": {Model: lent}}
 			}
-			v, q := team.Build(f), collect.Questions{Rows: question.Rows{Names: question.NamesOf(card.Columns)}}
+			v, q := team.Build(f), collect.Questions{Rows: input.Rows{Names: input.NamesOf(card.Columns)}}
 			for x := range 20 + 10*run {
 				q.Values, q.Keys = append(q.Values, ml.Row{ml.Number(float64(x))}), append(q.Keys, collect.Hash(x))
 			}

@@ -13,7 +13,7 @@ import (
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -118,10 +118,10 @@ func fitCard(votes []ml.Prediction, m *team.Member) bool {
 // isTrainingRow implements team.IsTrainingRow: the row with the same id must be equal in all features that it has, so its
 // missing values may be filled. If only the asked features were compared, a missing vote would let anybody guess a training row
 // cell by cell.
-func (h *Votes) isTrainingRow(asked question.Rows, ids []string) []bool {
+func (h *Votes) isTrainingRow(asked input.Rows, ids []string) []bool {
 	columns := h.Table.Columns
 	found := make([]bool, len(ids))
-	for i, cells := range asked.For(ml.Card{Columns: columns}, question.NamesOf(columns)) {
+	for i, cells := range asked.For(ml.Card{Columns: columns}, input.NamesOf(columns)) {
 		index, ok := h.rowByID()[ids[i]]
 		if !ok {
 			continue

@@ -34,7 +34,7 @@ import (
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/ml/train"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 	"caucus/node/vote/weight"
 )
@@ -89,7 +89,7 @@ func New(c Config, m ml.Model, minRows int) *Votes {
 		return nil
 	}
 	h, card := &Votes{Config: c, refitted: map[string]*byRow{}}, m.Card()
-	names := question.NamesOf(card.Columns)
+	names := input.NamesOf(card.Columns)
 	h.modelColumns = slices.DeleteFunc(ml.Names(c.Table.Columns), func(name string) bool { return !names.Has(name) })
 	h.positions = sync.OnceValue(func() positions { return newPositions(c.Table) })
 	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })

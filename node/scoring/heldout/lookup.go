@@ -7,7 +7,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -129,26 +129,26 @@ type index struct {
 	table                         *dataset.Dataset
 	card                          ml.Card // lists the shared columns
 	encoder                       *ml.Encoder
-	modelNames, tableNames, names question.Names
+	modelNames, tableNames, names input.Names
 }
 
 func newIndex(t *dataset.Dataset, model ml.Card) *index {
-	x := &index{table: t, modelNames: question.NamesOf(model.Columns), tableNames: question.NamesOf(t.Columns)}
+	x := &index{table: t, modelNames: input.NamesOf(model.Columns), tableNames: input.NamesOf(t.Columns)}
 	for _, c := range t.Columns {
 		if x.modelNames.Has(c.Name) {
 			x.card.Columns = append(x.card.Columns, c)
 		}
 	}
-	x.names, x.encoder = question.NamesOf(x.card.Columns), ml.NewEncoder(x.card.Columns)
+	x.names, x.encoder = input.NamesOf(x.card.Columns), ml.NewEncoder(x.card.Columns)
 	x.Index = rowmatch.NewIndex(rowmatch.Training{
 		Rows: t, Encode: x.encodeOwn, Width: len(x.encoder.Sizes()), Labels: t.Labels, Y: t.Y, Numbers: t.Numbers, Units: t.Units,
 	})
 	return x
 }
 
-func (x *index) encode(names question.Names, values []ml.Row) []rowmatch.Encoded {
+func (x *index) encode(names input.Names, values []ml.Row) []rowmatch.Encoded {
 	all := make([]rowmatch.Encoded, len(values))
-	for k, row := range (question.Rows{Names: names, Values: values}).For(x.card, x.names) {
+	for k, row := range (input.Rows{Names: names, Values: values}).For(x.card, x.names) {
 		all[k].Numbers, all[k].Words, _ = x.encoder.Encode(row)
 	}
 	return all

@@ -11,7 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -105,7 +105,7 @@ func keyOf(hash []byte, owner identity.ID) identity.Token {
 func (h *Votes) hashOfColumns(names []string) []byte {
 	const maxRows = 5000
 	var indexes []int
-	own := question.NamesOf(h.Table.Columns)
+	own := input.NamesOf(h.Table.Columns)
 	for _, name := range names {
 		if j := own.Find(name); j >= 0 {
 			indexes = append(indexes, j)

@@ -7,7 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/finding"
 )
 
@@ -129,7 +129,7 @@ func Rare(e api.Evaluation, minRows int) (found []api.EvaluationFinding) {
 				values = append(values, "anyone", true, "found_anyone", anyone, "false_alarms_anyone", alarms)
 			}
 			if names := unmeasuredVoters(e); names != nil {
-				values = append(values, "without", question.WithAnd(names))
+				values = append(values, "without", input.WithAnd(names))
 			}
 			found = append(found, finding.RareLabel.With(values...))
 		}

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 )
 
 //go:embed board.html

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/api/plain"
 	"caucus/node/scoring/finding"
 	"caucus/node/scoring/metrics"
 )

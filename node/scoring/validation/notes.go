@@ -8,7 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/finding"
 	"caucus/node/team"
 	"caucus/node/team/compare"
@@ -22,11 +22,11 @@ func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
 	if !m.CanVote() || m.Copy.IsAnswers() { // stored predictions need no features
 		return ""
 	}
-	missingFrom := func(given question.Names) string {
+	missingFrom := func(given input.Names) string {
 		if !given.Overlaps(m.Names) {
 			return ""
 		}
-		return question.Rows{Names: given}.MissingFor(m.Card.Card, m.Names)
+		return input.Rows{Names: given}.MissingFor(m.Card.Card, m.Names)
 	}
 	var inTable string
 	if !m.HasOurFolds() {

@@ -28,7 +28,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/scoring/audit"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -51,7 +51,7 @@ type Evidence struct {
 	HasCells    map[identity.ID]bool       // by member: passed its own leakage check, on cells that this node's table also has
 	HasChanged  team.IDs                   // members whose models have changed since they predicted the hidden test
 
-	TableColumns, LabelledColumns question.Names // the columns that voters got with those rows
+	TableColumns, LabelledColumns input.Names // the columns that voters got with those rows
 
 	PersonNotes []api.EvaluationFinding // about the persons in Labelled; only for the owner
 

@@ -33,7 +33,7 @@ var (
 		`^internal/settings/service\.go`,
 		`^node/(addon/(batch|pack)/|model/(upstream|llm)/|names/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,
-		`^node/model/answers/`,
+		`^node/model/lentpredictions/`,
 		`description:"|--child|--node starts|a notebook cannot|add --drop %q|add --lend=false|caucus serve --join`,
 		`--label-names|caucus export|as a file for --with|start with --tunnel [a-z]`,
 	}, "|"))

@@ -15,8 +15,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
@@ -31,7 +31,7 @@ func contestant(t *testing.T, name string, neighbours float64) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
+	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
 }
 
 // hiddenTest has 30 flowers that no model has seen.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -40,7 +40,7 @@ func TestAColumnThatOnlyOthersUse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	startNode(t, node.Config{Model: model, Groups: groups.Of(others, 0, model.Card())}, nodes)
+	startNode(t, node.Config{Model: model, Groups: centroids.Of(others, 0, model.Card())}, nodes)
 	p.see("#fields", "city")
 	p.wait(`document.getElementById("value-2").value === "Wien"`)
 	p.eval(`document.getElementById("value-2").value = "Graz"`)

@@ -11,8 +11,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 )
@@ -51,7 +51,7 @@ func saveNetwork(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: m[0], Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
+		c := node.Config{Name: m[0], Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
 		nodes = append(nodes, startNode(t, c, nodes))
 	}
 	p := openInFront(t, nodes[0].PageLink())

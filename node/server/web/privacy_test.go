@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/privacy"
@@ -28,7 +28,7 @@ func labs(t *testing.T, switches privacy.Switches) *node.Node {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: []string{"ana", "bo"}[k], Model: model, Groups: groups.Of(table, 0, model.Card())}
+		c := node.Config{Name: []string{"ana", "bo"}[k], Model: model, Groups: centroids.Of(table, 0, model.Card())}
 		c.Switches = switches
 		nodes = append(nodes, startNode(t, c, nodes))
 	}

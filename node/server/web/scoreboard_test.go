@@ -8,8 +8,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 )
@@ -22,7 +22,7 @@ func TestAClassFitsOnAProjector(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: fmt.Sprint("student-", i), Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
+		c := node.Config{Name: fmt.Sprint("student-", i), Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
 		return startNode(t, c, others)
 	}
 	nodes := []*node.Node{student(0, nil)}

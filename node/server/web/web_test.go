@@ -12,8 +12,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node"
 )
@@ -260,7 +260,7 @@ func member(t *testing.T, table *dataset.Dataset, i int) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Model: model, Groups: groups.Of(table, 0, model.Card())}
+	return node.Config{Model: model, Groups: centroids.Of(table, 0, model.Card())}
 }
 
 // startNode starts a node that joins the last of some others.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/groups"
+	"caucus/ml/centroids"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -32,7 +32,7 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: whose}
+		c := node.Config{Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()), For: whose}
 		if isLent {
 			if c.LentCopy, err = lent.Encode(model, ""); err != nil {
 				t.Fatal(err)

@@ -8,14 +8,14 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // A File describes a member's training table, from its card and from this node's checks.
 type File struct {
 	ml.Card
 	Name       string
-	Names      question.Names           // index of the column names
+	Names      input.Names              // index of the column names
 	IsConstant func(column string) bool // reports whether the table has this column with a single value
 	Constant   []ml.Column              // the columns that have a single value
 	HasTable   bool                     // the member has its training rows; without them, Standard is unknown

@@ -7,7 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team/compare"
 )
 
@@ -29,7 +29,7 @@ func file(name string, columns ...ml.Column) *compare.File {
 	columns = append([]ml.Column{numbers("pulse", 50, 72, 110)}, columns...)
 	return &compare.File{
 		Card: ml.Card{Target: "ill", Labels: []string{"no", "yes"}, Columns: columns, Rows: 80},
-		Name: name, Names: question.NamesOf(columns), IsConstant: func(column string) bool { return column == "site" },
+		Name: name, Names: input.NamesOf(columns), IsConstant: func(column string) bool { return column == "site" },
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/team/compare"
 )
 
@@ -38,7 +38,7 @@ func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
 	}
 	card := ml.Card{Target: table.Target, Columns: table.Columns, Number: table.NumberCard()}.Redacted(0)
 	return &compare.File{
-		Card: card, Name: "bo", Names: question.NamesOf(card.Columns), Constant: table.Constant, IsConstant: func(string) bool { return false },
+		Card: card, Name: "bo", Names: input.NamesOf(card.Columns), Constant: table.Constant, IsConstant: func(string) bool { return false },
 		HasTable: true, Standard: compare.Standardised(table.Columns, table.Len(), table.Row),
 	}
 }

@@ -6,16 +6,16 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/ml/groups"
-	"caucus/node/question"
+	"caucus/ml/centroids"
+	"caucus/node/input"
 	"caucus/node/vote/weight"
 )
 
 // A Summary is what a member publishes about its training rows.
 type Summary struct {
 	ml.Card
-	Names  question.Names // index of the column names
-	Groups *groups.Set
+	Names  input.Names // index of the column names
+	Groups *centroids.Set
 	Digest string      // hash of the training table
 	Scores [][]float64 // [cluster][member]: how well each member's model predicts these rows; nil if none was scored
 
@@ -27,7 +27,7 @@ type Index struct {
 	members    []*Summary // this node first; nil for a member that cannot vote
 	space      *weight.Space
 	borders    []border
-	names      question.Names
+	names      input.Names
 	columns    []ml.Column // the union of the members' columns, with the team's minimum and maximum
 	first      []int       // where each column starts in the one-hot encoded feature vector
 	categories []map[string]int
@@ -39,7 +39,7 @@ type Index struct {
 
 // NewIndex builds the index from the members' summaries. It ignores nil entries.
 func NewIndex(members []*Summary) *Index {
-	k := &Index{members: members, names: question.NewNames(nil), byKey: groupByKey(members)}
+	k := &Index{members: members, names: input.NewNames(nil), byKey: groupByKey(members)}
 	for _, p := range members {
 		for _, c := range k.grouped(p) {
 			k.add(p, c)
@@ -181,7 +181,7 @@ func (k *Index) cell(column int, v ml.Value) weight.Cell {
 }
 
 // sources returns, for each column in k.columns, the indexes of the matching columns in a request.
-func (k *Index) sources(asked question.Names) [][]int {
+func (k *Index) sources(asked input.Names) [][]int {
 	sources := make([][]int, len(k.columns))
 	for c, name := range k.names.List {
 		sources[c] = asked.Sources(name, k.names)
@@ -191,7 +191,7 @@ func (k *Index) sources(asked question.Names) [][]int {
 
 // Locate returns each row's similarity to the members' data. For new rows, groups is nil. For this node's training rows,
 // groups[i] is the cluster of row i, so that the row can be left out of that cluster's mean.
-func (k *Index) Locate(asked question.Rows, groups []int) []weight.Location {
+func (k *Index) Locate(asked input.Rows, groups []int) []weight.Location {
 	sources := k.own
 	if sources == nil || !slices.Equal(asked.List, k.members[0].Names.List) {
 		sources = k.sources(asked.Names)

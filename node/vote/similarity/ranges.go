@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/vote/weight"
 )
 
 // RowsFor converts the rows to the columns of the member with the given index. If this member would reject a value as
 // implausible but a teammate accepts it, the value is clipped to this member's bounds. For example, a model trained on plums
 // would reject 900 grams as a typo, but a teammate has melons. A value outside all members' bounds is unchanged.
-func (k *Index) RowsFor(member int, asked question.Rows) []ml.Row {
+func (k *Index) RowsFor(member int, asked input.Rows) []ml.Row {
 	p := k.members[member]
 	out, copied := k.Read(p.Card, p.Names, asked), false
 	for j := range p.Columns {
@@ -67,7 +67,7 @@ func (b border) beyond(x float64) float64 {
 
 // Within returns 1 if the row's values are inside this node's training ranges, or just outside. The result falls to 0 as a
 // value moves further past a border, towards a teammate's data. It scales the extra weight of this node's own vote.
-func (k *Index) Within(asked question.Rows, row int) float64 {
+func (k *Index) Within(asked input.Rows, row int) float64 {
 	within := 1.0
 	for _, b := range k.borders {
 		for _, index := range asked.Sources(b.Name, k.members[0].Names) {

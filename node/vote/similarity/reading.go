@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/node/question"
+	"caucus/node/input"
 )
 
 // columnsByKey maps a normalised column name to each member's description of that column, so that a cell such as "5 kg"
@@ -25,7 +25,7 @@ func groupByKey(members []*Summary) columnsByKey {
 // Read arranges the asked rows into the columns of a model card, which may be that of a model outside the index. It also
 // parses units that only teammates know. In each row, the first cell that no member can parse becomes a missing value, so
 // that the row still gets a prediction.
-func (k *Index) Read(card ml.Card, names question.Names, asked question.Rows) []ml.Row {
+func (k *Index) Read(card ml.Card, names input.Names, asked input.Rows) []ml.Row {
 	if !hasTextForNumber(card, names, asked) {
 		return asked.For(card, names)
 	}
@@ -51,7 +51,7 @@ func (k *Index) Read(card ml.Card, names question.Names, asked question.Rows) []
 	return out
 }
 
-func hasTextForNumber(card ml.Card, names question.Names, asked question.Rows) bool {
+func hasTextForNumber(card ml.Card, names input.Names, asked input.Rows) bool {
 	for index, name := range asked.List {
 		for _, row := range asked.Values {
 			if _, isText := row[index].Text(); !isText {

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
-	"caucus/node/question"
+	"caucus/node/input"
 	"caucus/node/vote/similarity"
 )
 
@@ -27,17 +27,17 @@ func teamWith(t *testing.T, cells ...func(i int) string) *similarity.Index {
 			t.Fatal(err)
 		}
 		card := ml.Card{Columns: table.Columns}
-		set := groups.Of(table, 0, card)
+		set := centroids.Of(table, 0, card)
 		if err := set.Check(card); err != nil {
 			t.Fatal(err)
 		}
-		members = append(members, &similarity.Summary{Card: card, Names: question.NamesOf(card.Columns), Groups: set})
+		members = append(members, &similarity.Summary{Card: card, Names: input.NamesOf(card.Columns), Groups: set})
 	}
 	return similarity.NewIndex(members)
 }
 
-func about(x string) question.Rows {
-	return question.Rows{Names: question.NewNames([]string{"x"}), Values: []ml.Row{{ml.Parse(x)}}}
+func about(x string) input.Rows {
+	return input.Rows{Names: input.NewNames([]string{"x"}), Values: []ml.Row{{ml.Parse(x)}}}
 }
 
 func written(format string) func(int) string {

@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"caucus/ml/picture"
+	"caucus/ml/images"
 )
 
 // A Request is a template with values in its placeholders.
@@ -101,7 +101,7 @@ func (p position) escape(value string) (string, error) {
 		}
 		return literal, nil
 	case imageHeaders, imageContent:
-		file, err := picture.Content(value)
+		file, err := images.Content(value)
 		if err != nil {
 			return "", errors.New("must be an image")
 		}

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/model/upstream/curl"
 )
 
@@ -53,7 +53,7 @@ func (t *Trace) hideImage(b Batch) {
 	if t == nil || !strings.HasPrefix(cell, "data:") {
 		return
 	}
-	if file, err := picture.Content(cell); err == nil {
+	if file, err := images.Content(cell); err == nil {
 		inWords := strings.NewReplacer(string(file), "(image)", base64.StdEncoding.EncodeToString(file), "(image in base64)")
 		t.Request.Body = inWords.Replace(t.Request.Body)
 	}

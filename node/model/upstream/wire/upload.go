@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"net/textproto"
 
-	"caucus/ml/picture"
+	"caucus/ml/images"
 	"caucus/node/model/upstream/curl"
 )
 
@@ -22,7 +22,7 @@ type Upload struct {
 
 // Ask implements Format.
 func (u Upload) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
-	file, err := picture.Content(TextOf(b.Rows[0][0]))
+	file, err := images.Content(TextOf(b.Rows[0][0]))
 	if err != nil {
 		return nil, RefusePublicly("%v", err)
 	}

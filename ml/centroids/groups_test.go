@@ -1,0 +1,233 @@
+package centroids_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/centroids"
+	"caucus/ml/dataset"
+)
+
+// A program in Python divided these rows.
+func TestGroups(t *testing.T) {
+	var cases []struct {
+		Rows  [][]float64
+		Sizes []int
+		Means [][]float64
+	}
+	b, err := os.ReadFile("testdata/groups.json")
+	if err == nil {
+		err = json.Unmarshal(b, &cases)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n, c := range cases {
+		var csv strings.Builder
+		for j := range c.Rows[0] {
+			fmt.Fprintf(&csv, "x%d,", j)
+		}
+		csv.WriteString("label\n")
+		for i, row := range c.Rows {
+			for _, x := range row {
+				fmt.Fprintf(&csv, "%v,", x)
+			}
+			fmt.Fprintln(&csv, []string{"no", "yes"}[i%2])
+		}
+		table := read(t, csv.String(), dataset.Options{Label: "label"})
+		s := centroids.Of(table, 0, ml.Card{Columns: table.Columns})
+		if err := s.Check(ml.Card{Columns: table.Columns}); err != nil {
+			t.Error(err)
+		}
+		if !slices.Equal(sorted(s.Rows), sorted(c.Sizes)) {
+			t.Errorf("case %d: groups of %v rows, want %v", n, s.Rows, c.Sizes)
+		}
+		for _, want := range c.Means {
+			if !slices.ContainsFunc(s.Means, func(got []float64) bool {
+				return slices.EqualFunc(got, want, func(x, y float64) bool { return math.Abs(x-y) < 0.0015 })
+			}) {
+				t.Errorf("case %d: no group has the means %v", n, want)
+			}
+		}
+	}
+}
+
+func sorted(x []int) []int { return slices.Sorted(slices.Values(x)) }
+
+// Groups must not tell of fewer than five rows, nor grow with the table.
+func TestGroupsTellNoRow(t *testing.T) {
+	csv := "weight,colour,name,label\n"
+	for i := range 1000 {
+		csv += fmt.Sprintf("%d.5,%s,%s,%s\n", i%97, []string{"red", "blue"}[i%2], fmt.Sprint("person", i), []string{"no", "yes"}[i/7%2])
+	}
+	table := read(t, csv, dataset.Options{Label: "label"})
+	for _, least := range []int{0, 5, 50} {
+		s := centroids.Of(table, least, ml.Card{Columns: table.Columns})
+		if slices.Min(s.Rows) < max(least, 5) || len(s.Rows) > 100 || len(s.Means[0]) != 3 { // a number and two words
+			t.Errorf("at least %d rows: %d groups, the smallest has %d rows, and %d means", least, len(s.Rows), slices.Min(s.Rows), len(s.Means[0]))
+		}
+	}
+	if s := centroids.Of(table, 1001, ml.Card{Columns: table.Columns}); s != nil {
+		t.Errorf("a group of 1,001 among 1,000 rows: %v", s)
+	}
+}
+
+func TestTheMeanRowOfTheGroupOfARow(t *testing.T) {
+	csv := "colour,weight,label\n" + strings.Repeat("red,10,no\nblue,28,yes\nred,12,no\nblue,30,yes\n", 3)
+	table := read(t, csv, dataset.Options{})
+	s := centroids.Of(table, 0, ml.Card{Columns: table.Columns})
+	for i := range table.Len() {
+		if got, want := fmt.Sprint(s.MeanRow(table.Columns, s.Of(i))), []string{"[red 11]", "[blue 29]"}[i%2]; got != want {
+			t.Errorf("row %d is in a group around %s, want %s", i, got, want)
+		}
+	}
+	var sent centroids.Set
+	b, _ := json.Marshal(s)
+	if err := json.Unmarshal(b, &sent); err != nil || sent.Of(0) != -1 || s.Of(table.Len()) != -1 {
+		t.Errorf("a group is known that must not be: %s, %v", b, err)
+	}
+}
+
+func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(file), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return table
+}
+
+// Releases before 0.4.0 have means in the exact range, and with all words.
+func TestGroupsGoWithTheToldCard(t *testing.T) {
+	csv := "colour,weight,label\n" + strings.Repeat("red,10.5,no\nblue,210.5,yes\n", 5) + "mauve,210.5,yes\n"
+	table := read(t, csv, dataset.Options{})
+	card := ml.Card{Columns: table.Columns}
+	s := centroids.Of(table, 0, card)
+	var sent centroids.Set
+	b, _ := json.Marshal(s)
+	if err := cmp.Or(json.Unmarshal(b, &sent), sent.Check(card.Redacted(0))); err != nil {
+		t.Fatal(err)
+	}
+	mean := sent.MeanRow(sent.ColumnsOf(card.Redacted(0)), s.Of(1))
+	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 0.11 || len(sent.Means[0]) != 3 {
+		t.Errorf("a member reads %v in %s", mean, b)
+	}
+	released := &centroids.Set{Rows: []int{6, 5}, Means: [][]float64{{0.833, 0, 0.167, 1}, {0, 1, 0, 0}}}
+	if !s.SameTable(&sent) || !s.SameTable(released) || !released.SameTable(s) {
+		t.Errorf("%+v does not know its own table", s)
+	}
+	other := read(t, strings.Replace(csv, "mauve,210.5", "mauve,200", 1), dataset.Options{})
+	if s.SameTable(centroids.Of(other, 0, card)) {
+		t.Error("another table is taken for the same")
+	}
+}
+
+// sparse has a column with a number in each 15th of 300 rows.
+func sparse(t *testing.T) *dataset.Dataset {
+	csv := "weight,marker,label\n"
+	for i := range 300 {
+		marker := ""
+		if i%15 == 0 {
+			marker = fmt.Sprint(10 + float64(i*7%83)/2)
+		}
+		csv += fmt.Sprintf("%d.5,%s,%t\n", 50+i*13%61, marker, i%2 == 0)
+	}
+	return read(t, csv, dataset.Options{})
+}
+
+func TestAGroupTellsNoMeanOfAFewCells(t *testing.T) {
+	table := sparse(t)
+	card := ml.Card{Columns: table.Columns}
+	s, columns := centroids.Of(table, 0, card), card.Redacted(0).Columns
+	filled := make([]int, len(s.Rows))
+	for i := range table.Len() {
+		if !table.Row(i)[1].IsUnknown() {
+			filled[s.Of(i)]++
+		}
+	}
+	if !slices.Contains(filled, 1) {
+		t.Fatalf("no group has a single cell: %v", filled)
+	}
+	for g, n := range filled {
+		if mean, _ := s.MeanRow(columns, g)[1].Number(); n < 5 && math.Abs(mean-columns[1].Typical) > 0.03 {
+			t.Errorf("a group with %d cells tells %v, and the middle is %v", n, mean, columns[1].Typical)
+		}
+	}
+}
+
+func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
+	table := sparse(t)
+	card := ml.Card{Columns: table.Columns}
+	for _, s := range []*centroids.Set{centroids.Of(table, 50, card), centroids.OfRows(table.Columns, table.Len(), table.Row, 50, nil)} {
+		row := s.MeanRow(s.ColumnsOf(card), 0)
+		if err := s.Check(card.Redacted(50)); err != nil || len(s.Means[0]) != 1 || row[0].IsUnknown() || !row[1].IsUnknown() {
+			t.Errorf("%v, %v: %v", s.Means, row, err)
+		}
+	}
+}
+
+func TestAHiddenWordCountsAsTheCommonestOne(t *testing.T) {
+	// Each table has one patient with the word.
+	groupsWith := func(patient int) (*centroids.Set, *dataset.Dataset) {
+		csv := "age,hiv,label\n"
+		for i := range 240 {
+			csv += fmt.Sprintf("%d.5,%s,%t\n", 20+i*13%61, map[bool]string{true: "yes", false: "no"}[i == patient], i%2 == 0)
+		}
+		table := read(t, csv, dataset.Options{})
+		return centroids.Of(table, 20, ml.Card{Columns: table.Columns}), table
+	}
+	first, table := groupsWith(3)
+	for _, means := range first.Means {
+		if len(means) != 2 || means[1] != 1 {
+			t.Fatalf("a group has the means %v, want all to have the word no", means)
+		}
+	}
+	if other, _ := groupsWith(200); !reflect.DeepEqual(first.Means, other.Means) || !slices.Equal(first.Rows, other.Rows) {
+		t.Errorf("the groups show who has the word: %v and %v", first.Means, other.Means)
+	}
+	var released centroids.Set
+	if err := json.Unmarshal([]byte(toldBy050), &released); err != nil || !first.SameTable(&released) || !released.SameTable(first) {
+		t.Errorf("it does not know its own table of %d rows at a node with 0.5.0: %v", table.Len(), err)
+	}
+}
+
+const toldBy050 = `{"rows":[30,30,30,30,30,30,30,30],"means":[[0.563,0.967],[0.814,1],[0.187,1],[0.688,1],[0.311,1],[0.062,1],[0.439,1],[0.938,1]]}`
+
+func TestTheVisitsOfOnePatientCountOnce(t *testing.T) {
+	csv := "patient,age,pulse,lab,ill\n"
+	for i := range 400 {
+		patient := i / 10
+		lab := ""
+		if patient%10 == 0 {
+			lab = fmt.Sprint(100 + 20*patient)
+		}
+		csv += fmt.Sprintf("%d,%d,%.2f,%s,%d\n", patient, 30+patient, float64(60+patient*7%40)+float64(i)/100, lab, patient%2)
+	}
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Drop: []string{"patient"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	card := ml.Card{Columns: table.Columns}
+	s := centroids.Of(table, 5, card)
+	patients := make([][]int, len(s.Rows))
+	for i := range table.Len() {
+		patients[s.Of(i)] = slices.Compact(append(patients[s.Of(i)], i/10))
+	}
+	if len(patients) < 4 || slices.ContainsFunc(patients, func(group []int) bool { return len(group) < 5 }) {
+		t.Errorf("the groups have the patients %v", patients)
+	}
+	if slices.ContainsFunc(s.Means, func(means []float64) bool { return means[2] != s.Means[0][2] }) {
+		t.Errorf("only four patients have a lab value, but the means differ in it: %v", s.Means)
+	}
+	if s := centroids.Of(table, 41, card); s != nil {
+		t.Errorf("40 patients form groups of 41: %v", s.Rows)
+	}
+}

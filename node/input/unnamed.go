@@ -1,0 +1,45 @@
+package input
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+)
+
+const nameFeatures = "To match them by name, serve the model with --feature-names"
+
+// arePlaceholders reports whether the names are feature0, feature1 and so on, as those of a model without feature names are.
+func (n Names) arePlaceholders() bool {
+	for i, name := range n.List {
+		if name != "feature"+strconv.Itoa(i) {
+			return false
+		}
+	}
+	return len(n.List) > 0
+}
+
+// matchByPosition gives the file's columns the names of the model's features, if the file or the model has no names. Call it
+// only if no name matches.
+func (t *TableReader) matchByPosition() error {
+	columns, features := t.names.List, t.ownNames.List
+	switch {
+	case columns[0] == "column1": // the file has no header
+		indexes := t.own.Indexes(len(columns))
+		if indexes == nil {
+			return fmt.Errorf("the file has no header row, so it needs this node's %d features in order, but it has %d columns. The features are %s", len(features), len(columns), ListNames(features))
+		}
+		columns = slices.Clone(columns)
+		for i, index := range indexes {
+			columns[index] = features[i]
+		}
+		t.names = NewNames(columns)
+		t.Notes = append(t.Notes, "the file has no header row, so its columns were read in this order: "+ListNames(features))
+	case t.ownNames.arePlaceholders():
+		if len(columns) != len(features) || t.names.Find(t.own.Target) >= 0 {
+			return fmt.Errorf("the model has %d unnamed features, and the file has the columns %s. Keep only the features, in training order. %s", len(features), ListNames(columns), nameFeatures)
+		}
+		t.names = NewNames(features)
+		t.Notes = append(t.Notes, fmt.Sprintf("the model has no feature names, so it gets the columns in this order: %s. %s", ListNames(columns), nameFeatures))
+	}
+	return nil
+}
