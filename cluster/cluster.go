@@ -23,16 +23,16 @@
 //
 // An idle cluster does not poll: changes notify the observers ([Cluster.OnChange]), and redials wait on timers.
 //
-// Files: reconcile.go decides whom to dial, wanted.go and finder.go follow join links, seeds.go DNS names and the token
+// Files: reconcile.go decides whom to dial, join_state.go and join_link.go follow join links, seeds.go DNS names and the token
 // file, nearby.go discovers new addresses, dial.go contacts known members, and contacts.go saves them. join.go enters
 // and leaves a team, remove.go removes a member, removals.go signs and lists removals, and admin.go says who may
-// remove. alive.go detects offline members, members.go lists members, news.go spreads their metadata, and absent.go
+// remove. alive.go detects offline members, members.go lists members, metadata.go spreads their metadata, and absent.go
 // adds those that only a teammate has met. records.go connects the replicated log, and gate.go filters outgoing
 // messages.
 //
 // Members that were offline catch up through signed records (package ledger). catchup.go exchanges those if the tokens
 // differ, and history.go if they are equal. rotate.go changes the token, departures.go handles leaves and retirements,
-// newtoken.go receives a removal while online, and standing.go says what the records mean for this node and its links.
+// newtoken.go receives a removal while online, and removal_status.go says what the records mean for this node and its links.
 package cluster
 
 import (

@@ -9,7 +9,7 @@ import (
 
 // One loop decides whom to dial, and when. It compares the team that this node wants with the sessions that it has:
 //
-//	join links (wanted.go)      ─┐
+//	join links (join_state.go)  ─┐
 //	saved members (dial.go)      │
 //	DNS names (seeds.go)         ├─> reconcile: dial what is missing, once its backoff has passed
 //	local network (nearby.go)   ─┘

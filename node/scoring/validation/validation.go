@@ -4,20 +4,20 @@
 //
 // To guard against leakage, each vote has a vote.Origin, which limits what the vote may be used for.
 //
-//	origin.go      finds a vote's origin from the model cards and from what its member claims
-//	review.go      flags suspiciously good members, and confirms or refutes them on new rows
-//	leak.go        lowers the trust of notebooks with leakage
-//	copies.go      finds the copies of one model
-//	dispute.go     finds out whether this node's own table is the faulty one
-//	audit.go       mutes faulty members, and lowers trust by errors on rows that a model may have seen
-//	trust.go       estimates each voter's trust
-//	shares.go      averages the weights that result
-//	selfweight.go  estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
-//	swap.go        finds swapped classes by an AUC far below 0.5
-//	worth.go       tests whether the team beats this node's model
-//	outoffold.go   cross-validates the joint answer
-//	scoreboard.go  scores each member
-//	notes.go       chooses the notes on those scores
+//	origin.go           finds a vote's origin from the model cards and from what its member claims
+//	review.go           flags suspiciously good members, and confirms or refutes them on new rows
+//	leak.go             lowers the trust of notebooks with leakage
+//	copies.go           finds the copies of one model
+//	dispute.go          finds out whether this node's own table is the faulty one
+//	audit.go            mutes faulty members, and lowers trust by errors on rows that a model may have seen
+//	learned_weights.go  fits each voter's learned weight
+//	shares.go           averages the weights that result
+//	selfweight.go       estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
+//	swap.go             finds swapped classes by an AUC far below 0.5
+//	worth.go            tests whether the team beats this node's model
+//	outoffold.go        cross-validates the joint answer
+//	scoreboard.go       scores each member
+//	notes.go            chooses the notes on those scores
 package validation
 
 import (

@@ -18,7 +18,7 @@
 //  4. Planted secret values never appear in outgoing plaintext (secrets_test.go). Rows and columns that were kept
 //     back are not shared without the user's consent (contest_test.go).
 //  5. A change that is refused has changed nothing, and sent nothing (settings_test.go, secrets_test.go).
-//  6. A replaced or withdrawn lent model never returns (copies_test.go).
+//  6. A replaced or withdrawn lent model never returns (lent_models_test.go).
 //  7. Each recent round reaches its connected audience, and nobody else (rounds_test.go).
 //  8. Within six minutes of a healing, all who want a team and have its token are in it. A node that has left dials
 //     nobody, a token file undoes no removal, and only a pinned administrator's removals count (membership_test.go).

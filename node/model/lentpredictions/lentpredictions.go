@@ -8,7 +8,7 @@
 //	4 bytes     number of rows with an answer; equal rows share a record
 //	1 byte      number of groups
 //	1 per column of the card: 1 if the column is part of the key, else 0
-//	one record per group on the owner's card, with key 0: the model's answer for the group's mean (see groups.go)
+//	one record per group on the owner's card, with key 0: the model's answer for the group's mean (see centroids.go)
 //	records for the rows, sorted by key:
 //	  8 bytes   key: the start of SHA-256(salt, rowmatch.QuestionHash), or of the row's id (see by_id.go)
 //	  2 bytes   index of the label; 65535 if the model abstains
