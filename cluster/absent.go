@@ -53,7 +53,7 @@ func (c *Cluster) Admits(id identity.ID, since TeamTag) bool {
 
 func (c *Cluster) admits(id identity.ID, since TeamTag) bool {
 	if slices.Contains(c.removed, id) {
-		return since == c.TeamTag() && !c.standing().IsBehind
+		return since == c.TeamTag() && !c.removalStatus().IsBehind
 	}
 	return slices.Contains(c.teamTags(), since)
 }

@@ -27,7 +27,7 @@ func (o offer) token() (_ identity.Token, ok bool) {
 // membership implements session.Membership.
 type membership struct{ c *Cluster }
 
-func (m membership) IsLockedOut() bool { return m.c.Standing().IsLockedOut }
+func (m membership) IsLockedOut() bool { return m.c.RemovalStatus().IsLockedOut }
 
 func (m membership) Admits(peer identity.ID) bool {
 	m.c.mu.Lock()
@@ -176,14 +176,14 @@ func (c *Cluster) follow(fork ledger.Fork, theirs offer) error {
 // merge ends a fork with a fresh token, if this node is on both lists and may remove.
 func (c *Cluster) merge(fork ledger.Fork, theirTags []TeamTag) error {
 	counted := fork.Counted()
-	standing := c.Standing()
+	status := c.RemovalStatus()
 	switch {
-	case standing.IsLockedOut:
+	case status.IsLockedOut:
 		return nil
 	case !counted.Theirs.Head().Lists(c.self):
 		c.fallBehind(counted)
 		return nil
-	case standing.IsBehind, !counted.Ours.Head().Lists(c.self), c.checkMayRemove(c.self) != nil:
+	case status.IsBehind, !counted.Ours.Head().Lists(c.self), c.checkMayRemove(c.self) != nil:
 		return nil
 	}
 	change := c.rotate(c.newToken(), fork.Merged())

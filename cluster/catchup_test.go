@@ -110,8 +110,8 @@ func TestCatchingUp(t *testing.T) {
 			r.removeKeeping("ana", "di")
 			r.wake("bo")
 			r.expectTeam("ana eve")
-			if bo := r.nodes["bo"]; !bo.Standing().IsLockedOut || !bo.IsAlone() {
-				r.t.Errorf("bo has %+v, and sees %s", bo.Standing(), bo.online())
+			if bo := r.nodes["bo"]; !bo.RemovalStatus().IsLockedOut || !bo.IsAlone() {
+				r.t.Errorf("bo has %+v, and sees %s", bo.RemovalStatus(), bo.online())
 			}
 		},
 		"sleepers learn of a removal from the removed node, and stay together": func(r roster) {
@@ -198,7 +198,7 @@ func TestConcurrentRemovals(t *testing.T) {
 		"that of a removed member does not count": func(r roster) {
 			r.removeApart("cy", "di")
 			r.expectTeam("ana bo di eve")
-			if got := r.nodes["eve"].Standing().Conflict; got.ByName != "cy" || got.IsSplit {
+			if got := r.nodes["eve"].RemovalStatus().Conflict; got.ByName != "cy" || got.IsSplit {
 				r.t.Errorf("eve reports %+v", got)
 			}
 		},
@@ -206,7 +206,7 @@ func TestConcurrentRemovals(t *testing.T) {
 			r.removeApart("cy", "ana")
 			r.expectTeam("bo cy di eve")
 			for _, name := range []string{"ana", "eve"} {
-				if !r.nodes[name].Standing().Conflict.IsSplit {
+				if !r.nodes[name].RemovalStatus().Conflict.IsSplit {
 					r.t.Errorf("%s reports no split", name)
 				}
 			}

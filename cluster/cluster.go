@@ -121,10 +121,10 @@ type Cluster struct {
 
 // Topics of the cluster's own messages.
 const (
-	topicBye   = "cluster/bye"
-	topicToken = "cluster/token"
-	topicTeam  = "cluster/team" // asks for a teamList; added in release 0.3.0
-	topicNews  = "cluster/news" // announces new metadata; release 0.1.0 gets it only by gossip, which can be slow
+	topicBye      = "cluster/bye"
+	topicToken    = "cluster/token"
+	topicTeam     = "cluster/team" // asks for a teamList; added in release 0.3.0
+	topicMetadata = "cluster/news" // announces new metadata; release 0.1.0 gets it only by gossip, which can be slow
 
 	// These began with release 0.9.0.
 	topicAdmin   = "cluster/admin"   // carries a pinMessage
@@ -191,7 +191,7 @@ func New(config Config) (*Cluster, error) {
 func (c *Cluster) handleOwnTopics() {
 	c.sessions.Handle(gossip.Topic, noAnswer(c.gossip.TakePacket))
 	c.sessions.Handle(topicBye, noAnswer(c.onGoodbye))
-	c.sessions.Handle(topicNews, noAnswer(c.onNews))
+	c.sessions.Handle(topicMetadata, noAnswer(c.onMetadata))
 	c.sessions.Handle(topicToken, c.onNewToken)
 	c.sessions.Handle(topicTeam, c.serveTeamList)
 	c.sessions.Handle(topicAdmin, noAnswer(c.onPin))

@@ -34,7 +34,7 @@ type Message struct {
 }
 
 // A Gate filters all outgoing messages of the core and the add-ons. It returns the body to send, or an error to block the
-// message. The cluster's own messages (names, addresses and News) do not go through it.
+// message. The cluster's own messages (names, addresses and LabelsDigest) do not go through it.
 type Gate func(Message) ([]byte, error)
 
 // SetGate installs the filter for outgoing messages. Call it before Start.

@@ -188,7 +188,7 @@ func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 // isCatchingUp reports whether a removal that keeps this node has replaced the token of a link, so that it needs none.
 func (c *Cluster) isCatchingUp(link identity.Link) bool {
 	f := c.finder()
-	s := c.Standing()
+	s := c.RemovalStatus()
 	isWaiting := s.IsBehind && !s.IsLockedOut && !f.IsForeign(link)
 	return isWaiting || f.isOutdated(link)
 }

@@ -96,8 +96,8 @@ func testOnChange(t *simulation.T) {
 	}
 	ana.invite(ben, cy)
 	hears("two have come", func() bool { return ana.online() == "ben cy" })
-	ben.SetNews(cluster.News{Labels: 3})
-	hears("ben has labels", func() bool { return ana.member("ben").News.Labels == 3 })
+	ben.SetLabelsDigest(cluster.LabelsDigest{Rows: 3})
+	hears("ben has labels", func() bool { return ana.member("ben").LabelsDigest.Rows == 3 })
 	cy.Leave()
 	hears("cy has left", func() bool { return !ana.Knows(cy.Self().ID) })
 	ben.stop(ben.Kill)
@@ -152,14 +152,14 @@ func TestAChangeAndItsUndoAreNews(t *testing.T) {
 		root := t.TempDir()
 		ana, bo := start(t, root, "ana"), start(t, root, "bo")
 		bo.join(ana)
-		five, more := cluster.News{Labels: 5, Version: 1}, cluster.News{Labels: 16, Version: 2}
-		bo.SetNews(five)
+		five, more := cluster.LabelsDigest{Rows: 5, Hash: 1}, cluster.LabelsDigest{Rows: 16, Hash: 2}
+		bo.SetLabelsDigest(five)
 		time.Sleep(time.Minute)
-		before := ana.member("bo").News
-		bo.SetNews(more)
-		bo.SetNews(five)
+		before := ana.member("bo").LabelsDigest
+		bo.SetLabelsDigest(more)
+		bo.SetLabelsDigest(five)
 		time.Sleep(time.Minute)
-		if now := ana.member("bo").News; now == before || now.Labels != 5 {
+		if now := ana.member("bo").LabelsDigest; now == before || now.Rows != 5 {
 			t.Errorf("the news were %+v, and are %+v", before, now)
 		}
 	})

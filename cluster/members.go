@@ -13,19 +13,19 @@ import (
 
 // Member is one node of the cluster.
 type Member struct {
-	ID       identity.ID
-	Name     string
-	Program  string // Caucus version, such as 0.1.0; "" if the member has not connected since this node started
-	Kind     string // kind of the member's model
-	URL      string // where others can reach it
-	Version  uint32 // changes whenever the member's model does
-	News     News   // summary of the member's labelled rows
-	Online   bool
-	Left     bool      // the member announced its shutdown, so nobody waits for it
-	NeverMet bool      // this node knows the member only from a teammate; see Cluster.Introduce
-	Since    time.Time // when the member went online or offline
-	Via      string    // name of the relay to this member; "" for a direct session
-	Problem  error     // why the last dial failed; nil if the member is connected or was not dialled yet
+	ID           identity.ID
+	Name         string
+	Program      string       // Caucus version, such as 0.1.0; "" if the member has not connected since this node started
+	Kind         string       // kind of the member's model
+	URL          string       // where others can reach it
+	Version      uint32       // changes whenever the member's model does
+	LabelsDigest LabelsDigest // summary of the member's labelled rows
+	Online       bool
+	Left         bool      // the member announced its shutdown, so nobody waits for it
+	NeverMet     bool      // this node knows the member only from a teammate; see Cluster.Introduce
+	Since        time.Time // when the member went online or offline
+	Via          string    // name of the relay to this member; "" for a direct session
+	Problem      error     // why the last dial failed; nil if the member is connected or was not dialled yet
 
 	ModelDown bool // the member says that its model server does not respond
 	Metered   bool // see Config.Metered
@@ -45,10 +45,10 @@ type roster struct {
 	admin                 adminState
 	history               history // read it with Cluster.currentHistory
 	wanted                *wanted
-	tags                  []TeamTag // the team's tokens so far; read them with Cluster.teamTags
-	version               uint32    // version of this node's model
-	announced             bool      // peers may have seen the current version, so ModelChanged must increment it
-	news                  News      // summary of this node's labelled rows
+	tags                  []TeamTag    // the team's tokens so far; read them with Cluster.teamTags
+	version               uint32       // version of this node's model
+	announced             bool         // peers may have seen the current version, so ModelChanged must increment it
+	labelsDigest          LabelsDigest // summary of this node's labelled rows
 	modelDown             bool
 	observers             []func()
 	woken                 time.Time       // when all missing members were last scheduled for dialling; see wake
@@ -84,7 +84,7 @@ const maxVersionGap = 100
 // have an old URL. So once the peer has sent its metadata directly, gossip is used only if its version is clearly newer.
 func (k *peerState) applyGossip(m Member) {
 	ahead := m.Version - k.Version
-	isNewer := 0 < ahead && ahead < maxVersionGap || ahead == 0 && m.News.Turn > k.News.Turn
+	isNewer := 0 < ahead && ahead < maxVersionGap || ahead == 0 && m.LabelsDigest.Sequence > k.LabelsDigest.Sequence
 	if k.sentMetadata && !isNewer {
 		k.Since = m.Since
 		return
@@ -94,14 +94,14 @@ func (k *peerState) applyGossip(m Member) {
 
 // applyMetadata stores a peer's metadata unless it is stale. Gossip and direct messages can arrive out of order.
 func (k *peerState) applyMetadata(m Member) {
-	if behind := k.Version - m.Version; 0 < behind && behind < maxVersionGap || behind == 0 && m.News.Turn < k.News.Turn {
+	if behind := k.Version - m.Version; 0 < behind && behind < maxVersionGap || behind == 0 && m.LabelsDigest.Sequence < k.LabelsDigest.Sequence {
 		k.Since = m.Since
 		return
 	}
 	if k.URL != "" && k.URL != m.URL { // dial a new URL now: it may be a tunnel that makes the relay unnecessary
 		k.nextDial = time.Time{}
 	}
-	k.Kind, k.URL, k.Version, k.News, k.Since = m.Kind, m.URL, m.Version, m.News, m.Since
+	k.Kind, k.URL, k.Version, k.LabelsDigest, k.Since = m.Kind, m.URL, m.Version, m.LabelsDigest, m.Since
 	k.addURL(m.URL)
 }
 
@@ -123,11 +123,11 @@ func (s *roster) entry(id identity.ID) *peerState {
 // Self returns this node as the others see it.
 func (c *Cluster) Self() Member {
 	c.mu.Lock()
-	version, news, modelDown := c.version, c.news, c.modelDown
+	version, labels, modelDown := c.version, c.labelsDigest, c.modelDown
 	c.mu.Unlock()
 	return Member{
 		ID: c.self, Name: c.config.Folder.Name(), Kind: c.config.Kind, Program: caucus.Version, URL: c.url(),
-		Version: version, News: news, Online: true, ModelDown: modelDown,
+		Version: version, LabelsDigest: labels, Online: true, ModelDown: modelDown,
 	}
 }
 
@@ -240,7 +240,7 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 	c.running.Go(func() {
 		c.Changed()
 		c.gossip.Introduce(id, c.metadata())
-		c.sessions.Tell(id, topicNews, c.metadata()) // the peer's memberlist may have metadata from before a restart
+		c.sessions.Tell(id, topicMetadata, c.metadata()) // the peer's memberlist may have metadata from before a restart
 		c.records.Repair(id)
 		c.tellPin(id)
 		c.tellDigest(id, c.historyDigest())

@@ -13,15 +13,15 @@ import (
 	"caucus/cluster/reach"
 )
 
-// News summarises a member's labelled rows, so that others know when to fetch them.
-type News struct {
-	Labels  int    `json:"labels"`
-	Version uint32 `json:"version"` // changes whenever the labelled rows do
+// LabelsDigest summarises a member's labelled rows, so that others know when to fetch them.
+type LabelsDigest struct {
+	Rows int    `json:"labels"`
+	Hash uint32 `json:"version"` // changes whenever the labelled rows do
 
-	// Turn counts the changes, so that updates can be put in order; it is 0 before release 0.7.0. Version cannot do that:
+	// Sequence counts the changes, so that updates can be put in order; it is 0 before release 0.7.0. Hash cannot do that:
 	// after rows are added and then undone, it has its old value again, and a member that fetched in between would see no
-	// change. Each run of the node counts from a random number, so that a restart is unlikely to repeat a Turn.
-	Turn uint32 `json:"turn,omitzero"`
+	// change. Each run of the node counts from a random number, so that a restart is unlikely to repeat a Sequence.
+	Sequence uint32 `json:"turn,omitzero"`
 }
 
 // ModelChanged tells the other members that this node has a new model.
@@ -33,13 +33,13 @@ func (c *Cluster) ModelChanged() {
 	c.unlockAndNotify()
 }
 
-// SetNews tells the others what labelled rows this node has now. It sets Turn itself.
-func (c *Cluster) SetNews(news News) {
+// SetLabelsDigest tells the others what labelled rows this node has now. It sets Sequence itself.
+func (c *Cluster) SetLabelsDigest(digest LabelsDigest) {
 	c.mu.Lock()
-	news.Turn = c.news.Turn
-	if news != c.news {
-		c.news = news
-		c.news.Turn = cmp.Or(news.Turn, rand.Uint32N(1<<30)) + 1
+	digest.Sequence = c.labelsDigest.Sequence
+	if digest != c.labelsDigest {
+		c.labelsDigest = digest
+		c.labelsDigest.Sequence = cmp.Or(digest.Sequence, rand.Uint32N(1<<30)) + 1
 	}
 	c.unlockAndNotify()
 }
@@ -65,7 +65,7 @@ func (c *Cluster) announceTask() func() time.Duration {
 		if now := c.metadata(); !bytes.Equal(now, sent) {
 			sent = now
 			for id := range c.sessions.Peers() {
-				c.sessions.Tell(id, topicNews, now)
+				c.sessions.Tell(id, topicMetadata, now)
 			}
 			c.list.UpdateNode(time.Nanosecond) // don't wait: the broadcast continues after the timeout
 		}
@@ -75,17 +75,17 @@ func (c *Cluster) announceTask() func() time.Duration {
 
 // metadata is what memberlist spreads about each node. It is not signed, so any member can alter it.
 type metadata struct {
-	Kind    string `json:"kind,omitempty"`
-	URL     string `json:"url,omitempty"`
-	Version uint32 `json:"version"`
-	News    News   `json:"news,omitzero"`
-	Down    bool   `json:"down,omitempty"`    // since 0.8.0
-	Metered bool   `json:"metered,omitempty"` // since 0.8.0
+	Kind    string       `json:"kind,omitempty"`
+	URL     string       `json:"url,omitempty"`
+	Version uint32       `json:"version"`
+	Labels  LabelsDigest `json:"news,omitzero"`
+	Down    bool         `json:"down,omitempty"`    // since 0.8.0
+	Metered bool         `json:"metered,omitempty"` // since 0.8.0
 }
 
 func (c *Cluster) metadata() []byte {
 	self := c.Self()
-	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News, self.ModelDown, c.config.Metered})
+	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.LabelsDigest, self.ModelDown, c.config.Metered})
 	if len(b) > memberlist.MetaMaxSize { // memberlist would panic
 		b, _ = json.Marshal(metadata{Version: self.Version})
 	}
@@ -100,13 +100,13 @@ func parseMetadata(n *memberlist.Node) Member {
 	if err != nil || len(link.URL) > 250 {
 		link.URL = ""
 	}
-	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News, ModelDown: data.Down, Metered: data.Metered}
+	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, LabelsDigest: data.Labels, ModelDown: data.Down, Metered: data.Metered}
 }
 
 func printable(s string) string { return reach.Printable(s, 64) }
 
-// onNews handles a topicNews message, in which a member sends its own metadata.
-func (c *Cluster) onNews(from identity.ID, metadata []byte) {
+// onMetadata handles a topicMetadata message, in which a member sends its own metadata.
+func (c *Cluster) onMetadata(from identity.ID, metadata []byte) {
 	m := parseMetadata(&memberlist.Node{Name: string(from), Meta: metadata})
 	c.mu.Lock()
 	defer c.unlockAndNotify()

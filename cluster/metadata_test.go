@@ -12,7 +12,7 @@ import (
 
 func TestLateNewsOfAModelChangeNothing(t *testing.T) {
 	var k peerState
-	for _, news := range []struct {
+	for _, update := range []struct {
 		what          string
 		version, want uint32
 	}{
@@ -24,8 +24,8 @@ func TestLateNewsOfAModelChangeNothing(t *testing.T) {
 		{"after a change", 0, 0},
 		{"late again", math.MaxUint32, 0},
 	} {
-		if k.applyMetadata(Member{Version: news.version}); k.Version != news.want {
-			t.Errorf("%s: the version is %d, want %d", news.what, k.Version, news.want)
+		if k.applyMetadata(Member{Version: update.version}); k.Version != update.want {
+			t.Errorf("%s: the version is %d, want %d", update.what, k.Version, update.want)
 		}
 	}
 }
@@ -43,7 +43,7 @@ func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
 		want uint32
 	}{
 		{"gossip alone", gossip(5000), 5000},
-		{"its own word", func() { c.onNews("bo", []byte(`{"version":1234}`)) }, 1234},
+		{"its own word", func() { c.onMetadata("bo", []byte(`{"version":1234}`)) }, 1234},
 		{"gossip of its last start", gossip(5000), 1234},
 		{"gossip of a change", gossip(1235), 1235},
 		{"the end of its session", func() { c.onSessionEnd("bo") }, 1235},
@@ -57,7 +57,7 @@ func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
 
 func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
 	var k peerState
-	for _, news := range []struct {
+	for _, update := range []struct {
 		what          string
 		version, turn uint32
 		labels, want  int
@@ -68,15 +68,15 @@ func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
 		{"late", 1234, 2, 7, 2},
 		{"after a new start", 9000, 1, 4, 4},
 	} {
-		if k.applyMetadata(Member{Version: news.version, News: News{Labels: news.labels, Turn: news.turn}}); k.News.Labels != news.want {
-			t.Errorf("%s: it has %d labelled rows, want %d", news.what, k.News.Labels, news.want)
+		if k.applyMetadata(Member{Version: update.version, LabelsDigest: LabelsDigest{Rows: update.labels, Sequence: update.turn}}); k.LabelsDigest.Rows != update.want {
+			t.Errorf("%s: it has %d labelled rows, want %d", update.what, k.LabelsDigest.Rows, update.want)
 		}
 	}
 }
 
 func TestLateGossipBringsBackNoOldURL(t *testing.T) {
 	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{"bo": {met: true}}}}
-	c.onNews("bo", []byte(`{"version":1,"url":"https://bo.tunnel.test"}`))
+	c.onMetadata("bo", []byte(`{"version":1,"url":"https://bo.tunnel.test"}`))
 	delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
 	if url := c.known["bo"].URL; url != "https://bo.tunnel.test" {
 		t.Errorf("its URL is %s", url)

@@ -94,7 +94,7 @@ func (c *Cluster) takeUnlistedRemoval(ctx context.Context, from identity.ID, m n
 	}
 	own, number := c.config.Folder.Token()
 	c.mu.Lock()
-	isStale := c.hasHad(token) || c.standing().IsBehind
+	isStale := c.hasHad(token) || c.removalStatus().IsBehind
 	isByRemoved := slices.Contains(c.removed, removal.By) && removal.Replaces != tagOf(own).seal()
 	c.mu.Unlock()
 	switch {

@@ -44,30 +44,30 @@ func (c *Cluster) currentHistory() history {
 	return c.history.of(token)
 }
 
-// A Standing is what the signed records say about this node.
-type Standing struct {
+// A RemovalStatus is what the signed records say about this node.
+type RemovalStatus struct {
 	IsBehind    bool   // a valid removal has replaced its token
 	IsLockedOut bool   // it is behind and not listed, so it needs the current link
 	Remover     string // name of the author of the last rotation
 	Conflict    Conflict
 }
 
-// Standing returns what the signed records say about this node.
-func (c *Cluster) Standing() Standing {
+// RemovalStatus returns what the signed records say about this node.
+func (c *Cluster) RemovalStatus() RemovalStatus {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.standing()
+	return c.removalStatus()
 }
 
-func (c *Cluster) standing() Standing {
+func (c *Cluster) removalStatus() RemovalStatus {
 	if len(c.history.Chain) == 0 {
-		return Standing{}
+		return RemovalStatus{}
 	}
 	token, _ := c.config.Folder.Token()
 	h := c.history.of(token)
 	head := h.Chain.Head()
 	isBehind := len(h.Chain) > 0 && h.Next == nil && head.Token != ledger.IDOf(token)
-	return Standing{
+	return RemovalStatus{
 		IsBehind:    isBehind,
 		IsLockedOut: isBehind && !head.Lists(c.self),
 		Remover:     authorName(head),
@@ -81,7 +81,7 @@ func authorName(r ledger.Rotation) string {
 
 // mayConnect reports whether a peer with this node's token may have a session. The caller must hold c.mu.
 func (c *Cluster) mayConnect(peer identity.ID) bool {
-	if s := c.standing(); s.IsBehind {
+	if s := c.removalStatus(); s.IsBehind {
 		return !s.IsLockedOut && c.history.Chain.Head().Lists(peer)
 	}
 	i := slices.IndexFunc(c.removals, c.isOwnRemoval)

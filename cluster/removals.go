@@ -256,7 +256,7 @@ func (c *Cluster) isOwnRemoval(r storedRemoval) bool {
 func (c *Cluster) RemovedBy() string {
 	c.mu.Lock()
 	removals := slices.Clone(c.removals)
-	standing := c.standing()
+	status := c.removalStatus()
 	head := c.history.Chain.Head()
 	c.mu.Unlock()
 	for _, r := range removals {
@@ -264,8 +264,8 @@ func (c *Cluster) RemovedBy() string {
 			return r.ByName
 		}
 	}
-	if standing.IsLockedOut && head.Statement != nil && slices.Contains(head.Removed, c.self) {
-		return standing.Remover
+	if status.IsLockedOut && head.Statement != nil && slices.Contains(head.Removed, c.self) {
+		return status.Remover
 	}
 	return ""
 }

@@ -29,7 +29,7 @@ func (c *Cluster) Remove(
 	if err == nil {
 		err = c.checkMayRemove(c.self)
 	}
-	if err == nil && c.Standing().IsBehind {
+	if err == nil && c.RemovalStatus().IsBehind {
 		err = errBehind
 	}
 	if err != nil {
@@ -51,7 +51,7 @@ func (c *Cluster) Remove(
 func (c *Cluster) commitRemoval(removed Member, keepOffline bool) (message []byte, err error) {
 	c.tokenMu.Lock()
 	defer c.tokenMu.Unlock()
-	if c.Standing().IsBehind {
+	if c.RemovalStatus().IsBehind {
 		return nil, errBehind
 	}
 	c.mu.Lock()

@@ -34,7 +34,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	}
 	uploads.Start(s, files)
 	uploadReader := batch.Start(s, files)
-	pack.Start(s, pack.Own{File: c.LentCopy, Refusal: c.NotLent}, c.Policy)
+	pack.Start(s, pack.Own{File: c.LentFile, Refusal: c.NotLent}, c.Policy)
 	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.finder.IsForeign))
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent, RowIDs: c.RowIDs})
@@ -103,7 +103,7 @@ func (c Config) labelsConfig() labels.Config {
 }
 
 func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
-	return lend.Config{File: c.LentCopy, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed, Policy: c.Policy}
+	return lend.Config{File: c.LentFile, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed, Policy: c.Policy}
 }
 
 func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) scoring.Config {

@@ -8,6 +8,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/session"
+	"caucus/internal/phrase"
 	"caucus/node/api"
 	"caucus/node/event"
 )
@@ -25,7 +26,7 @@ func (n *Node) addAdmin(reply *api.Members) {
 		reply.Admin = &api.Admin{ID: string(admin.ID), Name: admin.Name}
 	}
 	reply.RemovedBy = n.cluster.RemovedBy()
-	reply.AdminNotes = append(n.adminNotes(admin), conflictNotes(n.cluster.Standing().Conflict)...)
+	reply.AdminNotes = append(n.adminNotes(admin), conflictNotes(n.cluster.RemovalStatus().Conflict)...)
 	for _, m := range n.cluster.Keepable() {
 		reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
 	}
@@ -66,11 +67,11 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 	if admin.Conflicts != nil {
 		const text = "the administrator that %s would obey is not the one of this node's join link, so a removal may split " +
 			"the team. Ask the team's founder for the link"
-		notes = append(notes, fmt.Sprintf(text, listNames(admin.Conflicts)))
+		notes = append(notes, fmt.Sprintf(text, phrase.First(admin.Conflicts, 3)))
 	}
 	if admin.Earlier != nil {
 		const text = "releases before 0.9.0 obey any member's removal, and then drop out of the team. That concerns %s"
-		notes = append(notes, fmt.Sprintf(text, listNames(admin.Earlier)))
+		notes = append(notes, fmt.Sprintf(text, phrase.First(admin.Earlier, 3)))
 	}
 	if admin.Former != "" {
 		const text = "the administrator %s has not made this node's join link, so this node is apart from that team. " +
@@ -86,12 +87,12 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 			dropouts = append(dropouts, m.Name)
 		}
 	}
-	if dropouts != nil && n.JoinProblem() == nil && !n.cluster.Standing().Conflict.IsSplit {
+	if dropouts != nil && n.JoinProblem() == nil && !n.cluster.RemovalStatus().Conflict.IsSplit {
 		link := "This node's link"
 		if admin.ID != "" && !admin.IsPresent { // she may have replaced this node's link, too
 			link = "The link of " + admin.Name
 		}
-		note := listNames(dropouts) + " dropped out, and got a newer join link, as by a removal that does not count. " +
+		note := phrase.First(dropouts, 3) + " dropped out, and got a newer join link, as by a removal that does not count. " +
 			link + " brings them back"
 		if admin.ID == n.folder.Key().ID() {
 			note += ". If this node was restored from a backup, join by their link instead"

@@ -42,9 +42,9 @@ type Config struct {
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
 	RowIDs      *team.RowIDs                 // set to match rows with teammates by an id column; Table must then have IDs
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
-	LentCopy    []byte                       // the serialised Model (lent.Encode) or its predictions, for teammates; nil shares neither
-	NotLent     error                        // why LentCopy is nil, although the user asked for it
-	Policy      export.Policy                // which copies may leave; LentCopy has passed it
+	LentFile    []byte                       // the serialised Model (lent.Encode) or its predictions, for teammates; nil shares neither
+	NotLent     error                        // why LentFile is nil, although the user asked for it
+	Policy      export.Policy                // which copies may leave; LentFile has passed it
 	Mailed      []*lend.Parcel               // other people's models, loaded from files (--with); they vote like members
 	MailedFiles []string                     // the absolute paths of those files
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"caucus/cluster/reach"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/node/api"
@@ -66,7 +67,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 			f.Do = "The tunnel or proxy must lead to this node, and pass WebSockets for /gossip. For nginx, use configs/nginx/caucus.conf."
 		}
 	case len(here) > 0:
-		f.What = "Yes. Connected: " + listNames(here) + "."
+		f.What = "Yes. Connected: " + phrase.First(here, 3) + "."
 	case strings.HasPrefix(local, "http://127.0.0.1:"):
 		f.OK, f.What = false, "No. This node listens only on the loopback interface."
 		f.Do = "To let others in, restart it with: " + n.public.restartCommand("listen", n.url[strings.LastIndex(n.url, ":"):])

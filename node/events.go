@@ -228,7 +228,7 @@ func (o *observer) publishWarnings(now api.Members) {
 
 func (o *observer) publishMuted(v *team.View) {
 	for _, m := range v.Voters {
-		isMuted := v.Trust.IsMuted(m)
+		isMuted := v.Learned.IsMuted(m)
 		switch {
 		case !m.CanVote() || isMuted == o.muted[m.ID]:
 		case isMuted:

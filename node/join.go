@@ -173,7 +173,7 @@ func (n *Node) joinProblem(here []string) error {
 // hidesLockout reports whether a failed join blames the network, although a removal has voided all of its links.
 func (n *Node) hidesLockout(problem error) bool {
 	mayBeNew := func(link identity.Link) bool { return !hasTokenOf(n.finder, link) }
-	return n.cluster.Standing().IsLockedOut && !slices.ContainsFunc(n.links, mayBeNew) && !errors.Is(problem, session.ErrToken)
+	return n.cluster.RemovalStatus().IsLockedOut && !slices.ContainsFunc(n.links, mayBeNew) && !errors.Is(problem, session.ErrToken)
 }
 
 // provenLockout returns an error if this node knows of a removal that has replaced its token.
@@ -181,7 +181,7 @@ func (n *Node) provenLockout() error {
 	if remover := n.cluster.RemovedBy(); remover != "" {
 		return lockedOut(remover+" has removed this node, so your team has a new join link", remover, session.ErrNewer)
 	}
-	switch s := n.cluster.Standing(); {
+	switch s := n.cluster.RemovalStatus(); {
 	case s.IsLockedOut:
 		const why = "your team has a new join link, because a member was removed while this node was offline"
 		return lockedOut(why, s.Remover, session.ErrNewer)

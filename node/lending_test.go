@@ -31,7 +31,7 @@ func startLender(t *simulation.T, root, name, kind string, table *dataset.Datase
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentCopy: file, Groups: centroids.Of(table, 0, model.Card())}, join...)
+	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentFile: file, Groups: centroids.Of(table, 0, model.Card())}, join...)
 }
 
 // answers returns the predictions for some flowers, and who gave them.
@@ -235,7 +235,7 @@ func testWhoseCopyIsDamagedIsAskedItself(t *simulation.T) {
 		t.Fatal(err)
 	}
 	ana := run(t, root, node.Config{Name: "ana", Model: model, Log: slog.New(slog.NewTextHandler(log, nil))})
-	run(t, root, node.Config{Name: "bo", Model: model, LentCopy: []byte("no model")}, ana)
+	run(t, root, node.Config{Name: "bo", Model: model, LentFile: []byte("no model")}, ana)
 	for line := ""; !strings.Contains(line, "querying the member instead"); {
 		select {
 		case line = <-log:

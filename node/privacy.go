@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"caucus/cluster/identity"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/model/lentpredictions"
 	"caucus/node/privacy"
 	"caucus/node/scoring/heldout"
@@ -32,7 +32,7 @@ func (c Config) wholeCard() ml.Card { return c.Model.Card().CountingPersons(c.Pe
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.RedactedCard(), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
-	card.LentAnswers, card.RowIDs = lentpredictions.Count(c.LentCopy), c.RowIDs
+	card.LentAnswers, card.RowIDs = lentpredictions.Count(c.LentFile), c.RowIDs
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
@@ -47,13 +47,13 @@ func (c Config) card() team.Card {
 	return card
 }
 
-func (c Config) lendsModel() bool { return c.LentCopy != nil && !lentpredictions.Is(c.LentCopy) }
+func (c Config) lendsModel() bool { return c.LentFile != nil && !lentpredictions.Is(c.LentFile) }
 
 func (c Config) unlistedCategories() []string {
 	if !c.lendsModel() {
 		return nil
 	}
-	return privacy.UnlistedCategories(c.Model.Card(), c.LentCopy)
+	return privacy.UnlistedCategories(c.Model.Card(), c.LentFile)
 }
 
 // InCopy tells the owner what others can find out from the lent copy.
@@ -61,7 +61,7 @@ func (c Config) InCopy() string {
 	if c.lendsModel() {
 		return privacy.InCopy(c.wholeCard(), c.unlistedCategories(), c.MinRows)
 	}
-	text := privacy.InAnswers(lentpredictions.Count(c.LentCopy))
+	text := privacy.InLentPredictions(lentpredictions.Count(c.LentFile))
 	if c.RowIDs != nil {
 		text += fmt.Sprintf(" Anyone who guesses a value of %s can also read its prediction, and your out-of-fold prediction for it.", c.RowIDs.Column)
 	}
@@ -76,7 +76,7 @@ func (c Config) InCopy() string {
 func (c Config) Export(key *identity.Key) ([]byte, error) {
 	card := c.card()
 	card.Format = team.CardFormat
-	return lend.WriteFile(key, c.Name, card, c.LentCopy, heldout.New(heldout.Config{Table: c.Table, RowIDs: c.RowIDs}, c.Model, card.Least))
+	return lend.WriteFile(key, c.Name, card, c.LentFile, heldout.New(heldout.Config{Table: c.Table, RowIDs: c.RowIDs}, c.Model, card.Least))
 }
 
 // PrivacyFacts returns the facts for the report on what data leaves this node, as far as they are known before it starts.
@@ -113,7 +113,7 @@ func (n *Node) droppedInputsNote(v *team.View, m *team.Member) string {
 	}
 	const text = "its model uses columns that you have dropped: %s. It gets them from any row or file that you predict or evaluate. " +
 		"Remove them from your inputs, or keep inputs on this machine (--here)"
-	return fmt.Sprintf(text, input.ListNames(names))
+	return fmt.Sprintf(text, phrase.Names(names))
 }
 
 // countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.

@@ -11,6 +11,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/api/shell"
@@ -133,17 +134,17 @@ func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 // Status reports whether this node is in its team, and says so, with the reason for a failure.
 func (n *Node) Status() (in bool, text string) { return n.status(n.others()) }
 
-// Standing says how many members are online.
-func (n *Node) Standing() string { return standing(n.others()) }
+// OnlineSummary says how many members are online.
+func (n *Node) OnlineSummary() string { return onlineSummary(n.others()) }
 
-func standing(here, missing []string) string {
+func onlineSummary(here, missing []string) string {
 	switch members := 1 + len(here); {
 	case members == 1 && len(missing) > 0:
-		return fmt.Sprintf("1 of %d members is online. Waiting for %s.", 1+len(missing), listNames(missing))
+		return fmt.Sprintf("1 of %d members is online. Waiting for %s.", 1+len(missing), phrase.First(missing, 3))
 	case members == 1:
 		return "Online: only this node."
 	case len(missing) > 0:
-		return fmt.Sprintf("%d of %d members are online. Offline: %s.", members, members+len(missing), listNames(missing))
+		return fmt.Sprintf("%d of %d members are online. Offline: %s.", members, members+len(missing), phrase.First(missing, 3))
 	default:
 		return fmt.Sprintf("Online: %d members.", members)
 	}
@@ -158,7 +159,7 @@ func (n *Node) status(here, missing []string) (in bool, text string) {
 	}
 	switch {
 	case len(missing) > 0:
-		return true, "You are in: " + standing(here, missing)
+		return true, "You are in: " + onlineSummary(here, missing)
 	case len(here) == 0:
 		return true, "You are in: your node runs." + n.ownNameNote()
 	}
@@ -181,7 +182,7 @@ func (n *Node) searchHelp(here, names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	help := fmt.Sprintf("Nobody else was found. If %s should be online, send them this line:\n  caucus serve --join %q", listNames(names), n.JoinLink())
+	help := fmt.Sprintf("Nobody else was found. If %s should be online, send them this line:\n  caucus serve --join %q", phrase.First(names, 3), n.JoinLink())
 	if n.public.URL() == "" && n.public.tunnel == nil {
 		help += "\nFrom another network, they need a tunnel to you. Press Ctrl-C, run this, and send the new line:\n  " + n.public.withTunnel()
 	}
@@ -229,14 +230,6 @@ func (n *Node) others() (here, missing []string) {
 func (n *Node) NumPresent() int {
 	here, _ := n.others()
 	return 1 + len(here)
-}
-
-// listNames joins up to three names, and counts the rest: "ana, bo, cy, 2 more".
-func listNames(names []string) string {
-	if len(names) > 3 {
-		names = append(names[:3:3], fmt.Sprintf("%d more", len(names)-3))
-	}
-	return strings.Join(names, ", ")
 }
 
 // StillAdopting returns the names of the members that have just joined without classes, and when that excuse ends for

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -69,7 +69,7 @@ func describeTask(task *api.TeamTask, example *team.Member) (problem, bring stri
 	predicted := task.Target
 	column := "the target column " + task.Target
 	if task.Target == "" || task.Images {
-		predicted = cmp.Or(input.ListNames(example.Labels), "a number")
+		predicted = cmp.Or(phrase.Names(example.Labels), "a number")
 		column = "a target column"
 	}
 	where, who := "here", "your team"
@@ -77,7 +77,7 @@ func describeTask(task *api.TeamTask, example *team.Member) (problem, bring stri
 		where, who = "with "+example.Name, example.Name
 	}
 	problem = fmt.Sprintf("Your model does not vote %s. It is trained on Iris, and %s predicts %s.", where, who, predicted)
-	bring = fmt.Sprintf("Bring a table with %s, and some or all of these features: %s", column, input.ListNames(task.Features))
+	bring = fmt.Sprintf("Bring a table with %s, and some or all of these features: %s", column, phrase.Names(task.Features))
 	if task.Images {
 		bring = "Bring a folder of images, with one subfolder per class"
 	}

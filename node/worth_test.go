@@ -48,7 +48,7 @@ func town(t testing.TB, name string, times float64) node.Config {
 func lending(t testing.TB, c node.Config) node.Config {
 	t.Helper()
 	var err error
-	if c.LentCopy, err = lent.Encode(c.Model, ""); err != nil {
+	if c.LentFile, err = lent.Encode(c.Model, ""); err != nil {
 		t.Fatal(err)
 	}
 	return c
@@ -91,7 +91,7 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)
 			}
-			eventually(t, fmt.Sprint(bo.LentCopy != nil), func() string { return fmt.Sprint(strings.Contains(n.Worth().Text, "of your own rows: MAE")) })
+			eventually(t, fmt.Sprint(bo.LentFile != nil), func() string { return fmt.Sprint(strings.Contains(n.Worth().Text, "of your own rows: MAE")) })
 		})
 	}
 }
@@ -247,7 +247,7 @@ func testMeasuringSendsNoRow(t *simulation.T) {
 			t.Errorf("it was sent %s, and the card says %s", got, want)
 		}
 	}
-	if len(heard) > 0 || len(spy.Cluster.Records().Records()) > 0 || told.Credit != nil || told.News.Labels > 0 || get(n, "/rounds", password(n)) != "[]\n" {
+	if len(heard) > 0 || len(spy.Cluster.Records().Records()) > 0 || told.Credit != nil || told.LabelsDigest.Rows > 0 || get(n, "/rounds", password(n)) != "[]\n" {
 		t.Errorf("it was sent %d more things, and the card %+v", len(heard), told.Card)
 	}
 }

@@ -15,17 +15,17 @@ import (
 // copyMakers lists each step that makes a copy of a model, and the functions that may take it. These either ask
 // export.Policy, or get a copy that has passed it.
 var copyMakers = map[string][]string{
-	".WithoutFingerprints": {},
-	".SaveCopy":            {"lent.Encode"},
-	"lent.Encode":          {"agent.copyModel", "pack.copyOf"},
-	"answers.NewWriter":    {"agent.predictRows"},
-	".predictRows":         {"agent.copyAnswers", "agent.predictFile"},
-	".predictFile":         {"agent.copyAnswers"},
-	".copyAnswers":         {"agent.makeCopy"},
-	".makeCopy":            {"agent.applyExportPolicy"},
-	"LentCopy =":           {"agent.makeCopy"},
-	"lend.WriteFile":       {"node.Export", "lend.export"},
-	"pack.Write":           {"pack.Start"},
+	".WithoutFingerprints":      {},
+	".SaveCopy":                 {"lent.Encode"},
+	"lent.Encode":               {"agent.copyModel", "pack.lentModelOf"},
+	"lentpredictions.NewWriter": {"agent.predictRows"},
+	".predictRows":              {"agent.lentPredictions", "agent.predictFile"},
+	".predictFile":              {"agent.lentPredictions"},
+	".lentPredictions":          {"agent.makeCopy"},
+	".makeCopy":                 {"agent.applyExportPolicy"},
+	"LentFile =":                {"agent.makeCopy"},
+	"lend.WriteFile":            {"node.Export", "lend.export"},
+	"pack.Write":                {"pack.Start"},
 }
 
 // stepsOf returns what a syntax node refers to or assigns, in the notation of copyMakers.

@@ -121,8 +121,8 @@ func TestPacksConform(t *testing.T) {
 				"ana": team.NewProfile(team.Card{Card: own.Card()}, 0, own),
 				"bo":  team.NewProfile(team.Card{Card: other.Card(), Lends: true}, 0, other),
 			},
-			Copies: map[identity.ID]*team.Copy{"bo": {Name: "bo", File: must(lent.Encode(other, "")), Model: other}},
-			Trust:  team.Trust{Power: 1},
+			LentModels: map[identity.ID]*team.LentModel{"bo": {Name: "bo", File: must(lent.Encode(other, "")), Model: other}},
+			Learned:    team.LearnedWeights{Power: 1},
 		})
 		packed := must(pack.Write(view, pack.Own{}, export.Policy{}))
 		if packed.Missing != nil || len(packed.Members) != 2 {

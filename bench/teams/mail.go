@@ -26,7 +26,7 @@ func (s Setup) StartByMail(tables, asked []Rows) (nodes []Node, stop func()) {
 	for i, rows := range tables {
 		c := s.config(i, rows)
 		if !s.Lend {
-			c.LentCopy = answersTo(asked, c)
+			c.LentFile = answersTo(asked, c)
 		}
 		file, err := c.Export(identity.Generate())
 		Check(err)
@@ -35,7 +35,7 @@ func (s Setup) StartByMail(tables, asked []Rows) (nodes []Node, stop func()) {
 		configs, mailed = append(configs, c), append(mailed, parcel)
 	}
 	for i, c := range configs {
-		c.Machine, c.LentCopy, c.Mailed = m, nil, slices.Concat(mailed[:i], mailed[i+1:])
+		c.Machine, c.LentFile, c.Mailed = m, nil, slices.Concat(mailed[:i], mailed[i+1:])
 		n := start(c)
 		n.wait(n.hasMeasured)
 		nodes = append(nodes, n)

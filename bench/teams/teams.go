@@ -93,7 +93,7 @@ func (s Setup) config(i int, rows Rows) node.Config {
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}
 	if s.Lend {
-		c.LentCopy, err = lent.Encode(model, "")
+		c.LentFile, err = lent.Encode(model, "")
 		Check(err)
 	}
 	return c

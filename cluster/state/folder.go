@@ -247,9 +247,9 @@ func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
 // ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows belong to the hidden test.
 func (f *Folder) ProtectTest() error { return f.needFormat(7) }
 
-// ProtectAnswers makes releases before 0.7.0 refuse the folder. They would ignore --answers, and so give teammates the
+// ProtectLentPredictions makes releases before 0.7.0 refuse the folder. They would ignore --answers, and so give teammates the
 // model itself instead of only its predictions.
-func (f *Folder) ProtectAnswers() error { return f.needFormat(7) }
+func (f *Folder) ProtectLentPredictions() error { return f.needFormat(7) }
 
 // ProtectColumnNames makes releases before 0.8.0 refuse the folder. They would give the table's columns other names
 // than its labelled rows have, and so not apply --drop to those.

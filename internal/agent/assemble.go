@@ -68,7 +68,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, pa
 		}
 	}
 	if model.Answers != "" {
-		if err := config.Folder.ProtectAnswers(); err != nil {
+		if err := config.Folder.ProtectLentPredictions(); err != nil {
 			return draft{}, err
 		}
 	}

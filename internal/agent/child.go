@@ -242,7 +242,7 @@ func (n *notebook) announce(ctx context.Context) error {
 	if p.config.NotLent != nil {
 		started.NotLent = p.config.NotLent.Error()
 		started.ByPolicy = p.config.Policy.CheckModel() != nil
-	} else if p.config.LentCopy != nil {
+	} else if p.config.LentFile != nil {
 		started.InCopy = p.config.InCopy()
 	}
 	return json.NewEncoder(terminal.Data(os.Stdout)).Encode(started)

@@ -12,7 +12,7 @@ import (
 	"caucus/node/model/lent"
 )
 
-// applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentCopy). Every copy of the user's
+// applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentFile). Every copy of the user's
 // model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.NotLent says why.
 // The error is a *hiddentest.Question if the node must not start before the user has answered.
 func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
@@ -21,7 +21,7 @@ func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec, pas
 		return err
 	}
 	d.HiddenTest.State = request.Test.State
-	if err := h.makeCopy(ctx, d, wanted); err != nil || d.LentCopy == nil {
+	if err := h.makeCopy(ctx, d, wanted); err != nil || d.LentFile == nil {
 		return err
 	}
 	h.note(d, request.ColumnWarnings(wanted.Groups)...)
@@ -91,18 +91,18 @@ func exportNode(l *settings.Last) export.Node {
 	return n
 }
 
-// makeCopy sets d.LentCopy to the model or its predictions, if d.Policy allows that.
+// makeCopy sets d.LentFile to the model or its predictions, if d.Policy allows that.
 func (h *Host) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) {
 	switch {
 	case !wanted.Lend && wanted.Answers != "":
 		d.NotLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(wanted.Answers), advice.Lend)
 	case !wanted.Lend:
 	case wanted.Answers == "" && d.parent.lentCount == 0:
-		d.LentCopy, d.NotLent = d.copyModel(ctx, wanted.ModelFile)
+		d.LentFile, d.NotLent = d.copyModel(ctx, wanted.ModelFile)
 	default:
-		d.NotLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckAnswers())
+		d.NotLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckPredictions())
 		if d.NotLent == nil {
-			d.LentCopy, err = h.copyAnswers(ctx, d, wanted)
+			d.LentFile, err = h.lentPredictions(ctx, d, wanted)
 		}
 	}
 	return err

@@ -186,16 +186,16 @@ func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Setti
 		return hiddentest.Config{}, err
 	}
 	// A test file replaces the hidden rows, so these could be handed out. A command line does not stop to ask: they stay back.
-	if question := outcome.News.Question(); question != nil && model.Test != "" && !model.hasDialog() && !isAgreed(question, model.Yes) {
+	if question := outcome.Impact.Question(); question != nil && model.Test != "" && !model.hasDialog() && !isAgreed(question, model.Yes) {
 		testSettings.KeepsHidden = true
 		if outcome, err = hiddentest.Change(old, testSettings); err != nil {
 			return hiddentest.Config{}, err
 		}
-		if n := outcome.News.StillHidden; n > 0 && outcome.News.Question() == nil {
+		if n := outcome.Impact.StillHidden; n > 0 && outcome.Impact.Question() == nil {
 			h.Terminal.Say("Note: the %s of your earlier hidden test are still withheld. To hand them out, add --yes %s", ml.CountRows(n), question.Code)
 		}
 	}
-	if question := outcome.News.Question(); question != nil {
+	if question := outcome.Impact.Question(); question != nil {
 		if !isAgreed(question, model.Yes) {
 			return hiddentest.Config{}, question
 		}
@@ -205,8 +205,8 @@ func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Setti
 		}
 		h.Terminal.Say("Note: %s to this: %s", agreement, question.Text)
 	}
-	h.Terminal.Notes(outcome.News.Notes())
-	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden, Edits: outcome.News.Edits}, nil
+	h.Terminal.Notes(outcome.Impact.Notes())
+	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden, Edits: outcome.Impact.Edits}, nil
 }
 
 // isAgreed reports whether the value of --yes confirms the question.

@@ -19,8 +19,8 @@ import (
 	"caucus/node/model/lentpredictions"
 )
 
-// copyAnswers returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
-func (h *Host) copyAnswers(ctx context.Context, d *draft, wanted spec) ([]byte, error) {
+// lentPredictions returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
+func (h *Host) lentPredictions(ctx context.Context, d *draft, wanted spec) ([]byte, error) {
 	if d.parent.lentCount > 0 {
 		file, err := h.predictRows(ctx, d, d.parent.lentCount, parentID, d.parent.lentBatches(d.Model.Card()))
 		if err != nil {

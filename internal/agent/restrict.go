@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
-	"caucus/node/input"
 	"caucus/node/privacy"
 )
 
@@ -22,12 +22,12 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 	isOwnFile := wanted.HasTable() && !wanted.IsForeign // Iris and a handed-out table are no secret
 	if d.Table != nil && d.Table.NotDropped != nil && (isOwnFile || wanted.HandOut) {
 		const text = "your table has no column %s to drop. If it has another name here, drop that too"
-		h.note(d, fmt.Sprintf(text, input.ListNames(d.Table.NotDropped)))
+		h.note(d, fmt.Sprintf(text, phrase.Names(d.Table.NotDropped)))
 	}
 	isArray := d.parent.rows != nil && card.Find("feature0") >= 0
 	if isArray && slices.ContainsFunc(wanted.Drop, func(name string) bool { return card.Find(name) < 0 }) {
 		const text = "X has no column names, so %s may be among the features that teammates see. Name them with columns="
-		h.note(d, fmt.Sprintf(text, input.ListNames(wanted.Drop)))
+		h.note(d, fmt.Sprintf(text, phrase.Names(wanted.Drop)))
 	}
 	h.addParentTable(d, wanted.Drop)
 	switch {

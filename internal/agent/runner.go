@@ -116,7 +116,7 @@ func (h *runner) startFirst(ctx context.Context, d resume.Decision) error {
 func (h *runner) commit(p *plan, saveSettings func() error) (err error) {
 	test := p.config.HiddenTest
 	// A notebook's model concerns an earlier competition only if a copy of it could reveal hidden rows.
-	isAside := h.isChild && p.config.LentCopy == nil
+	isAside := h.isChild && p.config.LentFile == nil
 	if test.State.IsEmpty() || isAside || onlyReweights(p.Change) {
 		err = saveSettings()
 	} else {

@@ -31,16 +31,16 @@ type screen struct {
 	noData         bool                               // no table was given, so the model was trained on Iris
 	hasOwnTable    bool                               // a built-in model was trained on the user's file
 
-	alone  <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
-	tunnel string
-	worth  api.Worth
-	link   string
-	notes  map[string]bool
-	events *event.Reader
-	news   []api.Event // the events that wait to be printed
-	status string      // the status line printed last; empty before the first
-	isIn   bool        // what that line has said
-	page   string      // the link to the web UI, as printed last
+	alone   <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
+	tunnel  string
+	worth   api.Worth
+	link    string
+	notes   map[string]bool
+	events  *event.Reader
+	pending []api.Event // the events that wait to be printed
+	status  string      // the status line printed last; empty before the first
+	isIn    bool        // what that line has said
+	page    string      // the link to the web UI, as printed last
 }
 
 // joins reports whether this node joins or rejoins an existing team, so it need not print an invitation.
@@ -85,7 +85,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 		case <-changed:
 			changed = s.Changed()
 		case <-published:
-			if published = s.readEvents(); len(s.news) == 0 {
+			if published = s.readEvents(); len(s.pending) == 0 {
 				continue
 			}
 		case <-refresh:
@@ -122,7 +122,7 @@ var hasOwnWording = map[api.EventKind]bool{
 // readEvents adds the new events to s.news, and returns the channel that tells of more.
 func (s *screen) readEvents() <-chan struct{} {
 	events, more := s.events.Read()
-	s.news = append(s.news, slices.DeleteFunc(events, func(e api.Event) bool { return hasOwnWording[e.Kind] })...)
+	s.pending = append(s.pending, slices.DeleteFunc(events, func(e api.Event) bool { return hasOwnWording[e.Kind] })...)
 	return more
 }
 
@@ -164,12 +164,12 @@ func (s *screen) showStatus() {
 	in, line := s.Status()
 	isNews := s.status == "" || in != s.isIn || !in && line != s.status
 	if isNews && in { // the line counts them
-		s.news = slices.DeleteFunc(s.news, func(e api.Event) bool {
+		s.pending = slices.DeleteFunc(s.pending, func(e api.Event) bool {
 			return e.Kind == api.EventJoin || e.Kind == api.EventRecovery
 		})
 	}
 	var parts []string
-	for _, sentence := range event.Summarize(s.news) {
+	for _, sentence := range event.Summarize(s.pending) {
 		parts = append(parts, sentence+".")
 	}
 	if isNews {
@@ -177,14 +177,14 @@ func (s *screen) showStatus() {
 		parts = append(parts, line)
 		s.status = line
 		s.isIn = in
-	} else if in && slices.ContainsFunc(s.news, event.ChangesMembers) {
-		parts = append(parts, s.Standing())
+	} else if in && slices.ContainsFunc(s.pending, event.ChangesMembers) {
+		parts = append(parts, s.OnlineSummary())
 	}
 	if link := s.PageLink(); link != s.page {
 		parts = append(parts, "Page: "+link)
 		s.page = link
 	}
-	s.news = nil
+	s.pending = nil
 	if parts != nil {
 		s.Terminal.Println(terminal.Clean(strings.Join(parts, " ")))
 	}

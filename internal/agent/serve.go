@@ -12,11 +12,11 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
+	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/node"
-	"caucus/node/input"
 	"caucus/node/model/lentpredictions"
 	"caucus/node/privacy"
 )
@@ -109,9 +109,9 @@ func (h *Host) showWhatLeaves(config node.Config) {
 	switch {
 	case config.NotLent != nil:
 		h.Terminal.Say("Note: %v", config.NotLent)
-	case config.LentCopy != nil:
+	case config.LentFile != nil:
 		what := "model"
-		if lentpredictions.Is(config.LentCopy) {
+		if lentpredictions.Is(config.LentFile) {
 			what = "predictions"
 		}
 		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
@@ -126,7 +126,7 @@ func (h *Host) showWhatLeaves(config node.Config) {
 		}
 	}
 	if names != nil {
-		h.Terminal.Say("Members from files: %s.", input.ListNames(names))
+		h.Terminal.Say("Members from files: %s.", phrase.Names(names))
 	}
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/input"
 	"caucus/node/model/upstream"
@@ -107,7 +108,7 @@ func (p *Poll) Err() error {
 		const text = "the file has only the classes %s, so the scores would be wrong.\n" +
 			"If an app spells them differently, map the values of all apps, as in --reply-values healthy=0,ill=1,0=0,1=1.\n" +
 			"If the file lacks a class, name them all with --label-names or --data. For regression, add --as number"
-		return fmt.Errorf(text, input.ListNames(p.Task.Labels))
+		return fmt.Errorf(text, phrase.Names(p.Task.Labels))
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 }):
 		return errors.New("none of the servers gave an answer")
 	case !slices.ContainsFunc(p.Apps, func(a *App) bool { return a.Voted > 0 && a.Weight > 0 }):

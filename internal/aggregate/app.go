@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/input"
 	"caucus/node/model/upstream"
@@ -57,7 +58,7 @@ func (p *Poll) Warnings(a *App) (warnings []string) {
 			"Confirm or change that order with --feature-names")
 	}
 	if a.missing != nil {
-		warnings = append(warnings, "it gets no value for "+input.ListNames(a.missing))
+		warnings = append(warnings, "it gets no value for "+phrase.Names(a.missing))
 	}
 	return warnings
 }

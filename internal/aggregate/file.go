@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
@@ -217,7 +218,7 @@ func (f *File) Notes() (notes []string) {
 	if f.guessesClasses && slices.ContainsFunc(f.Apps, needsClasses) {
 		const text = "the classes are those in the file, in this order: %s. " +
 			"If the apps have more, or number them differently, list them with --label-names"
-		notes = append(notes, fmt.Sprintf(text, input.ListNames(f.Task.Labels)))
+		notes = append(notes, fmt.Sprintf(text, phrase.Names(f.Task.Labels)))
 	}
 	return notes
 }

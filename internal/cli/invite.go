@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/phrase"
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
-	"caucus/node/input"
 )
 
 func inviteCommand(a *asker) *cobra.Command {
@@ -62,7 +62,7 @@ func showOmittedDrops(ctx context.Context, a *asker) {
 	}
 	if setup, err := c.Setup(ctx); err == nil && len(setup.NotDropped) > 0 {
 		const text = "Note: this line omits the dropped columns that your table lacks: %s. Teammates who have them must drop them, too"
-		say(text, input.ListNames(setup.NotDropped))
+		say(text, phrase.Names(setup.NotDropped))
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/internal/agent/loader"
+	"caucus/internal/phrase"
 	"caucus/ml"
-	"caucus/node/input"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/sniff"
@@ -148,7 +148,7 @@ func printReading(server *upstream.Server, r upstream.Report) {
 		say("Note: %d of %d test rows were refused. For example, %s", n, n+r.Tried, r.Refused[0])
 	}
 	if r.Untyped != nil {
-		say("Note: a node also tests which value types the app expects for %s, so its votes may differ", input.ListNames(r.Untyped))
+		say("Note: a node also tests which value types the app expects for %s, so its votes may differ", phrase.Names(r.Untyped))
 	}
 	if r.Unread != nil {
 		say("Note: %d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0])

@@ -3,7 +3,6 @@ package phrase
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -48,18 +47,6 @@ func distance(a, b string) int {
 	return row[len(to)]
 }
 
-// List joins words to "a, b and c", and shortens a long list.
-func List(words []string) string {
-	const most = 12
-	if n := len(words); n > most {
-		words = append(slices.Clone(words[:most-1]), fmt.Sprintf("%d more", n-most+1))
-	}
-	if len(words) < 2 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:len(words)-1], ", ") + " and " + words[len(words)-1]
-}
-
 // Count writes "1 row" or "2 rows".
 func Count(n int, one, many string) string {
 	if n == 1 {
@@ -101,7 +88,7 @@ func (n *ColumnNotes) Texts() (texts []string) {
 		for _, note := range notes[1:] {
 			others = append(others, note.column)
 		}
-		texts = append(texts, notes[0].text+" The same goes for "+List(others)+".")
+		texts = append(texts, notes[0].text+" The same goes for "+And(others, 12)+".")
 	}
 	return texts
 }

@@ -217,13 +217,13 @@ func (f *file) noteDates(t *Dataset) {
 		if parts == nil {
 			dates = append(dates, c.Name)
 		} else {
-			text := ": the model uses the date, and also " + phrase.List(parts) + "."
+			text := ": the model uses the date, and also " + phrase.And(parts, 12) + "."
 			notes.Add(text, c.Name, c.Name+text)
 		}
 	}
 	f.Notes = append(f.Notes, notes.Texts()...)
 	if len(dates) > 0 {
-		f.note("Dates are encoded as days since 1970: %s.", phrase.List(dates))
+		f.note("Dates are encoded as days since 1970: %s.", phrase.And(dates, 12))
 	}
 }
 
@@ -317,5 +317,5 @@ func (f *file) find(name string) (*table.Column, error) {
 	if like := phrase.Similar(name, names); like != "" {
 		return nil, fmt.Errorf("there is no column %q: did you mean %q?", name, like)
 	}
-	return nil, fmt.Errorf("there is no column %q: the columns are %s", name, phrase.List(names))
+	return nil, fmt.Errorf("there is no column %q: the columns are %s", name, phrase.And(names, 12))
 }

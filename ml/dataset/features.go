@@ -65,7 +65,7 @@ func (f *file) selectFeatures(t *Dataset) {
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	for _, why := range slices.Sorted(maps.Keys(out)) {
 		reason := strings.Replace(why, exampleMark, fmt.Sprintf("%.40q", examples[why]), 1)
-		f.note("Not used as features (%s): %s.", reason, phrase.List(out[why]))
+		f.note("Not used as features (%s): %s.", reason, phrase.And(out[why], 12))
 	}
 	var notes phrase.ColumnNotes
 	if t.Numbers != nil {

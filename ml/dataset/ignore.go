@@ -54,7 +54,7 @@ func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
 	}
 	slices.Reverse(t.Ignored)
 	if t.Ignored != nil {
-		f.note("The model ignores %s.", phrase.List(t.Ignored))
+		f.note("The model ignores %s.", phrase.And(t.Ignored, 12))
 	}
 	return nil
 }

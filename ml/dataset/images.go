@@ -152,7 +152,7 @@ func (f *file) nearCopies(t *Dataset, pictures []*images.Descriptor) []int32 {
 		units = nil
 	}
 	if fewScenes != nil {
-		f.note("The images of %s show only one or two scenes. The model may not generalise to other people, places or lighting: add more scenes.", phrase.List(fewScenes))
+		f.note("The images of %s show only one or two scenes. The model may not generalise to other people, places or lighting: add more scenes.", phrase.And(fewScenes, 12))
 	}
 	return units
 }

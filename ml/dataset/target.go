@@ -135,7 +135,7 @@ func (f *file) readLabels(t *Dataset, c *table.Column, uses map[string]int) {
 		}
 	}
 	if len(c.Joined) > 0 {
-		f.note("Spelling variants of a class label were merged: %s.", phrase.List(c.Joined))
+		f.note("Spelling variants of a class label were merged: %s.", phrase.And(c.Joined, 12))
 	}
 	t.Labels = ml.SortLabels(slices.DeleteFunc(slices.Clone(c.Words), func(label string) bool { return uses[label] == 0 }))
 	labels := []int{-1} // maps a category code in c.Texts to the index of its label

@@ -40,7 +40,7 @@ func (m *Model) MadeOf() string {
 		words = append(words, fmt.Sprintf("%s (%.0f%%)", p.Kind, math.Round(sum+100*p.Share)-math.Round(sum)))
 		sum += 100 * p.Share
 	}
-	return fmt.Sprintf("%d models: %s", len(parts), phrase.List(words))
+	return fmt.Sprintf("%d models: %s", len(parts), phrase.And(words, 12))
 }
 
 func (m ensemble) Size() (columns, labels int) { return m[0].Size() }

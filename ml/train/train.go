@@ -122,7 +122,7 @@ func (o Options) check() error {
 	case !slices.Contains(Kinds(), o.Kind):
 		return fmt.Errorf("unknown model type %q; choose one of %s", o.Kind, strings.Join(Kinds(), ", "))
 	case o.Kind == Auto && len(o.Params) > 0:
-		return fmt.Errorf("auto has no parameters: leave out %s, or choose another model type", phrase.List(slices.Sorted(maps.Keys(o.Params))))
+		return fmt.Errorf("auto has no parameters: leave out %s, or choose another model type", phrase.And(slices.Sorted(maps.Keys(o.Params)), 12))
 	}
 	return nil
 }

@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -96,7 +96,7 @@ func (r *Round) intervalNote() []string {
 	if len(r.Labels) > 0 || !r.hasUnknownError(0, r.count(0)) {
 		return nil
 	}
-	if r.Self.IsFitting() && !r.Trust.IsPacked {
+	if r.Self.IsFitting() && !r.Learned.IsPacked {
 		return []string{"there is no prediction interval yet, since cross-validation is still running"}
 	}
 	const text = "there is no prediction interval, since the error has not been measured. " +
@@ -119,9 +119,9 @@ func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) s
 		}
 	}
 	for _, text := range predictions {
-		others = append(others, withAnd(names[text])+" "+predicts(len(names[text]), text))
+		others = append(others, phrase.Members(names[text])+" "+predicts(len(names[text]), text))
 	}
-	return input.ListNames(others)
+	return phrase.Names(others)
 }
 
 // extrapolatingVoter returns the voter with the highest weight if the row lies so far outside its training range that the
@@ -183,6 +183,6 @@ func (r *Round) unmeasuredNote() []string {
 	if allHaveIDs {
 		advice = "Your ids mean other rows, or you have too few in common: a join needs about 100, and 80% of each table"
 	}
-	return []string{"your training table differs from that of " + withAnd(names) + ", so a better model gets no more weight. " +
+	return []string{"your training table differs from that of " + phrase.Members(names) + ", so a better model gets no more weight. " +
 		advice}
 }

@@ -229,7 +229,7 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 		whyNot = cmp.Or(whyNot, "it predicts only a few rows at a time")
 	}
 	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // rows for explanations and plots reveal values from members' cards
-	if fromCards && m.Copy == nil && r.IsShutOut(m) {
+	if fromCards && m.LentInUse == nil && r.IsShutOut(m) {
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}
 	return m, whyNot
@@ -300,13 +300,13 @@ func (r *Round) prepare(v *voter, given []ml.Row) bool {
 	m, whyNot := r.answerer(v.Member)
 	var found lookup
 	if !r.excludes(m) {
-		m, found = r.beyondAnswers(m, given)
+		m, found = r.fallBackToLiveModel(m, given)
 	}
 	switch {
 	case whyNot != "":
 		*v = voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}
 	case found.notLent > 0 && found.notLent == len(given):
-		*v = r.withoutAnswers(m, found)
+		*v = r.withoutLentPredictions(m, found)
 	case !m.CanVote():
 		*v = voter{Member: m, lookup: found}
 		v.outcome, v.reason = m.Absence()

@@ -50,7 +50,7 @@ func (r *Round) voteEvent(i int) api.Event {
 		Member:   v.Name,
 		MemberID: string(v.ID),
 		Outcome:  v.outcome,
-		Lent:     v.Copy != nil,
+		Lent:     v.LentInUse != nil,
 		MS:       milliseconds(v.took),
 		Count:    r.Rows.Len(),
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/shapley"
 	"caucus/node/api"
@@ -60,7 +61,7 @@ func (r *Round) explain(ctx context.Context) {
 	c.Because = because(c.Explanation)
 	if missing := r.missingFeatures(varied); len(missing) > 0 {
 		const text = "The effect of missing values (%s) is part of the base value. Apart from that, %s"
-		c.Because = fmt.Sprintf(text, input.ListNames(missing), strings.ToLower(c.Because[:1])+c.Because[1:])
+		c.Because = fmt.Sprintf(text, phrase.Names(missing), strings.ToLower(c.Because[:1])+c.Because[1:])
 	}
 }
 
@@ -152,7 +153,7 @@ func (r *Round) askVariants(ctx context.Context, rows []ml.Row) *Round {
 		if v := &varied.voters[i]; v.wasBusyForSome() {
 			v.outcome = api.Busy
 		} else if v.notLent > 0 {
-			*v = r.withoutAnswers(v.Member, v.lookup)
+			*v = r.withoutLentPredictions(v.Member, v.lookup)
 		}
 	}
 	return varied

@@ -12,8 +12,8 @@ import (
 // isMuted reports whether the audit has taken m's weight in this round. Methods without learned weights ignore the
 // audit.
 func (r *Round) isMuted(m *team.Member) bool {
-	usesTrust := r.options.Method == api.Auto || r.options.Method == api.Learnt
-	return usesTrust && r.Trust.IsMuted(m)
+	usesLearned := r.options.Method == api.Auto || r.options.Method == api.Learnt
+	return usesLearned && r.Learned.IsMuted(m)
 }
 
 // auditNotes names the muted members, and warns if the team disputes this node's table or --trust misses a namesake. For

@@ -20,7 +20,7 @@ func TestAMutedMemberAloneIsNeverClear(t *testing.T) {
 	for name, model := range map[string]says{"classification": 1, "regression": 800} {
 		t.Run(name, func(t *testing.T) {
 			v := viewOf[ml.Model](0, abstains{model}, abstains{model}, model)
-			v.Trust.Muted = team.IDs{"c"}
+			v.Learned.Muted = team.IDs{"c"}
 			got := answer(t, v, 10, consensus.Options{WaitAll: true})
 			if got.Clear || got.Doubt != "c has the most weight, although it is muted" {
 				t.Errorf("%s: clear is %v, with the doubt %q", got.Summary, got.Clear, got.Doubt)

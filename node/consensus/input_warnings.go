@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/train"
@@ -42,7 +43,7 @@ func inputWarnings(view *team.View, asked input.Rows) (notes []string) {
 	if hint := asked.NumberingHint(view.Self.Card.Card, unused); hint != "" {
 		notes = append([]string{hint}, notes...)
 	} else if asked.IsBulk() && len(unused) > 0 {
-		notes = append(notes, "no model receives these columns: "+input.ListNames(unused))
+		notes = append(notes, "no model receives these columns: "+phrase.Names(unused))
 	} else {
 		for _, name := range unused {
 			notes = append(notes, unusedNote(view, name))
@@ -70,7 +71,7 @@ func lackingColumnNotes(view *team.View, asked input.Rows) (notes []string) {
 	var needs []string
 	who := map[string][]string{}
 	for _, m := range view.Voters {
-		if m.Profile == nil || m.Copy.IsAnswers() && m.RowIDs != nil && view.Self.RowIDs != nil { // an id needs no other column
+		if m.Profile == nil || m.LentInUse.IsPredictions() && m.RowIDs != nil && view.Self.RowIDs != nil { // an id needs no other column
 			continue
 		}
 		need := asked.MissingFor(m.Card.Card, m.Names)
@@ -85,7 +86,7 @@ func lackingColumnNotes(view *team.View, asked input.Rows) (notes []string) {
 		case len(names) == 1:
 			notes = append(notes, fmt.Sprintf("%s's model needs %s, which this file lacks", names[0], need))
 		default:
-			notes = append(notes, fmt.Sprintf("the models of %s need %s, which this file lacks", input.ListNames(names), need))
+			notes = append(notes, fmt.Sprintf("the models of %s need %s, which this file lacks", phrase.Names(names), need))
 		}
 	}
 	if notes != nil {
@@ -141,7 +142,7 @@ func markerNotes(voters []*team.Member, asked input.Rows) []string {
 		return nil
 	}
 	const text = "cells such as NA in %s go to %s as missing values. If they are categories, give the server's node its training table (--data)"
-	return []string{fmt.Sprintf(text, input.WithAnd(columns), input.WithAnd(slices.Compact(members)))}
+	return []string{fmt.Sprintf(text, phrase.NamesAnd(columns), phrase.NamesAnd(slices.Compact(members)))}
 }
 
 // A voterColumn is a column on a voter's model card.

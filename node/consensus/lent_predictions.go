@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
 
-// A lookup is the result of searching a member's lent predictions (team.Answers) for the asked rows.
+// A lookup is the result of searching a member's lent predictions (team.LentPredictions) for the asked rows.
 type lookup struct {
 	notLent   int    // number of rows that are not found
 	byID      bool   // rows were also matched by id
@@ -20,10 +21,10 @@ type lookup struct {
 	differing string // the column that keeps rows from being found, if known
 }
 
-// beyondAnswers handles a member that has lent stored predictions instead of a model. If they don't cover all rows and the
+// fallBackToLiveModel handles a member that has lent stored predictions instead of a model. If they don't cover all rows and the
 // member's node can be asked, it returns the member set up to ask that node.
-func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, found lookup) {
-	byCells, ok := m.Model.(team.Answers)
+func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Member, found lookup) {
+	byCells, ok := m.Model.(team.LentPredictions)
 	if !ok {
 		return m, found
 	}
@@ -33,7 +34,7 @@ func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, fo
 	if !r.options.Internal && (!prefersLive || !canAskNode) {
 		matched, found.otherRows = m.MatchedByID(rows, r.ids(), r.Self.Profile)
 	}
-	answers := matched.Model.(team.Answers)
+	answers := matched.Model.(team.LentPredictions)
 	found.byID, found.notLent = matched != m, answers.CountUnknown(rows)
 	if found.notLent > 0 && canAskNode {
 		return m.AnsweredBy(nil), lookup{}
@@ -49,12 +50,12 @@ func (r *Round) beyondAnswers(m *team.Member, rows []ml.Row) (_ *team.Member, fo
 
 func (r *Round) isBulk() bool { return r.Rows.IsBulk() && !r.options.Internal }
 
-// withoutAnswers returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
+// withoutLentPredictions returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
 // rows.
-func (r *Round) withoutAnswers(m *team.Member, found lookup) voter {
+func (r *Round) withoutLentPredictions(m *team.Member, found lookup) voter {
 	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "its lent predictions cover only other rows", lookup: found}
 	lacking := m.Lacking(r.Rows.Filled())
-	if i := slices.IndexFunc(lacking, m.Model.(team.Answers).Needs); i >= 0 {
+	if i := slices.IndexFunc(lacking, m.Model.(team.LentPredictions).Needs); i >= 0 {
 		v.reason += fmt.Sprintf(", or matching them needs the column %.60s", m.Columns[lacking[i]].Name)
 	}
 	if m.Online {
@@ -89,7 +90,7 @@ func (r *Round) notLentNotes() (notes []string) {
 		if len(names[text]) > 1 {
 			verb = " have"
 		}
-		notes = append(notes, withAnd(names[text])+verb+text)
+		notes = append(notes, phrase.Members(names[text])+verb+text)
 	}
 	return notes
 }
@@ -107,7 +108,7 @@ func (r *Round) onlyByIDNote() []string {
 		return nil
 	}
 	const text = "lent predictions of %s were matched only by %s, since your feature values differ. They are for the original rows, and ignore your edits"
-	note := fmt.Sprintf(text, withAnd(names), r.Self.IDColumn())
+	note := fmt.Sprintf(text, phrase.Members(names), r.Self.IDColumn())
 	if r.isBulk() && !r.options.Live && !r.options.Here {
 		note += ". While a lender is online, you can query its live model instead (--live)"
 	}

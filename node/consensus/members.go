@@ -11,13 +11,13 @@ func (r *Recent) Members(view *team.View) []api.Member {
 	all := view.Members
 	list := make([]api.Member, len(all))
 	for i, m := range all {
-		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime}
+		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.LentAt}
 		out.FromFile = m.IsMailed()
 		out.Ref = m.Ref
 		out.WeightEntry = m.WeightEntry
 		out.TrustEntry = m.TrustEntry
 		if m.Profile != nil {
-			if i == 0 || m.Lent.IsAnswers() {
+			if i == 0 || m.Lent.IsPredictions() {
 				out.LentAnswers = m.LentAnswers
 			}
 			out.Accuracy, out.Balanced, out.Asks = m.Accuracy, m.Balanced, m.Asks

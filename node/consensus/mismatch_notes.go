@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/input"
 )
 
 // missingColumnsDoubt warns that the row lacks important columns. It returns "" if the voters that need them have less than
@@ -70,7 +70,7 @@ func missingColumnsText(names []string) string {
 	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > 1 {
 		what = "are"
 	}
-	return fmt.Sprintf("%s on %s, which %s missing", who, input.WithAnd(names), what)
+	return fmt.Sprintf("%s on %s, which %s missing", who, phrase.NamesAnd(names), what)
 }
 
 // findingNotes returns the first few differences between the members' tables that affect this prediction.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -67,7 +68,7 @@ func (r *Round) awayNote() []string {
 	case 1:
 		return []string{names[0] + " is offline, so its vote is missing"}
 	default:
-		return []string{withAnd(names) + " are offline, so their votes are missing"}
+		return []string{phrase.Members(names) + " are offline, so their votes are missing"}
 	}
 }
 
@@ -83,7 +84,7 @@ func (r *Round) rareNote(answer string) []string {
 		}
 	}
 	notes := missedRareCases(members, answer)
-	switch hasTable := r.Self.Digest != "" && !r.Trust.IsPacked; {
+	switch hasTable := r.Self.Digest != "" && !r.Learned.IsPacked; {
 	case notes == nil || !r.options.IsOwner:
 	case hasTable:
 		notes[0] += " (--threshold balanced finds more)"

@@ -18,7 +18,7 @@ func (r *Round) Overlap(isOverlap func(m *team.Member, trained, rows int) bool) 
 func (r *Round) trainedBy(voters ...voter) (rows int) {
 	for row := range r.Rows.Len() {
 		for i := range voters {
-			if v := &voters[i]; v.voted(row) && v.ballots[row].Origin.IsLearnt() {
+			if v := &voters[i]; v.voted(row) && v.ballots[row].Origin.MayBeTrainingRow() {
 				rows++
 				break
 			}

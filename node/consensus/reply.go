@@ -72,7 +72,7 @@ func (r *Round) reason() string {
 		return api.FixedReason
 	}
 	if r.options.Method == api.Auto || r.options.Method == api.Learnt {
-		return r.Trust.Reason
+		return r.Learned.Reason
 	}
 	return "the votes are combined with the method that you chose"
 }
@@ -148,7 +148,7 @@ func (r *Round) votes(t tally) []api.Vote {
 		out := &votes[i]
 		*out = api.Vote{
 			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason, Down: v.down,
-			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime, Skipped: v.skipped,
+			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.LentAt, Skipped: v.skipped,
 		}
 		if v.notNeeded {
 			out.Needed = new(bool)
@@ -273,7 +273,7 @@ func (r *Round) batchVotes(earlier []api.BatchVote, tallies []tally) []api.Batch
 	for i, v := range r.voters {
 		votes[i] = api.BatchVote{
 			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason, Down: v.down,
-			MS: milliseconds(v.took), Copy: v.CopyTime,
+			MS: milliseconds(v.took), Copy: v.LentAt,
 		}
 		if v.outcome == api.OK {
 			votes[i].Weight = weights[i] / floats.Sum(weights)

@@ -104,7 +104,7 @@ func TestAReplySaysWhatCalibrationChanged(t *testing.T) {
 		{"regression has no probabilities", api.Auto, teamOf(0, 1000, 2000), 0},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
-			c.team.Trust.Power = 2
+			c.team.Learned.Power = 2
 			reply := answer(t, c.team, 10, consensus.Options{Method: c.method, WaitAll: true})
 			if reply.Uncalibrated != c.want {
 				t.Errorf("got %v, want %v; the shares are %v", reply.Uncalibrated, c.want, reply.Shares)

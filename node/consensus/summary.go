@@ -8,16 +8,16 @@ import (
 	"strings"
 	"time"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
 
 // summary says in one sentence who voted for what, why the label won, and who is missing.
 func (r *Round) summary(c *api.Consensus, t tally) string {
-	text := r.votesInWords(c, t) + r.copiesInWords()
+	text := r.votesInWords(c, t) + r.lentModelsInWords()
 	switch {
 	case t.Tie:
 		text = r.tieInWords(t) + ": " + text
@@ -55,7 +55,7 @@ func (r *Round) tieInWords(t tally) string {
 	if len(tied) < 2 {
 		return "tie, broken by " + rule
 	}
-	return "tie between " + withAnd(names) + ", broken by " + rule
+	return "tie between " + phrase.Members(names) + ", broken by " + rule
 }
 
 // majorityTieRule says how vote.Majority chose the winner among the tied classes.
@@ -135,7 +135,7 @@ func (r *Round) labelsInWords(c *api.Consensus, t tally, names map[string][]stri
 	}
 	for _, label := range slices.Sorted(maps.Keys(names)) {
 		if label != c.Label {
-			others += separator + withAnd(names[label]) + " " + predicts(len(names[label]), label)
+			others += separator + phrase.Members(names[label]) + " " + predicts(len(names[label]), label)
 			isPlainWin = isPlainWin && len(names[label]) < n && weights[label] <= weights[c.Label]
 		}
 	}
@@ -160,12 +160,12 @@ func numbersInWords(c *api.Consensus, expected int) string {
 
 // whyItWins says why a label wins although another one has as many votes, or more.
 func (r *Round) whyItWins(c *api.Consensus, t tally, others string) string {
-	heaviest, trust := 0, 0.0
+	heaviest, learned := 0, 0.0
 	for i, v := range c.Votes {
 		if v.Weight > c.Votes[heaviest].Weight {
 			heaviest = i
 		}
-		trust += r.voters[i].Trust / float64(len(r.voters))
+		learned += r.voters[i].Learned / float64(len(r.voters))
 	}
 	counts := func(v voter) bool {
 		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Swapped && !(v.Doubt.OtherCodes && r.combiner.IsPersonal())
@@ -181,7 +181,7 @@ func (r *Round) whyItWins(c *api.Consensus, t tally, others string) string {
 		return others + ", but your model has extra weight on rows like your own"
 	case v.Label == c.Label && v.Knows > 0.5 && r.expert == "":
 		return fmt.Sprintf(", and %s was trained on the most similar rows", v.Name)
-	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
+	case v.Label == c.Label && r.voters[heaviest].Learned > 1.1*learned && r.voters[heaviest].ID == r.Learned.Best:
 		return others + ", but " + r.reason()
 	case c.Agreement > 0.5 || t.ByThreshold:
 		return others + ", but the votes for " + c.Label + " have more weight"
@@ -195,19 +195,6 @@ func (r *Round) whyItWins(c *api.Consensus, t tally, others string) string {
 func isNearTie(t tally) bool {
 	others := slices.Delete(slices.Clone(t.Shares), t.Label, t.Label+1)
 	return t.Shares[t.Label]-slices.Max(others) < 0.01
-}
-
-// withAnd lists a few names: ana, bo and cy.
-func withAnd(names []string) string {
-	const limit = 4
-	switch n := len(names); {
-	case n == 1:
-		return names[0]
-	case n > limit:
-		return fmt.Sprintf("%s and %d more", input.ListNames(names[:limit-1]), n-limit+1)
-	default:
-		return input.ListNames(names[:n-1]) + " and " + names[n-1]
-	}
 }
 
 func (r *Round) anyoneInWords(label string) string {
@@ -299,18 +286,18 @@ func nonVotersText(silent []api.Vote) string {
 	return text
 }
 
-// copiesInWords says whose copies voted, and from when: " (bo voted through its model, lent on Tuesday)".
-func (r *Round) copiesInWords() string {
+// lentModelsInWords says whose copies voted, and from when: " (bo voted through its model, lent on Tuesday)".
+func (r *Round) lentModelsInWords() string {
 	var names []string
 	oldest, one, several := time.Now(), "its model", "their models"
 	for _, v := range r.voters {
-		if v.Copy != nil && v.voted(0) {
+		if v.LentInUse != nil && v.voted(0) {
 			names = append(names, v.Name)
-			if v.Copy.IsAnswers() {
+			if v.LentInUse.IsPredictions() {
 				one, several = "its predictions", "their models or predictions"
 			}
-			if v.Copy.Time.Before(oldest) {
-				oldest = v.Copy.Time
+			if v.LentInUse.Time.Before(oldest) {
+				oldest = v.LentInUse.Time
 			}
 		}
 	}
@@ -320,7 +307,7 @@ func (r *Round) copiesInWords() string {
 	case 1:
 		return fmt.Sprintf(" (%s voted through %s, lent %s)", names[0], one, day(oldest))
 	default:
-		return fmt.Sprintf(" (%s voted through %s, lent %s)", withAnd(names), several, day(oldest))
+		return fmt.Sprintf(" (%s voted through %s, lent %s)", phrase.Members(names), several, day(oldest))
 	}
 }
 

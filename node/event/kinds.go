@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/node/api"
@@ -158,7 +159,7 @@ func describeMismatch(e api.Event) string {
 	if len(e.Members) == 0 {
 		return mismatch
 	}
-	return fmt.Sprintf(`the table of %s differs; "caucus compare" shows how`, listNames(e.Members))
+	return fmt.Sprintf(`the table of %s differs; "caucus compare" shows how`, phrase.AndOthers(e.Members, 4))
 }
 
 func describeVote(e api.Event) string {
@@ -258,19 +259,7 @@ func Summarize(events []api.Event) (sentences []string) {
 		for ; len(events) > 0 && events[0].Kind == first.Kind; events = events[1:] {
 			names = append(names, events[0].Member)
 		}
-		sentences = append(sentences, plain.Line(listNames(names)+" "+verb))
+		sentences = append(sentences, plain.Line(phrase.AndOthers(names, 4)+" "+verb))
 	}
 	return sentences
-}
-
-// listNames names up to four members: "ana, bo, cy and 2 others".
-func listNames(names []string) string {
-	last := len(names) - 1
-	switch {
-	case last == 0:
-		return names[0]
-	case last > 3:
-		return fmt.Sprintf("%s and %d others", strings.Join(names[:3], ", "), len(names)-3)
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
 }

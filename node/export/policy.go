@@ -12,9 +12,9 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api/shell"
-	"caucus/node/input"
 	"caucus/node/privacy"
 )
 
@@ -44,7 +44,7 @@ func NewPolicy(ctx context.Context, r *Request) (p Policy, err error) {
 	if p.Dropped != nil {
 		const text = "the model still uses dropped columns (%s). " +
 			"Others see their names, and its predictions may depend on them"
-		r.Note(fmt.Sprintf(text, input.ListNames(p.Dropped)))
+		r.Note(fmt.Sprintf(text, phrase.Names(p.Dropped)))
 	}
 	if r.Test.State.Offers > 0 {
 		p.withdrawn = r.Drop
@@ -62,17 +62,17 @@ func (p Policy) CheckModel() error {
 	if len(p.Dropped) > 0 {
 		const text = "the model is trained on dropped columns (%s), so it cannot be lent or exported. " +
 			"Retrain it without them"
-		return fmt.Errorf(text, input.ListNames(p.Dropped))
+		return fmt.Errorf(text, phrase.Names(p.Dropped))
 	}
-	return p.CheckAnswers()
+	return p.CheckPredictions()
 }
 
-// CheckAnswers returns an error if the model's stored predictions must not leave. They name its dropped features.
-func (p Policy) CheckAnswers() error {
+// CheckPredictions returns an error if the model's stored predictions must not leave. They name its dropped features.
+func (p Policy) CheckPredictions() error {
 	if len(p.oneHot) > 0 {
 		const text = "feature names reveal categories of a dropped column (%s), so nothing is lent or exported. " +
 			"Retrain the model without them"
-		return fmt.Errorf(text, input.ListNames(p.oneHot))
+		return fmt.Errorf(text, phrase.Names(p.oneHot))
 	}
 	if p.checkRows == nil {
 		return nil
@@ -118,7 +118,7 @@ func (r *Request) ColumnWarnings(minRows int) (warnings []string) {
 	shared := r.Model.sharedColumns(dropped, minRows)
 	if r.Model.Table == nil && len(r.Drop) > 0 && dropped == nil { // with a table, a typo is an error
 		const text = "the model has no feature %s to drop. What you lend or export has: %s"
-		warnings = append(warnings, fmt.Sprintf(text, input.ListNames(r.Drop), input.ListNames(shared)))
+		warnings = append(warnings, fmt.Sprintf(text, phrase.Names(r.Drop), phrase.Names(shared)))
 	}
 	others := r.otherNodes()
 	droppedByOthers := slices.DeleteFunc(shared, func(name string) bool {

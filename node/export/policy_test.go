@@ -91,7 +91,7 @@ func TestDroppedColumns(t *testing.T) {
 			r.Drop = strings.Fields(c.drop)
 			policy := must(export.NewPolicy(t.Context(), r))
 			wantText(t, "CheckModel", textOf(policy.CheckModel()), c.model)
-			wantText(t, "CheckAnswers", textOf(policy.CheckAnswers()), c.answers)
+			wantText(t, "CheckAnswers", textOf(policy.CheckPredictions()), c.answers)
 			wantText(t, "ColumnWarnings", strings.Join(r.ColumnWarnings(5), "\n"), c.warning)
 		})
 	}
@@ -200,7 +200,7 @@ func TestHiddenRowsOfAnotherNode(t *testing.T) {
 			r.Consent.Code = c.yes
 			policy := must(export.NewPolicy(t.Context(), r))
 			wantText(t, "CheckModel", textOf(policy.CheckModel()), c.refusal)
-			wantText(t, "CheckAnswers", textOf(policy.CheckAnswers()), c.refusal)
+			wantText(t, "CheckAnswers", textOf(policy.CheckPredictions()), c.refusal)
 			wantText(t, "Warnings", strings.Join(policy.Warnings(), "\n"), c.warning)
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/api"
@@ -62,15 +63,7 @@ func (r Rows) MissingFor(member ml.Card, names Names) string {
 			lacking = append(lacking, c.Name+" as a number")
 		}
 	}
-	return WithAnd(lacking)
-}
-
-// WithAnd lists a few columns: a, b and c.
-func WithAnd(names []string) string {
-	if last := len(names) - 1; last > 0 && last < 8 {
-		return ListNames(names[:last]) + " and " + ListNames(names[last:])
-	}
-	return ListNames(names)
+	return phrase.NamesAnd(lacking)
 }
 
 // missingColumns returns a warning if a file lacks columns that this node's built-in model was trained on, or "". That is
@@ -89,7 +82,7 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	if len(names) == 0 {
 		return ""
 	}
-	note := fmt.Sprintf("the file lacks %d of the %d features that this node was trained on (%s). ", len(names), len(own.Columns), ListNames(names))
+	note := fmt.Sprintf("the file lacks %d of the %d features that this node was trained on (%s). ", len(names), len(own.Columns), phrase.Names(names))
 	switch {
 	case strongest.Tells == 0:
 		note += "Predictions can be worse than the validation score"

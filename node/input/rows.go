@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"caucus/internal/plain"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -104,7 +104,7 @@ func dropUnusedColumns(f *api.Features, own ml.Card) error {
 	indexes := own.Indexes(len(f.List))
 	if indexes == nil {
 		return fmt.Errorf("has %d values, and this node has %d features: %s (use null for a missing value)",
-			len(f.List), len(own.Columns), ListNames(ml.Names(own.Columns)))
+			len(f.List), len(own.Columns), phrase.Names(ml.Names(own.Columns)))
 	}
 	f.List = table.Pick(f.List, indexes)
 	return nil
@@ -301,18 +301,6 @@ func (r Rows) Known(i int) map[string]ml.Value {
 		}
 	}
 	return known
-}
-
-// ListNames joins up to eight names with commas, for a message.
-func ListNames(names []string) string {
-	var short []string
-	for _, name := range names[:min(len(names), 8)] {
-		short = append(short, fmt.Sprintf("%.100s", plain.Line(name)))
-	}
-	if len(names) > 8 {
-		short = append(short, "...")
-	}
-	return strings.Join(short, ", ")
 }
 
 // markPercentages turns plain numbers in this node's percentage columns into ml.Percent values, such as 0.12 into 12%. A

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
@@ -93,7 +94,7 @@ func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 		table.target = table.unnamedTarget()
 	}
 	if table.target < 0 {
-		return nil, fmt.Errorf("none of these columns is the target: %s. %w", ListNames(names), advice.ChooseTruth)
+		return nil, fmt.Errorf("none of these columns is the target: %s. %w", phrase.Names(names), advice.ChooseTruth)
 	}
 	return table, nil
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"caucus/internal/phrase"
 )
 
 const nameFeatures = "To match them by name, serve the model with --feature-names"
@@ -26,20 +28,20 @@ func (t *TableReader) matchByPosition() error {
 	case columns[0] == "column1": // the file has no header
 		indexes := t.own.Indexes(len(columns))
 		if indexes == nil {
-			return fmt.Errorf("the file has no header row, so it needs this node's %d features in order, but it has %d columns. The features are %s", len(features), len(columns), ListNames(features))
+			return fmt.Errorf("the file has no header row, so it needs this node's %d features in order, but it has %d columns. The features are %s", len(features), len(columns), phrase.Names(features))
 		}
 		columns = slices.Clone(columns)
 		for i, index := range indexes {
 			columns[index] = features[i]
 		}
 		t.names = NewNames(columns)
-		t.Notes = append(t.Notes, "the file has no header row, so its columns were read in this order: "+ListNames(features))
+		t.Notes = append(t.Notes, "the file has no header row, so its columns were read in this order: "+phrase.Names(features))
 	case t.ownNames.arePlaceholders():
 		if len(columns) != len(features) || t.names.Find(t.own.Target) >= 0 {
-			return fmt.Errorf("the model has %d unnamed features, and the file has the columns %s. Keep only the features, in training order. %s", len(features), ListNames(columns), nameFeatures)
+			return fmt.Errorf("the model has %d unnamed features, and the file has the columns %s. Keep only the features, in training order. %s", len(features), phrase.Names(columns), nameFeatures)
 		}
 		t.names = NewNames(features)
-		t.Notes = append(t.Notes, fmt.Sprintf("the model has no feature names, so it gets the columns in this order: %s. %s", ListNames(columns), nameFeatures))
+		t.Notes = append(t.Notes, fmt.Sprintf("the model has no feature names, so it gets the columns in this order: %s. %s", phrase.Names(columns), nameFeatures))
 	}
 	return nil
 }

@@ -179,7 +179,7 @@ func testWithHereOnlyCopiesGetTheTest(t *simulation.T) {
 
 func lending(t testing.TB, c node.Config) node.Config {
 	var err error
-	c.LentCopy, err = lent.Encode(c.Model, "")
+	c.LentFile, err = lent.Encode(c.Model, "")
 	check(t, err)
 	return c
 }

@@ -101,7 +101,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	c.Table, c.Groups, c.Drop, c.Token = table, centroids.Of(table, 0, c.Model.Card()), table.Dropped, &token
-	c.LentCopy, err = lent.Encode(c.Model, "")
+	c.LentFile, err = lent.Encode(c.Model, "")
 	check(t, err)
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})
@@ -110,10 +110,10 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	all := ana.stranger("GET /card") + ana.stranger("GET /predict?weight=70") + ana.stranger("GET /openapi.json")
 
 	bo := newWitness(t, ana)
-	other := bo.team.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() && v.Members[1].News.Labels > 0 }).Members[1]
+	other := bo.team.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() && v.Members[1].LabelsDigest.Rows > 0 }).Members[1]
 	card, err := json.Marshal(other.Card)
 	check(t, err)
-	all += fmt.Sprint(string(card), other.News.Labels, other.News.Version) // Turn is a random number
+	all += fmt.Sprint(string(card), other.LabelsDigest.Rows, other.LabelsDigest.Hash) // Sequence is a random number
 	for _, topic := range []string{"labels", "copy"} {
 		stream, err := bo.team.Cluster.Fetch(t.Context(), other.ID, cluster.Topic{Name: topic}, nil)
 		check(t, err)

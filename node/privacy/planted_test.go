@@ -187,7 +187,7 @@ func TestTheSheetCountsWhatWasSent(t *testing.T) { simulation.Run(t, testTheShee
 
 func testTheSheetCountsWhatWasSent(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 210)+planted)
-	config.LentCopy, _ = lent.Encode(config.Model, "")
+	config.LentFile, _ = lent.Encode(config.Model, "")
 	ana := start(t, config)
 	bo := newWitness(t, ana)
 	ana.waitUntilMeasured()
@@ -236,7 +236,7 @@ func testWithHereNoQuestionAndNoLabelledRowLeaves(t *simulation.T) {
 	ana.waitUntilMeasured()
 	lacks(t, bo.askAll(), secrets)
 	bo.agreesWith(ana, nil) // ana's model has still voted for bo
-	if news := bo.team.Refresh().Members[1].News; news != (cluster.News{}) {
+	if news := bo.team.Refresh().Members[1].LabelsDigest; news != (cluster.LabelsDigest{}) {
 		t.Errorf("the member is told of labelled rows: %v", news)
 	}
 }

@@ -119,7 +119,7 @@ var (
 	fileText  string
 	sentences = sync.OnceValue(func() *template.Template {
 		return template.Must(template.New("node").Funcs(template.FuncMap{
-			"line": plain.Line, "join": strings.Join, "inCopy": InCopy, "inAnswers": InAnswers, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
+			"line": plain.Line, "join": strings.Join, "inCopy": InCopy, "inAnswers": InLentPredictions, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
 			"today":   func() string { return time.Now().Format("2 January 2006") },
 			"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 			"numbers": func(n ml.NumberCard) string {

@@ -140,8 +140,8 @@ func UnlistedCategories(card ml.Card, file []byte) (columns []string) {
 	return columns
 }
 
-// InAnswers tells the user what teammates can learn from stored predictions for this many rows (--answers).
-func InAnswers(rows int) string {
+// InLentPredictions tells the user what teammates can learn from stored predictions for this many rows (--answers).
+func InLentPredictions(rows int) string {
 	return fmt.Sprintf("The lent predictions cover %s, and include neither the rows nor your model. "+
 		"Whoever guesses one of the rows can confirm it, and read its prediction.", ml.CountRows(rows))
 }

@@ -70,19 +70,19 @@ var rules = map[string]map[string]rule{
 		"Name": name, "Date": name, "Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
 		"Min": digits(3), "Max": digits(3), "Typical": digits(3), "Uses": never, "Filled": never,
 	},
-	"table.Form":    {"Unit": name, "Date": name, "Notation": name},
-	"ml.NumberCard": {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3)},
-	"ml.Spread":     {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers
-	"ml.Later":      {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2)},
-	"ml.Facts":      {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2)},
-	"ml.Reliance":   {"Column": name, "Loss": digits(2)},
-	"ml.Rare":       {"Label": label, "Rows": ofAll, "Found": ofAll},
-	"groups.Set":    {"Rows": atLeastFive, "Means": digits(3)},
-	"groups.Cycle":  {"Column": name, "Cycle": name, "Means": digits(3)},
-	"team.Credit":   {"Right": digits(3), "Says": label, "Where": label},
-	"ml.Prediction": {"Label": answer, "Probabilities": answer, "Number": answer, "Abstain": common},
-	"labels.Row":    {"Features": given, "Label": given},
-	"cluster.News":  {"Labels": given, "Version": digest, "Turn": given},
+	"table.Form":           {"Unit": name, "Date": name, "Notation": name},
+	"ml.NumberCard":        {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3)},
+	"ml.Spread":            {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers
+	"ml.Later":             {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2)},
+	"ml.Facts":             {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2)},
+	"ml.Reliance":          {"Column": name, "Loss": digits(2)},
+	"ml.Rare":              {"Label": label, "Rows": ofAll, "Found": ofAll},
+	"centroids.Set":        {"Rows": atLeastFive, "Means": digits(3)},
+	"centroids.Cycle":      {"Column": name, "Cycle": name, "Means": digits(3)},
+	"team.Credit":          {"Right": digits(3), "Says": label, "Where": label},
+	"ml.Prediction":        {"Label": answer, "Probabilities": answer, "Number": answer, "Abstain": common},
+	"labels.Row":           {"Features": given, "Label": given},
+	"cluster.LabelsDigest": {"Rows": given, "Hash": digest, "Sequence": given},
 
 	"api.Prediction":   ofReply("Prediction Label Interval Probabilities"),
 	"api.Predictions":  ofReply("Predictions Labels Classes Probabilities"),
@@ -183,7 +183,7 @@ func checkRules(t testing.TB, told ...any) {
 func TestAllThatIsToldHasARule(t *testing.T) { simulation.Run(t, testAllThatIsToldHasARule) }
 
 func testAllThatIsToldHasARule(t *simulation.T) {
-	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.News{})
+	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.LabelsDigest{})
 	checkRules(t, api.Prediction{}, api.Predictions{}, api.Consensus{}, api.Batch{}, api.ScoredTable{})
 }
 

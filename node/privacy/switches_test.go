@@ -44,7 +44,7 @@ func TestMembersOnlyHoldsAtTeammates(t *testing.T) {
 func testMembersOnlyHoldsAtTeammates(t *simulation.T) {
 	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+planted)
 	config.MembersOnly = true
-	config.LentCopy, _ = lent.Encode(config.Model, "")
+	config.LentFile, _ = lent.Encode(config.Model, "")
 	anabel := start(t, config)
 	bo := start(t, lab(t, "bo", patients(2, 150)), anabel)
 	const question = "GET /consensus?weight=70&wait=all"

@@ -48,7 +48,7 @@ func (e *Evaluator) givenColumns(rows input.Rows) input.Names {
 // (see givenColumns). Other features do not count, or m could escape the leakage review by declaring one that nobody has.
 func lacksFeature(m *team.Member, rows input.Rows, given, own input.Names) []bool {
 	lacks := make([]bool, rows.Len())
-	if m.Copy.IsAnswers() || m.Lacks(given) == "" {
+	if m.LentInUse.IsPredictions() || m.Lacks(given) == "" {
 		return lacks
 	}
 	foreign := m.Lacking(own)

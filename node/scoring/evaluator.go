@@ -80,9 +80,9 @@ type results struct {
 	Columns []string `json:"columns,omitempty"` // see ownColumns; since format 10
 
 	team.OwnValidation
-	Trust team.Trust                            `json:"trust"`
-	Tests map[identity.ID]validation.FileResult `json:"tests,omitempty"`
-	Swaps map[identity.ID]validation.FileSwap   `json:"swaps,omitempty"`
+	Learned team.LearnedWeights                   `json:"trust"`
+	Tests   map[identity.ID]validation.FileResult `json:"tests,omitempty"`
+	Swaps   map[identity.ID]validation.FileSwap   `json:"swaps,omitempty"`
 }
 
 // forNewModel returns what remains valid when this node gets another model: the audit's verdicts about its teammates,
@@ -91,9 +91,9 @@ func (r results) forNewModel(self identity.ID, target string) results {
 	if r.Target != "" && target != "" && r.Target != target {
 		return results{}
 	}
-	delete(r.Trust.Verdicts, self)
-	muted := slices.DeleteFunc(r.Trust.Muted, func(id identity.ID) bool { return id == self })
-	return results{Trust: team.Trust{Muted: muted, Verdicts: r.Trust.Verdicts}}
+	delete(r.Learned.Verdicts, self)
+	muted := slices.DeleteFunc(r.Learned.Muted, func(id identity.ID) bool { return id == self })
+	return results{Learned: team.LearnedWeights{Muted: muted, Verdicts: r.Learned.Verdicts}}
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
@@ -184,7 +184,7 @@ func (e *Evaluator) Hurry() (done func()) {
 	return func() { e.waiting.Add(-1) }
 }
 
-// evaluateOnce runs one validation: it collects the votes, computes trust and weights, and publishes and saves them.
+// evaluateOnce runs one validation: it collects the votes, fits the weights, and publishes and saves them.
 func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	evidence := e.gatherEvidence(ctx, v)
 	if ctx.Err() != nil { // the votes of a cancelled validation are incomplete
@@ -198,15 +198,15 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 		e.team.SetCredit(credit)
 	}
 	// Votes are missing only for a while if the teammates are offline, or if this node is still cross-validating on a table
-	// that they share. Keep the old trust meanwhile.
+	// that they share. Keep the old learned weights meanwhile.
 	if v.AllTeammatesAway() || v.Self.IsFitting() && v.SharesTable() {
-		r.UseTrust(r.KeepTrust(v.Trust.Of))
+		r.UseWeights(r.KeepWeights(v.Learned.Of))
 	}
 	e.last.Store(r)
 	weights := team.Weights{Weights: r.Weights, Fingerprint: v.Fingerprint}
-	e.team.Update(func(f *team.Facts) { f.Trust, f.OwnValidation, f.Weights = r.Trust, r.Own, weights })
+	e.team.Update(func(f *team.Facts) { f.Learned, f.OwnValidation, f.Weights = r.Learned, r.Own, weights })
 	e.updateResults(func(kept *results) {
-		if kept.Trust = r.Trust; !r.Own.NoTeamVotes {
+		if kept.Learned = r.Learned; !r.Own.NoTeamVotes {
 			kept.OwnValidation = r.Own
 		}
 	})
@@ -235,12 +235,12 @@ func (e *Evaluator) load() {
 	none := validation.Run(validation.Evidence{View: e.team.Now()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
-		f.Trust, f.OwnValidation, f.Weights, f.For = none.Trust, e.results.OwnValidation, team.Weights{Weights: none.Weights}, e.For
-		if e.results.Trust.Of != nil {
-			f.Trust = e.results.Trust
+		f.Learned, f.OwnValidation, f.Weights, f.For = none.Learned, e.results.OwnValidation, team.Weights{Weights: none.Weights}, e.For
+		if e.results.Learned.Of != nil {
+			f.Learned = e.results.Learned
 		}
-		f.Trust.Muted = e.results.Trust.Muted
-		f.Trust.Verdicts = e.results.Trust.Verdicts
+		f.Learned.Muted = e.results.Learned.Muted
+		f.Learned.Verdicts = e.results.Learned.Verdicts
 		f.OwnValidation.Fingerprint = 1 // matches no view, so the validation runs again
 	})
 }

@@ -47,13 +47,13 @@ func (m *model) Predict(_ context.Context, rows []ml.Row) (answers []ml.Predicti
 
 // take examines some models on rows x = 0, 1, 2 and so on, which have these labels.
 func (e *Evaluator) take(t *testing.T, right []string, models ...*model) (api.Weights, *team.View) {
-	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
+	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, LentModels: map[identity.ID]*team.LentModel{}}
 	for i, m := range models {
 		id := identity.ID(strconv.Itoa(i))
 		f.Others = append(f.Others, cluster.Member{ID: id, Name: m.name, Online: !m.away})
 		f.Cards[id] = team.NewProfile(team.Card{Card: m.Card(), Lends: true}, 0, m)
 		if m.copy != nil {
-			f.Copies[id] = &team.Copy{Model: m.copy}
+			f.LentModels[id] = &team.LentModel{Model: m.copy}
 		}
 	}
 	f.Self, f.Others = f.Others[0], f.Others[1:]
@@ -64,7 +64,7 @@ func (e *Evaluator) take(t *testing.T, right []string, models ...*model) (api.We
 		return own, nil
 	}
 	r := validation.Run(e.gatherEvidence(t.Context(), team.Build(f)))
-	f.Trust = r.Trust
+	f.Learned = r.Learned
 	return r.Weights, team.Build(f)
 }
 
@@ -114,7 +114,7 @@ func TestLearntWeights(t *testing.T) {
 			var ballots []vote.Ballot
 			for i, m := range v.Voters {
 				p := models[i].says(x)
-				ballots = append(ballots, vote.Ballot{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Weight: m.Trust})
+				ballots = append(ballots, vote.Ballot{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Weight: m.Learned})
 			}
 			joint := v.Formula().Ensemble(ballots)
 			share := joint.Shares[joint.Label]

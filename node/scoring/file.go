@@ -115,7 +115,7 @@ func (e *Evaluator) isMostlyLabelled(part *input.Chunk) bool {
 func scoredWithout(v *team.View, rows input.Rows, votes [][]vote.Ballot) (found []api.EvaluationFinding) {
 	for j, m := range v.Voters {
 		hasVoted := slices.ContainsFunc(votes, func(row []vote.Ballot) bool { return row[j].Abstain == "" })
-		if !m.CanVote() || !hasVoted || m.Copy.IsAnswers() {
+		if !m.CanVote() || !hasVoted || m.LentInUse.IsPredictions() {
 			continue
 		}
 		if columns := rows.MissingFor(m.Card.Card, m.Names); columns != "" {
@@ -136,7 +136,7 @@ func (e *Evaluator) resultFor(v *team.View) *validation.Result {
 	if e.Table != nil && v.Schema == v.Self.Profile {
 		r.TableRows = e.Table.Len()
 	}
-	r.View, r.Trust, r.Own = v, v.Trust, v.OwnValidation
+	r.View, r.Learned, r.Own = v, v.Learned, v.OwnValidation
 	return &r
 }
 

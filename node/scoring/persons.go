@@ -32,7 +32,7 @@ func (p *personGroups) setCase(row *validation.Row, columns input.Names, cell fu
 		p.isUngrouped = true
 		return
 	}
-	isNew := row.TableRow < 0 && !row.Votes[0].Origin.IsLearnt()
+	isNew := row.TableRow < 0 && !row.Votes[0].Origin.MayBeTrainingRow()
 	if isNew && row.Answer != "" && p.table.HasPerson(id) {
 		p.known++
 	}

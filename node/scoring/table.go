@@ -41,7 +41,7 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 	}
 	q.Answerers = func(m *team.Member) []*team.Member {
 		switch {
-		case m.HasOurFolds() && m.Copy != nil && m.Copy.Table.HeldOut != nil:
+		case m.HasOurFolds() && m.LentInUse != nil && m.LentInUse.Table.HeldOut != nil:
 			return []*team.Member{m}
 		case m.HasOurFolds():
 			return []*team.Member{m.AnsweredBy(nil)}

@@ -139,7 +139,7 @@ func originOf(p ml.Prediction) vote.Origin {
 	case p.KnowsPart:
 		return vote.KnowsPart
 	case p.Trained:
-		return vote.Learnt
+		return vote.InSample
 	}
 	return vote.NewRow
 }

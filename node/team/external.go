@@ -11,7 +11,7 @@ func (m *Member) IsDown() bool {
 	if server, ok := m.Model.(ml.External); ok { // this node's own server; the view may be older
 		return server.IsDown()
 	}
-	return m.ModelDown && m.Copy == nil
+	return m.ModelDown && m.LentInUse == nil
 }
 
 // HasExternalVoter reports whether some votes come from a model server or a language model.
@@ -28,7 +28,7 @@ func (v *View) MayBeBusy() bool {
 // It works with the cards of all releases: built-in models and notebooks state their number of training rows, and
 // model files have known kinds.
 func (m *Member) IsExternal() bool {
-	if !m.CanVote() || m.Copy != nil && !m.Copy.IsAnswers() {
+	if !m.CanVote() || m.LentInUse != nil && !m.LentInUse.IsPredictions() {
 		return false
 	}
 	isFile := m.Kind == "onnx" || m.Kind == "xgboost" || m.Kind == "team"

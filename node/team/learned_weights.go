@@ -14,14 +14,14 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Trust holds a weight factor for each member, and the calibration of the ensemble prediction. Both are fitted on rows that users
+// LearnedWeights holds a weight factor for each member, and the calibration of the ensemble prediction. Both are fitted on rows that users
 // have labelled, and on a training table that several members have. Package pack saves it with the team's models.
-type Trust struct {
+type LearnedWeights struct {
 	Reason string                  `json:"reason"` // explanation for the user
 	Power  float64                 `json:"power"`  // see weight.Formula.Power
 	Margin float64                 `json:"off"`    // see weight.Formula.Margin
 	Best   identity.ID             `json:"best"`   // the member that Reason names as the best
-	Of     map[identity.ID]float64 `json:"of"`     // each member's trust; the mean and the default are 1
+	Of     map[identity.ID]float64 `json:"of"`     // each member's learned weight; the mean and the default are 1
 
 	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // members whose out-of-fold predictions are implausible or proved false
 
@@ -34,24 +34,23 @@ type Trust struct {
 	IsPacked bool `json:"-"` // it was read from a pack, so no validation will change it
 }
 
-// In returns the trust in a member: its fitted weight factor, or a negligible one if it is muted or its labels seem
-// swapped.
-func (t Trust) In(m *Member, doubt compare.Doubt) float64 {
+// Effective returns a member's fitted weight factor, or a negligible one if it is muted or its labels seem swapped.
+func (t LearnedWeights) Effective(m *Member, doubt compare.Doubt) float64 {
 	if doubt.Swapped || t.FailsAudit(m) {
 		return weight.Negligible
 	}
-	return t.Learnt(m.ID)
+	return t.Fitted(m.ID)
 }
 
-// Factors returns the factors of a member's weight that don't depend on the row. TrustCap limits the member's trust when a
-// row lacks a column that its model relies on. It is the lowest trust among the members with the same table (equal
+// Factors returns the factors of a member's weight that don't depend on the row. LearnedCap limits the member's learned weight when a
+// row lacks a column that its model relies on. It is the lowest learned weight among the members with the same table (equal
 // PoolID).
-func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
-	f := weight.Factors{Trust: t.In(m, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
+func (t LearnedWeights) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
+	f := weight.Factors{Learned: t.Effective(m, doubt), LearnedCap: t.Fitted(m.ID), OtherCodes: doubt.OtherCodes}
 	f.Fixed = m.Fixed
 	for _, other := range team {
 		if m.PoolID != 0 && other.PoolID == m.PoolID {
-			f.TrustCap = min(f.TrustCap, t.Learnt(other.ID))
+			f.LearnedCap = min(f.LearnedCap, t.Fitted(other.ID))
 		}
 	}
 	f.CopyID = t.CopyID(m, team)
@@ -59,7 +58,7 @@ func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Fa
 }
 
 // CopyID returns the vote.Ballot.CopyID of a member of the team.
-func (t Trust) CopyID(m *Member, team []*Member) int {
+func (t LearnedWeights) CopyID(m *Member, team []*Member) int {
 	original := t.CopyOf[m.ID]
 	if original == "" {
 		return 0
@@ -67,8 +66,8 @@ func (t Trust) CopyID(m *Member, team []*Member) int {
 	return 1 + slices.IndexFunc(team, func(other *Member) bool { return t.CopyOf[other.ID] == original })
 }
 
-// Learnt returns a member's fitted weight factor, 1 by default. Unlike In, it ignores the audit and swapped labels.
-func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
+// Fitted returns a member's fitted weight factor, 1 by default. Unlike Effective, it ignores the audit and swapped labels.
+func (t LearnedWeights) Fitted(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 
 // OwnValidation is the result of testing the team on this node's rows.
 type OwnValidation struct {
@@ -150,7 +149,7 @@ func (v *View) HasStandIn() bool { return !v.Self.HasFolds() && !v.Self.IsBuiltI
 
 // Formula returns the fitted parameters for combining this team's votes.
 func (v *View) Formula() weight.Formula {
-	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Margin: v.Trust.Margin}
+	f := weight.Formula{Labels: len(v.Labels), Power: v.Learned.Power, Skew: v.skew, Margin: v.Learned.Margin}
 	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnValidation.SelfWeight, v.OwnValidation.Spread, v.OwnValidation.FromGroupMeans
 	f.Fading = v.OwnValidation.Fading
 	f.HasStandIn = v.HasStandIn()
@@ -193,7 +192,7 @@ func (v *View) fingerprint() uint64 {
 	fmt.Fprint(h, v.Labelled, len(v.Members)-len(v.Voters)) // count non-voters: a new member is one once its card shows another task
 	for _, m := range v.Voters {
 		if m.CanVote() {
-			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)
+			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.LentInUse != nil, m.Lent != nil, m.Doubt.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)
 			fmt.Fprint(h, m.IsTrusted)
 		}
 		if m.Lent != nil {

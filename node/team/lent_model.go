@@ -13,9 +13,9 @@ import (
 	"caucus/ml/rowmatch"
 )
 
-// A Copy is a snapshot of a teammate's model, or of its predictions for some rows (Answers), which the teammate has lent to
+// A LentModel is a snapshot of a teammate's model, or of its predictions for some rows (LentPredictions), which the teammate has lent to
 // this node. It votes on this node in the teammate's place.
-type Copy struct {
+type LentModel struct {
 	Name    string    // the lender's name
 	Version uint32    // version of the lender's card and model
 	Time    time.Time // when the copy was last known to equal the lender's model
@@ -24,39 +24,39 @@ type Copy struct {
 
 	// These fields let a copy vote on a node that has never met its owner. Lenders before 0.7.0 don't provide them.
 	Profile *Profile  `json:"-"` // the card that came with the copy
-	Table   CopyTable `json:"-"`
+	Table   LentTable `json:"-"`
 	Mailed  bool      `json:"-"` // the user gave this node the copy as a file (--with)
 }
 
-// A CopyTable says whether a copy was trained on the same table as this node. Comparing the hashes on the two cards would not
+// A LentTable says whether a copy was trained on the same table as this node. Comparing the hashes on the two cards would not
 // work: they are keyed with the team's token, and the copy may have been made under another token.
-type CopyTable struct {
+type LentTable struct {
 	SameCells, SameOrder bool
 	HeldOut              func(row int) ml.Prediction // the out-of-fold vote for a row of this node's table; nil if the copy has none
 }
 
-// Answers is a model that has stored predictions for some rows, and abstains on all others.
-type Answers interface {
+// LentPredictions is a model that has stored predictions for some rows, and abstains on all others.
+type LentPredictions interface {
 	ml.Model
 	CountUnknown(rows []ml.Row) int
 	DifferingColumn(rows []ml.Row) string // names the column that keeps rows from being found, if that is known
-	// WithIDs returns Answers for exactly these rows, which also match by id. ok is false if the ids mean other rows.
+	// WithIDs returns LentPredictions for exactly these rows, which also match by id. ok is false if the ids mean other rows.
 	WithIDs(rows []ml.Row, ids []string, lent rowmatch.Association) (_ ml.Model, ok bool)
 	Needs(column int) bool                  // reports whether this column is part of the key for looking up a row
 	ByNearestGroup(*centroids.Set) ml.Model // gives the prediction for the nearest cluster mean, for evaluation; may be nil
 }
 
-// IsAnswers reports whether the copy holds stored predictions (Answers) instead of a model. c may be nil.
-func (c *Copy) IsAnswers() bool {
+// IsPredictions reports whether c holds LentPredictions instead of a model. c may be nil.
+func (c *LentModel) IsPredictions() bool {
 	if c == nil {
 		return false
 	}
-	_, ok := c.Model.(Answers)
+	_, ok := c.Model.(LentPredictions)
 	return ok
 }
 
 // HasLentModel reports whether this node has a copy of the member that can predict any row.
-func (m *Member) HasLentModel() bool { return m.Lent != nil && !m.Lent.IsAnswers() }
+func (m *Member) HasLentModel() bool { return m.Lent != nil && !m.Lent.IsPredictions() }
 
 // IsMailed reports whether the member is not online, and this node has its copy from a file (--with).
 func (m *Member) IsMailed() bool { return !m.Online && m.Lent != nil && m.Lent.Mailed }
@@ -64,11 +64,11 @@ func (m *Member) IsMailed() bool { return !m.Online && m.Lent != nil && m.Lent.M
 // ByNearestGroup returns m with an approximate model, for a member that has lent only stored predictions: each row gets the
 // member's prediction for the nearest cluster mean of its training rows. It returns nil if the copy has no such predictions.
 func (m *Member) ByNearestGroup() *Member {
-	if !m.Lent.IsAnswers() || m.Lent.Profile == nil {
+	if !m.Lent.IsPredictions() || m.Lent.Profile == nil {
 		return nil
 	}
 	rough := m.AnsweredBy(m.Lent)
-	if rough.Model = m.Lent.Model.(Answers).ByNearestGroup(m.Lent.Profile.Groups); rough.Model == nil {
+	if rough.Model = m.Lent.Model.(LentPredictions).ByNearestGroup(m.Lent.Profile.Groups); rough.Model == nil {
 		return nil
 	}
 	return rough
@@ -109,10 +109,10 @@ func (t *Team) Knows(id identity.ID) bool {
 	return m == v.Self || t.Cluster.Knows(id) || m != nil && m.Lent != nil && m.Lent.Mailed
 }
 
-// cardsWithCopies returns the members' cards. An absent member gets the card of its copy, unless it has sent a newer one.
-func (f Facts) cardsWithCopies() map[identity.ID]*Profile {
+// cardsWithLentModels returns the members' cards. An absent member gets the card of its copy, unless it has sent a newer one.
+func (f Facts) cardsWithLentModels() map[identity.ID]*Profile {
 	cards, self := maps.Clone(f.Cards), f.Cards[f.Self.ID]
-	for id, c := range f.Copies {
+	for id, c := range f.LentModels {
 		sent := f.Cards[id]
 		isOnline := slices.ContainsFunc(f.Others, func(m cluster.Member) bool { return m.ID == id && m.Online })
 		if c.Profile == nil || sent != nil && (isOnline || !c.Mailed && sent.Edition.After(c.Profile.Edition)) {
@@ -137,7 +137,7 @@ func (f Facts) cardsWithCopies() map[identity.ID]*Profile {
 // withLenders returns f.Others, plus the absent members that have lent this node a copy, sorted by name.
 func (f Facts) withLenders() []cluster.Member {
 	members := slices.Clone(f.Others)
-	for id, c := range f.Copies {
+	for id, c := range f.LentModels {
 		if p := f.Cards[id]; p != nil && !slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == id }) {
 			members = append(members, cluster.Member{ID: id, Name: c.Name, Kind: p.Kind, Version: c.Version})
 		}
@@ -146,14 +146,14 @@ func (f Facts) withLenders() []cluster.Member {
 	return members
 }
 
-// chooseLentModel sets m.Lent to the copy c if c has the columns and labels of m's card p. It also sets m.Copy, so that c
+// chooseLentModel sets m.Lent to the copy c if c has the columns and labels of m's card p. It also sets m.LentInUse, so that c
 // votes for m, unless m is online and may have a newer model.
-func (m *Member) chooseLentModel(c *Copy, p *Profile) {
+func (m *Member) chooseLentModel(c *LentModel, p *Profile) {
 	if c == nil || !c.Mailed && !p.IsLender() {
 		return
 	}
 	if !ml.Fits(c.Model, p.Card.Card) {
-		m.hasUnfitCopy = true
+		m.hasUnfitLentModel = true
 		return
 	}
 	m.Lent = c
@@ -162,6 +162,6 @@ func (m *Member) chooseLentModel(c *Copy, p *Profile) {
 		isCurrent = !c.Mailed && c.Profile.Edition.Run == p.Edition.Run
 	}
 	if !m.Online || isCurrent {
-		m.Copy = c
+		m.LentInUse = c
 	}
 }

@@ -31,17 +31,17 @@ type Member struct {
 	IsTrusted       bool          // --trust names it: its out-of-fold predictions count at face value, and it is not audited
 	Entries
 
-	Lent     *Copy // the lent copy of its model, possibly outdated; nil if this node has none
-	Answerer       // the model that votes for the member; set by AnsweredBy
+	Lent     *LentModel // the lent copy of its model, possibly outdated; nil if this node has none
+	Answerer            // the model that votes for the member; set by AnsweredBy
 
-	Classes      []string // label names for the indexes in its votes: the team's labels, or its own if OtherTask is set
-	LabelIndexes []int    // index in Classes of each label on its card
-	Unseen       []int    // indexes of the Classes that it was not trained on
-	CardPending  bool     // the member's current card has not arrived yet
-	restarted    bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
-	tableDigest  string   // Digest, or this node's if Match is SameIDs
-	HasNamesake  bool     // see findNamesakes
-	hasUnfitCopy bool     // Lent is nil because the copy has other columns or labels than the card
+	Classes           []string // label names for the indexes in its votes: the team's labels, or its own if OtherTask is set
+	LabelIndexes      []int    // index in Classes of each label on its card
+	Unseen            []int    // indexes of the Classes that it was not trained on
+	CardPending       bool     // the member's current card has not arrived yet
+	restarted         bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
+	tableDigest       string   // Digest, or this node's if Match is SameIDs
+	HasNamesake       bool     // see findNamesakes
+	hasUnfitLentModel bool     // Lent is nil because the copy has other columns or labels than the card
 
 	queue *queue.Queue // set only for this node
 }
@@ -49,8 +49,8 @@ type Member struct {
 // An Answerer is the model that produces a member's votes.
 type Answerer struct {
 	Model     ml.Model      // a lent copy, this node's model, or a remote model; nil while none is known
-	Copy      *Copy         // set if Model is a lent copy
-	CopyTime  time.Time     // Copy.Time, or zero without a copy
+	LentInUse *LentModel    // set if Model is a lent copy
+	LentAt    time.Time     // LentInUse.Time, or zero without a copy
 	IsFast    bool          // the model needs no timeout: see ml.Properties
 	timeout   time.Duration // the timeout that the member's card asks for; 0 means the default
 	outOfFold bool
@@ -137,12 +137,12 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 }
 
 // AnsweredBy returns a copy of m whose votes come from the lent copy c or, if c is nil, from the member itself.
-func (m Member) AnsweredBy(c *Copy) *Member {
+func (m Member) AnsweredBy(c *LentModel) *Member {
 	switch m.Answerer = (Answerer{lookUp: m.lookUp}); {
 	case m.Profile == nil:
 		return &m
 	case c != nil:
-		m.Model, m.Copy, m.CopyTime = c.Model, c, c.Time
+		m.Model, m.LentInUse, m.LentAt = c.Model, c, c.Time
 	case !m.restarted:
 		m.Model = m.model
 	}
@@ -162,7 +162,7 @@ func (m *Member) HasRestartedSince(version uint32) bool {
 
 // CanVote reports whether the member can vote now, either itself or through a lent copy of its model.
 func (m *Member) CanVote() bool {
-	return m.Model != nil && (m.Online || m.Copy != nil)
+	return m.Model != nil && (m.Online || m.LentInUse != nil)
 }
 
 // Absence returns the outcome and the reason that a reply shows for a member that cannot vote.

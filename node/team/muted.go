@@ -5,7 +5,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/internal/advice"
-	"caucus/node/input"
+	"caucus/internal/phrase"
 )
 
 // IDs is a set of members.
@@ -27,14 +27,18 @@ type Skill struct {
 }
 
 // FailsAudit reports whether the audit has taken m's weight, and the user has not overruled that.
-func (t Trust) FailsAudit(m *Member) bool { return t.Muted.Has(m.ID) && !m.IsTrusted && m.Fixed == nil }
+func (t LearnedWeights) FailsAudit(m *Member) bool {
+	return t.Muted.Has(m.ID) && !m.IsTrusted && m.Fixed == nil
+}
 
 // IsMuted reports whether m has no weight, because it fails the audit or its classes seem swapped.
-func (t Trust) IsMuted(m *Member) bool { return t.FailsAudit(m) || m.Doubt.Swapped && m.Fixed == nil }
+func (t LearnedWeights) IsMuted(m *Member) bool {
+	return t.FailsAudit(m) || m.Doubt.Swapped && m.Fixed == nil
+}
 
 // MutedNote returns the sentence that names the muted ones among the given members, or "". It has no figures, so anyone
 // who can see these members may read it.
-func (t Trust) MutedNote(members ...*Member) string {
+func (t LearnedWeights) MutedNote(members ...*Member) string {
 	var names []string
 	for _, m := range t.mutedAmong(members) {
 		names = append(names, m.Name)
@@ -45,10 +49,10 @@ func (t Trust) MutedNote(members ...*Member) string {
 	case 1:
 		return names[0] + " is " + t.mutedBecause()
 	}
-	return input.WithAnd(names) + " are " + t.mutedBecause()
+	return phrase.NamesAnd(names) + " are " + t.mutedBecause()
 }
 
-func (t Trust) mutedAmong(members []*Member) (muted []*Member) {
+func (t LearnedWeights) mutedAmong(members []*Member) (muted []*Member) {
 	for _, m := range members {
 		if t.IsMuted(m) && m.CanVote() {
 			muted = append(muted, m)
@@ -57,7 +61,7 @@ func (t Trust) mutedAmong(members []*Member) (muted []*Member) {
 	return muted
 }
 
-func (t Trust) mutedBecause() string {
+func (t LearnedWeights) mutedBecause() string {
 	if t.IsPacked {
 		return "muted, since others did far better before the team was packed. Fixed weights overrule that (--weights)"
 	}
@@ -66,12 +70,12 @@ func (t Trust) mutedBecause() string {
 
 // MutedWarning is MutedNote with the advice to trust these members.
 func (v *View) MutedWarning(members ...*Member) Warning {
-	w := Warning{Text: v.Trust.MutedNote(members...)}
-	if w.Text == "" || v.Trust.IsPacked {
+	w := Warning{Text: v.Learned.MutedNote(members...)}
+	if w.Text == "" || v.Learned.IsPacked {
 		return w
 	}
 	var refs []string
-	for _, m := range v.Trust.mutedAmong(members) {
+	for _, m := range v.Learned.mutedAmong(members) {
 		refs = append(refs, m.Ref)
 	}
 	w.Advice = advice.Trust(v.trustFlags(refs...))
@@ -82,7 +86,7 @@ func (v *View) MutedWarning(members ...*Member) Warning {
 func (v *View) MutedRemark(m *Member) Warning {
 	w := v.MutedWarning(m)
 	if w.Text != "" {
-		w.Text = "it is " + v.Trust.mutedBecause()
+		w.Text = "it is " + v.Learned.mutedBecause()
 	}
 	return w
 }

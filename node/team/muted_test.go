@@ -16,10 +16,10 @@ func TestTheFlagInAMutedNoteMeansOnlyThatMember(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := team.Build(team.Facts{
-				Self:  cluster.Member{ID: "id", Name: name, Online: true},
-				Away:  []cluster.Member{{ID: "other", Name: "offline"}},
-				Cards: map[identity.ID]*team.Profile{"id": team.NewProfile(team.Card{}, 0, struct{ ml.Model }{})},
-				Trust: team.Trust{Muted: team.IDs{"id"}},
+				Self:    cluster.Member{ID: "id", Name: name, Online: true},
+				Away:    []cluster.Member{{ID: "other", Name: "offline"}},
+				Cards:   map[identity.ID]*team.Profile{"id": team.NewProfile(team.Card{}, 0, struct{ ml.Model }{})},
+				Learned: team.LearnedWeights{Muted: team.IDs{"id"}},
 			})
 			if got := v.MutedWarning(v.Self).Advice.Text; got != "To overrule that: caucus set --trust "+want {
 				t.Error(got)

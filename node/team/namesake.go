@@ -6,11 +6,11 @@ import "slices"
 // somebody loses the state directory and joins again. A name does not prove a person, so such a copy keeps its vote.
 func findNamesakes(members []*Member) (older []*Member) {
 	for _, m := range members {
-		if m.Online || m.Copy == nil || m.Copy.Mailed || m.OtherTask != "" {
+		if m.Online || m.LentInUse == nil || m.LentInUse.Mailed || m.OtherTask != "" {
 			continue
 		}
 		isNewer := func(other *Member) bool {
-			return other.Name == m.Name && other.ID != m.ID && (other.Online || other.CopyTime.After(m.CopyTime))
+			return other.Name == m.Name && other.ID != m.ID && (other.Online || other.LentAt.After(m.LentAt))
 		}
 		if slices.ContainsFunc(members, isNewer) {
 			older = append(older, m)

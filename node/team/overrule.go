@@ -11,8 +11,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/node/api"
-	"caucus/node/input"
 )
 
 // These files, in the state directory, store the keys that the names in --trust and --weights have matched.
@@ -175,7 +175,7 @@ func (v *View) checkWeights(w api.FixedWeights, bound *Named) error {
 	for _, name := range w.Names() {
 		isMeant := func(m *Member) bool { return slices.Contains(m.spellings(), name) || bound.hasMatched(name, m.ID) }
 		if !slices.ContainsFunc(members, isMeant) {
-			return fmt.Errorf("no member is named %.40q: use %s", name, input.ListNames(names))
+			return fmt.Errorf("no member is named %.40q: use %s", name, phrase.Names(names))
 		}
 	}
 	hasWeight := func(m *Member) bool {

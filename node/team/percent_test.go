@@ -42,7 +42,7 @@ func TestAllVoteInTheUnitOfTheAskedNode(t *testing.T) {
 			cy.card.Labels, cy.card.Number = nil, c.its
 		})
 		cy := v.Member("cy")
-		copied := cy.AnsweredBy(&team.Copy{Model: typical{cy.Original().Card}})
+		copied := cy.AnsweredBy(&team.LentModel{Model: typical{cy.Original().Card}})
 		votes, err := copied.Vote(t.Context(), []ml.Row{{ml.Number(60)}}, 0)
 		if err != nil || cy.OtherTask != "" {
 			t.Fatal(c.name, err, cy.OtherTask)

@@ -49,13 +49,13 @@ func (v *View) addPublicView(f Facts) {
 	isHidden := func(m cluster.Member) bool { return hidden[m.ID] }
 	f.Others = slices.DeleteFunc(slices.Clone(f.Others), isHidden)
 	f.Away = slices.DeleteFunc(slices.Clone(f.Away), isHidden)
-	f.Cards, f.Copies = maps.Clone(f.Cards), maps.Clone(f.Copies)
-	maps.DeleteFunc(f.Copies, func(id identity.ID, _ *Copy) bool { return hidden[id] })
+	f.Cards, f.LentModels = maps.Clone(f.Cards), maps.Clone(f.LentModels)
+	maps.DeleteFunc(f.LentModels, func(id identity.ID, _ *LentModel) bool { return hidden[id] })
 	maps.DeleteFunc(f.Cards, func(id identity.ID, _ *Profile) bool { return hidden[id] })
 	f.isPublic = true
-	f.CopyNotes = nil // they may name hidden members
-	if hidden[f.Trust.Best] {
-		f.Trust.Reason = "the weights were fitted on labelled rows"
+	f.MailedNotes = nil // they may name hidden members
+	if hidden[f.Learned.Best] {
+		f.Learned.Reason = "the weights were fitted on labelled rows"
 	}
 	v.Public = Build(f)
 	v.Public.Measured = v.Measured
@@ -72,7 +72,7 @@ func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 	switch {
 	case m.Profile != nil && m.Asks != "" && m.Lent == nil:
 		return m, "it sends the rows to " + m.Asks
-	case m.hasUnfitCopy:
+	case m.hasUnfitLentModel:
 		return m, "its node now has other features or classes than its lent model"
 	case m.ID != v.Self.ID && m.Lent == nil:
 		return m, "it has not lent its model"

@@ -56,11 +56,11 @@ func (v *View) IDsOf(asked input.Rows) []string {
 // ids is the result of IDsOf. It returns m itself if ids don't apply. otherRows is true if m's answers for these ids were
 // evidently made for another table. asker is this node's card.
 func (m *Member) MatchedByID(rows []ml.Row, ids []string, asker *Profile) (_ *Member, otherRows bool) {
-	answers, isAnswers := m.Model.(Answers)
-	if !isAnswers || ids == nil || m.Copy == nil || m.Copy.Profile == nil || m.Copy.Profile.RowIDs == nil {
+	answers, isAnswers := m.Model.(LentPredictions)
+	if !isAnswers || ids == nil || m.LentInUse == nil || m.LentInUse.Profile == nil || m.LentInUse.Profile.RowIDs == nil {
 		return m, false
 	}
-	lender := m.Copy.Profile
+	lender := m.LentInUse.Profile
 	lent := lender.RowIDs.Lent
 	if asker.RowIDs.Matches(lender.RowIDs) { // the training rows are the same, so a column that differs is recoded or rescaled
 		lent.Splits = slices.DeleteFunc(slices.Clone(lent.Splits), func(s rowmatch.Split) bool { return asker.isRecoded(lender, s.Column) })

@@ -131,9 +131,9 @@ func (m *Member) HasOurFolds() bool { return m.Match >= SameOrder && m.HasFolds(
 
 // matchTables finds out which members were trained on the same table, and sets their Match, TableID and PoolID. team[0] is
 // this node.
-func matchTables(team []*Member, trust Trust) {
+func matchTables(team []*Member, learned LearnedWeights) {
 	canPool := func(m *Member) bool {
-		return m.HasFolds() && !m.SplitsPersons && !slices.Contains(trust.Disbelieved, m.ID)
+		return m.HasFolds() && !m.SplitsPersons && !slices.Contains(learned.Disbelieved, m.ID)
 	}
 	for i, m := range team {
 		m.Match = team[0].Profile.MatchOf(m.Profile)

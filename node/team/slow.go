@@ -36,7 +36,7 @@ func (m *Member) Pace(isBatch, isGuest bool) *Pace {
 
 // ValidationPace returns the member's pace on rows with known targets. A lent copy's is not remembered.
 func (m *Member) ValidationPace() *Pace {
-	if m.Copy != nil {
+	if m.LentInUse != nil {
 		return &Pace{}
 	}
 	return &m.paces.validation

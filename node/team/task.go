@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -47,7 +48,7 @@ func otherTarget(a, b *Profile) string {
 		return "the classes of one of the two models are not known yet"
 	}
 	if !shareLabel(a, b) && (x == "" || y == "" || ml.AreNumbers(a.Labels) != ml.AreNumbers(b.Labels)) {
-		return fmt.Sprintf("its classes are %s, and this node's are %s. Use the same class labels in both tables", input.ListNames(b.Labels), input.ListNames(a.Labels))
+		return fmt.Sprintf("its classes are %s, and this node's are %s. Use the same class labels in both tables", phrase.Names(b.Labels), phrase.Names(a.Labels))
 	}
 	return ""
 }
@@ -58,7 +59,7 @@ func differentKinds(a, b *Profile) string {
 		if p.Number != nil {
 			return "a number (regression)"
 		}
-		return "the classes " + input.ListNames(p.Labels)
+		return "the classes " + phrase.Names(p.Labels)
 	}
 	return fmt.Sprintf("it predicts %s, and this node predicts %s. Both need the same task: classification or regression", what(b), what(a))
 }

@@ -116,8 +116,8 @@ func (t *Team) Refresh() *View {
 	t.facts.Others, t.facts.Away = t.Cluster.MembersAndAway()
 	maps.DeleteFunc(t.facts.Cards, func(id identity.ID, _ *Profile) bool { return id != t.facts.Self.ID && !t.Cluster.Knows(id) })
 	facts := t.facts
-	facts.Copies = maps.Clone(facts.Copies) // hide the copies of removed members at once; the lend add-on deletes them later
-	maps.DeleteFunc(facts.Copies, func(id identity.ID, c *Copy) bool { return !c.Mailed && !t.Cluster.Knows(id) })
+	facts.LentModels = maps.Clone(facts.LentModels) // hide the copies of removed members at once; the lend add-on deletes them later
+	maps.DeleteFunc(facts.LentModels, func(id identity.ID, c *LentModel) bool { return !c.Mailed && !t.Cluster.Knows(id) })
 	v := Build(facts)
 	hasNewTrust := facts.trusted.bindMembers(v)
 	if facts.weighted.bindMembers(v) || hasNewTrust {

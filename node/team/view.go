@@ -8,9 +8,9 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team/compare"
 	"caucus/node/vote/similarity"
@@ -21,10 +21,10 @@ type Facts struct {
 	Self          cluster.Member
 	Others, Away  []cluster.Member         // the teammates, and those that went offline: see Cluster.MembersAndAway
 	Cards         map[identity.ID]*Profile // every member's card, including this node's
-	Copies        map[identity.ID]*Copy
-	CopyNotes     []string // warnings about mailed copies
+	LentModels    map[identity.ID]*LentModel
+	MailedNotes   []string // warnings about mailed copies
 	Labelled      int      // incremented when labelled rows or test results change, to trigger a new evaluation
-	Trust         Trust
+	Learned       LearnedWeights
 	Weights       Weights
 	OwnValidation OwnValidation
 	For           string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
@@ -51,7 +51,7 @@ type View struct {
 	Labels        []string  // the union of the voters' labels; ballots index into it
 	Notes         []string  // warnings about the team, added to each ensemble prediction
 	Labelled      int       // this field and the next three are copied from Facts
-	Trust         Trust
+	Learned       LearnedWeights
 	OwnValidation OwnValidation
 	For           string
 	Role          string                   // this node's role in a class, or ""
@@ -94,10 +94,10 @@ type Packed interface {
 
 // Build computes a view from the facts. It uses no network and no clock.
 func Build(f Facts) *View {
-	f.Cards = f.cardsWithCopies()
-	v := &View{Labelled: f.Labelled, Trust: f.Trust, weights: f.Weights, OwnValidation: f.OwnValidation, For: f.For, Role: f.role()}
+	f.Cards = f.cardsWithLentModels()
+	v := &View{Labelled: f.Labelled, Learned: f.Learned, weights: f.Weights, OwnValidation: f.OwnValidation, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
-	v.Notes, v.isTrainingRow = slices.Clone(f.CopyNotes), f.IsTrainingRow
+	v.Notes, v.isTrainingRow = slices.Clone(f.MailedNotes), f.IsTrainingRow
 	v.Fixed = f.Fixed
 	v.address = f.address
 	if f.trusted != nil {
@@ -111,7 +111,7 @@ func Build(f Facts) *View {
 	v.Self = v.Members[0]
 	excludeOtherScales(v.Members)
 	v.Labels = mergeLabels(v.Members)
-	matchTables(v.Members, f.Trust)
+	matchTables(v.Members, f.Learned)
 	addDoubts(v.Members, f.OwnValidation.Doubts)
 	namesakes := findNamesakes(v.Members)
 	var outdated []string
@@ -120,9 +120,9 @@ func Build(f Facts) *View {
 			m.Name += " (" + m.ID.Short() + ")"
 			m.Ref = string(m.ID)
 		}
-		m.Factors = f.Trust.Factors(m, m.Doubt, v.Members)
+		m.Factors = f.Learned.Factors(m, m.Doubt, v.Members)
 		if m.OtherTask != "" {
-			if m.Copy != nil && m.Copy.Mailed {
+			if m.LentInUse != nil && m.LentInUse.Mailed {
 				v.Notes = append(v.Notes, "the exported model of "+m.Name+" does not vote: "+m.OtherTask)
 			}
 			continue
@@ -137,7 +137,7 @@ func Build(f Facts) *View {
 		v.Notes = append(v.Notes, m.Name+": "+m.NamesakeNote())
 	}
 	if outdated != nil {
-		v.Notes = append(v.Notes, input.ListNames(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
+		v.Notes = append(v.Notes, phrase.Names(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
 	v.Notes = append(v.Notes, v.noGainNotes()...)
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })
@@ -170,16 +170,16 @@ func (f Facts) member(where cluster.Member) *Member {
 	if p == nil || p.model == nil {
 		return m
 	}
-	m.chooseLentModel(f.Copies[m.ID], p)
+	m.chooseLentModel(f.LentModels[m.ID], p)
 	m.restarted = m.CardPending && m.HasRestartedSince(p.version) // a restart may change the columns and labels
-	if m.restarted && m.Copy == nil {
+	if m.restarted && m.LentInUse == nil {
 		m.Lent = nil
 		return m
 	}
 	own := cmp.Or(f.Schema, f.Cards[f.Self.ID])
 	m.Profile = p.inUnitOf(own.Card.Card)
 	m.OtherTask = otherTask(own, m.Profile)
-	return m.AnsweredBy(m.Copy)
+	return m.AnsweredBy(m.LentInUse)
 }
 
 func (v *View) addAway(f Facts) {

@@ -40,13 +40,13 @@ func build(change func(ana, bo, cy *mate)) *team.View {
 		})
 	}
 	change(mates[0], mates[1], mates[2])
-	f := team.Facts{Self: mates[0].Member, Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
+	f := team.Facts{Self: mates[0].Member, Cards: map[identity.ID]*team.Profile{}, LentModels: map[identity.ID]*team.LentModel{}}
 	for i, m := range mates {
 		if !m.noCard {
 			f.Cards[m.ID] = team.NewProfile(m.card, 0, m)
 		}
 		if m.copied {
-			f.Copies[m.ID] = &team.Copy{Name: m.Name, Version: m.copyVersion, Model: m}
+			f.LentModels[m.ID] = &team.LentModel{Name: m.Name, Version: m.copyVersion, Model: m}
 		}
 		if m.gone {
 			m.Online = false
@@ -67,7 +67,7 @@ func describe(m *team.Member) string {
 	case !m.CanVote():
 		outcome, reason := m.Absence()
 		return outcome + ": " + reason
-	case m.Copy != nil:
+	case m.LentInUse != nil:
 		return "its copy votes"
 	}
 	return fmt.Sprintf("votes with %v of %v", m.LabelIndexes, m.Classes)

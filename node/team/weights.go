@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -38,9 +39,9 @@ func (v *View) MeanWeights() api.Weights {
 	if !hasCounts || v.weights.Fingerprint != v.Fingerprint {
 		counts = v.sharesOfAnyRow()
 	}
-	trust := make([]float64, len(v.Voters))
+	learned := make([]float64, len(v.Voters))
 	for j, m := range v.Voters {
-		trust[j] = weight.Weigh(api.Learnt, vote.Ballot{}, m.Factors).Weight
+		learned[j] = weight.Weigh(api.Learnt, vote.Ballot{}, m.Factors).Weight
 	}
 	if v.IsFixed() {
 		out.Method = api.Auto
@@ -55,8 +56,8 @@ func (v *View) MeanWeights() api.Weights {
 		w.Node = string(m.ID)
 		w.Name = m.Name
 		w.Model = m.Kind
-		w.Weight = trust[j] / cmp.Or(floats.Sum(trust), 1)
-		w.IsMuted = v.Trust.IsMuted(m)
+		w.Weight = learned[j] / cmp.Or(floats.Sum(learned), 1)
+		w.IsMuted = v.Learned.IsMuted(m)
 		w.CopyOf = v.CopyOf(m)
 		if counts != nil {
 			w.Counts = counts[j]
@@ -132,7 +133,7 @@ func (v *View) copiesNotes() (notes []string) {
 	}
 	for _, copies := range names[1:] {
 		if len(copies) > 1 {
-			notes = append(notes, input.WithAnd(copies)+" are copies of one model, and share one vote")
+			notes = append(notes, phrase.NamesAnd(copies)+" are copies of one model, and share one vote")
 		}
 	}
 	return notes

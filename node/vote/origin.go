@@ -7,7 +7,7 @@ type Origin uint8
 // The asker is the node that tests members on rows with known targets. "Out of fold" means predicted by a model that
 // was fitted without the row.
 //
-// A member reports only NewRow, HeldOut, Learnt or KnowsPart. The asker assigns the other origins.
+// A member reports only NewRow, HeldOut, InSample or KnowsPart. The asker assigns the other origins.
 const (
 	NewRow        Origin = iota // the row is neither in the asker's table nor in the member's
 	HeldOut                     // out of fold, from cross-validation that Caucus ran in the node or in a notebook
@@ -17,7 +17,7 @@ const (
 	OtherRows                   // the row is in the asker's table, and the member's model was trained on another table
 	GroupMean                   // the member saw only the centroid of the row's cluster, not the real row
 	StandIn                     // another model's vote, substituted for a missing one
-	Learnt                      // the member was trained on the row
+	InSample                    // the member was trained on the row
 	KnowsPart                   // the member was trained on some of the asked rows, but does not say which
 	Unchecked                   // the row is in the asker's table, and the model's training data is unknown
 	OtherColumns                // the member has the asker's rows, but needs a column that is absent or different there
@@ -30,29 +30,29 @@ type Use uint8
 
 // The uses are bit flags.
 const (
-	Rank       Use = 1 << iota // score and rank the voter
-	RaiseTrust                 // fit the voter's trust (its learned weight) freely, so that it can rise above all others
-	LowerTrust
+	Rank        Use = 1 << iota // score and rank the voter
+	RaiseWeight                 // fit the voter's learned weight freely, so that it can rise above all others
+	LowerWeight
 	Answer       // be part of the ensemble's predictions on test rows, which tune how the votes are combined
 	CheckLeakage // test whether the voter's score is implausibly good
-	UpperBound   // bound the voter's score, since leakage can only flatter: it may lower the trust, but never raise it
+	UpperBound   // bound the voter's score, since leakage can only flatter: it may lower the weight, but never raise it
 )
 
-// origins lists the allowed uses of each origin. learnt means that the member was, or may have been, trained on the row.
+// origins lists the allowed uses of each origin. mayBeTrained means that the member was, or may have been, trained on the row.
 var origins = [...]struct {
-	name   string
-	uses   Use
-	learnt bool
+	name         string
+	uses         Use
+	mayBeTrained bool
 }{
-	NewRow:        {"new_row", Rank | RaiseTrust | LowerTrust | Answer, false},
-	HeldOut:       {"held_out", Rank | RaiseTrust | LowerTrust | Answer | CheckLeakage, true},
-	Reported:      {"reported", Rank | LowerTrust | Answer | CheckLeakage, true},
-	Confirmed:     {"confirmed", Rank | RaiseTrust | LowerTrust | Answer, true},
+	NewRow:        {"new_row", Rank | RaiseWeight | LowerWeight | Answer, false},
+	HeldOut:       {"held_out", Rank | RaiseWeight | LowerWeight | Answer | CheckLeakage, true},
+	Reported:      {"reported", Rank | LowerWeight | Answer | CheckLeakage, true},
+	Confirmed:     {"confirmed", Rank | RaiseWeight | LowerWeight | Answer, true},
 	SharedRow:     {"shared_row", Rank | Answer | CheckLeakage, true},
 	OtherRows:     {"other_rows", Rank | Answer | CheckLeakage, false},
 	GroupMean:     {"group_mean", Answer, false},
 	StandIn:       {"stand_in", Answer, true},
-	Learnt:        {"learnt", UpperBound, true},
+	InSample:      {"learnt", UpperBound, true},
 	KnowsPart:     {"knows_part", UpperBound, true},
 	Unchecked:     {"unchecked", UpperBound, true},
 	OtherColumns:  {"other_columns", 0, true},
@@ -63,8 +63,8 @@ var origins = [...]struct {
 // Allows reports whether a vote with this origin is valid for the given use, or for one of several.
 func (o Origin) Allows(use Use) bool { return origins[o].uses&use != 0 }
 
-// IsLearnt reports whether the member was, or may have been, trained on the row.
-func (o Origin) IsLearnt() bool { return origins[o].learnt }
+// MayBeTrainingRow reports whether the member was, or may have been, trained on the row.
+func (o Origin) MayBeTrainingRow() bool { return origins[o].mayBeTrained }
 
 // String returns the origin's name in JSON replies.
 func (o Origin) String() string { return origins[o].name }

@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/internal/plain"
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/node/api/shell"
-	"caucus/node/input"
 )
 
 // baseline returns a line with the score of a constant prediction, to follow the model's own score.
@@ -82,12 +82,12 @@ func topFeatures(f *ml.Facts) string {
 	if f.Relies == nil {
 		return ""
 	}
-	return "Top features: " + input.WithAnd(f.Relied()) + ". "
+	return "Top features: " + phrase.NamesAnd(f.Relied()) + ". "
 }
 
 func leakageWarning(c ml.Card, out LeftOut) string {
 	f := c.Facts
-	names, score, gives, that := input.WithAnd(f.GiveAway), "an accuracy of "+Percent(f.Alone), "gives", "it"
+	names, score, gives, that := phrase.NamesAnd(f.GiveAway), "an accuracy of "+Percent(f.Alone), "gives", "it"
 	if c.Number != nil {
 		score = fmt.Sprintf("an R² of %.2f", f.Alone)
 	}

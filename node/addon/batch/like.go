@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/dataset"
 )
@@ -53,7 +54,7 @@ func (s *sample) makePlan(header, labels []string) error {
 		}
 	}
 	if l.inOrder {
-		s.Say("The sample's columns are numbered differently from the classes. The probabilities are in %s.", listOf(numbered))
+		s.Say("The sample's columns are numbered differently from the classes. The probabilities are in %s.", phrase.Commas(numbered, 12))
 	}
 	if l.answer < 0 {
 		return nil
@@ -110,7 +111,7 @@ func (s *sample) unknownColumn(column int) error {
 		}
 		return fmt.Errorf("%s. Add it to your file, or use the same name in both files", wants)
 	case len(s.labels) > 0:
-		wants += ". The classes are " + listOf(s.labels)
+		wants += ". The classes are " + phrase.Commas(s.labels, 12)
 	}
 	target := cmp.Or(s.card.Target, "one column")
 	advice := fmt.Sprintf("If it is also for %s: make one sample per prediction column, and merge the results.", target)
@@ -120,15 +121,6 @@ func (s *sample) unknownColumn(column int) error {
 	const second = "If %[2]s is a second target: a team predicts only %[1]s. Remove %[2]s from the sample. " +
 		"Predict it in another run with --label %[2]q --drop %[1]q, and merge the two files"
 	return fmt.Errorf("%s.\n%s\n%s", wants, advice, fmt.Sprintf(second, target, name))
-}
-
-// listOf joins words with commas, and shortens a long list.
-func listOf(words []string) string {
-	const maxShown = 12
-	if len(words) > maxShown {
-		return fmt.Sprintf("%s and %d more", strings.Join(words[:maxShown-1], ", "), len(words)-maxShown+1)
-	}
-	return strings.Join(words, ", ")
 }
 
 // planAnswer decides what fills the submission's answer column: a probability if the sample submission has fractions there,
@@ -143,7 +135,7 @@ func (s *sample) planAnswer(name string, values []string) (int, error) {
 	hasFractions := slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) })
 	if hasFractions || s.probabilities && len(labels) == 2 && len(values) == 1 {
 		if len(labels) != 2 {
-			return 0, fmt.Errorf("%s has probabilities in %s, but there are %d classes: it needs one column per class (%s)", s.file, name, len(labels), listOf(labels))
+			return 0, fmt.Errorf("%s has probabilities in %s, but there are %d classes: it needs one column per class (%s)", s.file, name, len(labels), phrase.Commas(labels, 12))
 		}
 		s.Say("%s has the probability of %s.", name, labels[1])
 		return 1, nil
@@ -165,7 +157,7 @@ func (s *sample) planAnswer(name string, values []string) (int, error) {
 		}
 	}
 	if !known && len(values) > 0 && values[0] != "" {
-		return 0, fmt.Errorf("%s has %q in %s, but the classes are %s", s.file, values[0], name, listOf(labels))
+		return 0, fmt.Errorf("%s has %q in %s, but the classes are %s", s.file, values[0], name, phrase.Commas(labels, 12))
 	}
 	s.Say("%s has the prediction.", name)
 	return len(labels), nil

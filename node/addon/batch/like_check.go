@@ -11,6 +11,7 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
@@ -171,7 +172,7 @@ func (s *sample) compareLabels(column int) {
 	}
 	for _, value := range s.values[column] {
 		if !table.IsMissing(value) && ml.MatchLabel(spelt, value) < 0 {
-			s.Say("Note: %s has %.60q in %s, but the classes are only %s.", s.file, value, s.names[column], listOf(spelt))
+			s.Say("Note: %s has %.60q in %s, but the classes are only %s.", s.file, value, s.names[column], phrase.Commas(spelt, 12))
 			return
 		}
 	}

@@ -32,13 +32,13 @@ type Settings struct {
 	Dates func() []float64
 }
 
-// An Outcome is the result of Change. Before using it, the caller must have the test's owner confirm News.Question, if
+// An Outcome is the result of Change. Before using it, the caller must have the test's owner confirm Impact.Question, if
 // there is one. It must save State before it offers members the training table.
 type Outcome struct {
 	State   State
 	Offered *HandOut // nil if nothing is handed out
 	Hidden  *Test    // the test drawn from the table; nil with a separate test file
-	News    News
+	Impact  Impact
 }
 
 // Change works out which rows members get for training and which stay hidden as the test, after the file or the settings
@@ -49,9 +49,9 @@ func Change(old State, w Settings) (Outcome, error) {
 	s.Tables, s.Dropped, s.Agreed, s.terms060 = slices.Clone(old.Tables), slices.Clone(old.Dropped), slices.Clone(old.Agreed), ""
 	s.HandsOut = w.Source != nil
 	s.addDropped(w.Dropped)
-	o.News = News{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
+	o.Impact = Impact{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
 	if w.Source == nil {
-		s.markLearnt(w.Learns)
+		s.markTrainedOn(w.Learns)
 		if t := w.Test; t != nil && t.pictures == nil {
 			o.listTestAnswers(t.cells, t.answer, t.unused, t.asked.Has)
 		}
@@ -82,7 +82,7 @@ func Change(old State, w Settings) (Outcome, error) {
 	c.listRowsOfOthers()
 	c.listColumns()
 	c.listAnswers()
-	c.News.Edits = c.summariseEdits()
+	c.Impact.Edits = c.summariseEdits()
 	c.makeOffer()
 	return o, nil
 }
@@ -95,8 +95,8 @@ func (s *State) addDropped(columns []string) {
 	}
 }
 
-// markLearnt records that this node's own model is trained on all rows of the table that has these columns.
-func (s *State) markLearnt(columns []string) {
+// markTrainedOn records that this node's own model is trained on all rows of the table that has these columns.
+func (s *State) markTrainedOn(columns []string) {
 	for i, table := range s.Tables {
 		if rowmatch.SharesNames(columns, table.Names) {
 			s.Tables[i] = table.edited(func(r *row) { r.IsLearnt = r.IsLearnt || !r.IsAbsent })
@@ -198,15 +198,15 @@ func (c *change) withholdTest() error {
 		case isInTest:
 			r.Side = withheld
 		case c.KeepsHidden && r.WasHidden && c.State.isKeptBack(*r):
-			c.News.StillHidden++
+			c.Impact.StillHidden++
 		default:
 			r.Side = handedOut
 		}
 		if isInTest && c.State.wasSent(*r) {
-			c.News.KnownInTest++
+			c.Impact.KnownInTest++
 		}
 	}
-	c.News.KnownInTest = max(c.News.KnownInTest, known)
+	c.Impact.KnownInTest = max(c.Impact.KnownInTest, known)
 	if c.table.indexes(row.isHandedOut) == nil {
 		return fmt.Errorf("all rows of %s are in the test set, so none is left to hand out. %w", c.Source.path, advice.RemoveTest)
 	}
@@ -223,7 +223,7 @@ func (c *change) hideRows() error {
 	if c.NewContest || isUnwritten || len(hiddenRows) < MinRows {
 		return c.begin()
 	}
-	c.News.Deleted = max(0, len(c.old.indexes(row.isHidden))-len(hiddenRows))
+	c.Impact.Deleted = max(0, len(c.old.indexes(row.isHidden))-len(hiddenRows))
 	if !slices.Contains(c.From, -1) {
 		return nil
 	}
@@ -250,7 +250,7 @@ func (c *change) begin() error {
 			len(rows), len(units), MinRows, advice.ChooseTestFile)
 	}
 	if c.table.Drawn != nil && !c.NewContest && !c.isOf060 {
-		c.News.EndsContest, c.News.IsLost = true, true
+		c.Impact.EndsContest, c.Impact.IsLost = true, true
 	}
 	c.table.endContest()
 	for i := range units {
@@ -261,9 +261,9 @@ func (c *change) begin() error {
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
 	key := testKey(c.table.Drawn, c.Source.whole.Target, c.Source.whole.Numbers != nil)
-	c.News.Resumes = !c.NewContest && slices.ContainsFunc(c.State.Tests, func(t savedTest) bool { return t.Key == key })
+	c.Impact.Resumes = !c.NewContest && slices.ContainsFunc(c.State.Tests, func(t savedTest) bool { return t.Key == key })
 	exposures := rowmatch.Count(table.Pick(c.exposures, rows))
-	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayBeHandedOut], hasNewest(dates, rows)
+	c.Impact.Drawn, c.Impact.Asked, c.Impact.Known, c.Impact.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayBeHandedOut], hasNewest(dates, rows)
 	return nil
 }
 
@@ -288,13 +288,13 @@ func (c *change) makeOffer() {
 	out, hiddenRows, withheldRows := c.table.indexes(row.isHandedOut), c.table.indexes(row.isHidden), c.table.indexes(row.isWithheld)
 	c.orderRows(out)
 	t := &HandOut{Offer: Offer{Target: c.answer, As: asOf(whole.Numbers != nil)}, CSV: shared.pick(out).text(',')}
-	t.Digest, t.Rows, t.Withheld, t.Columns = t.digest(), len(out), len(withheldRows)-c.News.StillHidden, shared.names
+	t.Digest, t.Rows, t.Withheld, t.Columns = t.digest(), len(out), len(withheldRows)-c.Impact.StillHidden, shared.names
 	if t.Digest != s.Digest {
 		s.Digest = t.Digest
 		s.Offers++
 	}
 	t.number, s.Columns = s.Offers, shared.names
-	t.isLearnt = slices.ContainsFunc(table.Pick(c.table.Rows, append(withheldRows, hiddenRows...)), func(r row) bool { return r.IsLearnt })
+	t.isTrainedOnTest = slices.ContainsFunc(table.Pick(c.table.Rows, append(withheldRows, hiddenRows...)), func(r row) bool { return r.IsLearnt })
 	s.Tables = append(s.Tables, c.table)
 	for i, table := range s.Tables {
 		s.Tables[i] = table.edited(func(r *row) {
@@ -323,5 +323,5 @@ func (c *change) makeOffer() {
 	}
 	c.Hidden.units = table.Pick(whole.Units, hiddenRows)
 	c.Hidden.setOffered(t)
-	c.News.IsLearnt = t.isLearnt
+	c.Impact.IsTrainedOnTest = t.isTrainedOnTest
 }

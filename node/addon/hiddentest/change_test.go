@@ -117,7 +117,7 @@ func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 		if after, _ := json.Marshal(k.state); !bytes.Equal(before, after) {
 			t.Fatalf("seed %d, %v: the old state has changed", seed, steps)
 		}
-		if outcome.News.Question() != nil {
+		if outcome.Impact.Question() != nil {
 			if !replacesHiddenRows(now, isOut) {
 				asked[steps[len(steps)-1]]++
 			}
@@ -151,8 +151,8 @@ func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
 		first := k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
 		slices.Reverse(rows)
 		second := k.take(k.settings(text(headerWithoutID, rows, line), "", byStatus))
-		if !slices.Equal(first, firstCells(second.Offered)) || second.News.Question() != nil {
-			t.Errorf("%s: %+v", name, second.News)
+		if !slices.Equal(first, firstCells(second.Offered)) || second.Impact.Question() != nil {
+			t.Errorf("%s: %+v", name, second.Impact)
 		}
 	}
 }
@@ -167,7 +167,7 @@ func TestARescaledRowIsNotTakenForAnotherID(t *testing.T) {
 		rows[i].amount *= 2
 	}
 	if second := k.take(k.settings(text(header, rows, usual), "", byStatus)); !slices.Equal(first, firstCells(second.Offered)) {
-		t.Errorf("other rows are handed out: %+v", second.News)
+		t.Errorf("other rows are handed out: %+v", second.Impact)
 	}
 }
 
@@ -183,8 +183,8 @@ func TestARenamedColumnInASortedTableMovesNoRowUnasked(t *testing.T) {
 			rows[i].amount *= factor
 		}
 		second := k.take(k.settings(text("paid,age,job,Status", rows, withoutID), "", byStatus))
-		if asks := second.News.Question() != nil; asks != (factor != 1) || !asks && !slices.Equal(first, firstCells(second.Offered)) {
-			t.Errorf("with the factor %v: %+v", factor, second.News)
+		if asks := second.Impact.Question() != nil; asks != (factor != 1) || !asks && !slices.Equal(first, firstCells(second.Offered)) {
+			t.Errorf("with the factor %v: %+v", factor, second.Impact)
 		}
 	}
 }
@@ -233,7 +233,7 @@ func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
 				w = k.settings(s.table, s.test, s.options)
 			}
 			w.NewContest, got = s.isNew, ""
-			if q := k.take(w).News.Question(); q != nil {
+			if q := k.take(w).Impact.Question(); q != nil {
 				got = q.Text
 			}
 			if k.state.Tests == nil {
@@ -305,7 +305,7 @@ func TestEqualRowsKeepTheirNumberOnEachSide(t *testing.T) {
 		for kind := range hidden {
 			hidden[kind] -= strings.Count(string(outcome.Offered.CSV), kind)
 		}
-		if q := outcome.News.Question(); q != nil {
+		if q := outcome.Impact.Question(); q != nil {
 			t.Error(q)
 		}
 		return hidden

@@ -40,20 +40,20 @@ func (c *change) needConsent() []bool {
 	return c.Unrecognised(unaccounted)
 }
 
-// listRows counts the rows that were withheld so far but would now go to members, so that c.News can warn the user.
+// listRows counts the rows that were withheld so far but would now go to members, so that c.Impact can warn the user.
 func (c *change) listRows() {
 	if c.isOf060 && !c.NewContest {
 		return
 	}
 	leaving := rowmatch.Count(table.Pick(c.keptBack, c.table.indexes(row.isHandedOut)))
-	c.News.HiddenRows, c.News.TestRows, c.News.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
-	if c.News.HiddenRows+c.News.TestRows+c.News.UnsureRows > 0 {
-		c.News.content = c.Source.content
-		c.News.unsureRows080 = c.unsureRows080()
+	c.Impact.HiddenRows, c.Impact.TestRows, c.Impact.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
+	if c.Impact.HiddenRows+c.Impact.TestRows+c.Impact.UnsureRows > 0 {
+		c.Impact.content = c.Source.content
+		c.Impact.unsureRows080 = c.unsureRows080()
 	}
 }
 
-// listColumns finds the formerly dropped columns that members would now get. It moves them from State.Dropped to c.News,
+// listColumns finds the formerly dropped columns that members would now get. It moves them from State.Dropped to c.Impact,
 // which warns the user. Each table also remembers its own, since consent to a column does not extend to another table's.
 func (c *change) listColumns() {
 	s, shared := &c.State, c.Source.shared().names
@@ -65,13 +65,13 @@ func (c *change) listColumns() {
 	}
 	for _, name := range shared {
 		if j := ml.FindName(s.Dropped, name); j >= 0 {
-			c.News.Columns, s.Dropped = append(c.News.Columns, name), slices.Delete(s.Dropped, j, j+1)
+			c.Impact.Columns, s.Dropped = append(c.Impact.Columns, name), slices.Delete(s.Dropped, j, j+1)
 		} else if isGone && ml.FindName(c.old.Names, name) < 0 {
-			c.News.UnsureColumns = append(c.News.UnsureColumns, name)
+			c.Impact.UnsureColumns = append(c.Impact.UnsureColumns, name)
 		} else if ml.FindName(c.old.Dropped, name) >= 0 {
-			c.News.Columns = append(c.News.Columns, name)
-			c.News.unasked090 = append(c.News.unasked090, name)
-			c.News.table = c.Source.content
+			c.Impact.Columns = append(c.Impact.Columns, name)
+			c.Impact.unasked090 = append(c.Impact.unasked090, name)
+			c.Impact.table = c.Source.content
 		}
 	}
 	for _, name := range c.table.Names {
@@ -81,7 +81,7 @@ func (c *change) listColumns() {
 	}
 }
 
-// listAnswers warns in c.News if a change of --label would give the test's labels away: the old target column becomes a
+// listAnswers warns in c.Impact if a change of --label would give the test's labels away: the old target column becomes a
 // feature, and members get the features of the test's rows.
 func (c *change) listAnswers() {
 	shared := c.Source.shared().names
@@ -95,19 +95,19 @@ func (c *change) listAnswers() {
 		case !isShared(name):
 			stillKept = append(stillKept, name)
 		case hidesTheSame:
-			c.News.Answers = append(c.News.Answers, name)
+			c.Impact.Answers = append(c.Impact.Answers, name)
 		}
 	}
 	c.table.Targets = append(stillKept, c.answer)
 	switch test := c.Source.test; {
 	case test != nil:
 		c.listTestAnswers(recordOf(test, test.counters()), c.answer, c.Source.unused(), isShared)
-	case c.News.Drawn > 0:
+	case c.Impact.Drawn > 0:
 		c.listTestAnswers(c.now.pick(c.table.indexes(row.isHidden)), c.answer, c.Source.unused(), isShared)
 	}
 }
 
-// listTestAnswers adds a warning to o.News if the new test would reveal an earlier test's labels, because the old target
+// listTestAnswers adds a warning to o.Impact if the new test would reveal an earlier test's labels, because the old target
 // column is now a feature. The parameter now holds the new test's rows, and isSent reports whether members get a column.
 func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, isSent func(column string) bool) {
 	o.State.Tests = slices.Clone(o.State.Tests)
@@ -125,8 +125,8 @@ func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, i
 			continue
 		}
 		o.State.Tests[i].AnswersLeft = true
-		if !slices.Contains(o.News.Answers, name) {
-			o.News.Answers = append(o.News.Answers, name)
+		if !slices.Contains(o.Impact.Answers, name) {
+			o.Impact.Answers = append(o.Impact.Answers, name)
 		}
 	}
 }

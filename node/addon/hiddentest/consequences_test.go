@@ -8,7 +8,7 @@ import (
 
 // A script that was written for 0.7.0 has these codes behind --yes.
 func TestConfirmationCodesOutliveTheirWording(t *testing.T) {
-	for want, news := range map[string]hiddentest.News{
+	for want, news := range map[string]hiddentest.Impact{
 		"bdf960": {Columns: []string{"Phone"}},
 		"a82e40": {EndsContest: true, Drawn: 30, Asked: 12, HiddenRows: 2},
 	} {

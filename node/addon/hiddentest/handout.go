@@ -44,11 +44,11 @@ type HandOut struct {
 	CSV []byte
 
 	// These fields are set only on the node that gives out the table.
-	Rows     int
-	Withheld int // number of rows in the source file that are in neither this table nor the hidden test
-	Columns  []string
-	number   int32 // serial number of this version of the table; see State.Offers
-	isLearnt bool  // the model of the test's owner may have been trained on rows that members do not get
+	Rows            int
+	Withheld        int // number of rows in the source file that are in neither this table nor the hidden test
+	Columns         []string
+	number          int32 // serial number of this version of the table; see State.Offers
+	isTrainedOnTest bool  // the model of the test's owner may have been trained on rows that members do not get
 }
 
 const digestLength = 24

@@ -49,7 +49,7 @@ type Config struct {
 	Taken   *HandOut // the competition's training table, if this node received it and trained on it
 	State   State    // the competition state that Test and Offered belong to
 	Gate    *Gate    // holds back the table and the test's rows until State is saved to disk
-	Edits   string   // see News.Edits
+	Edits   string   // see Impact.Edits
 }
 
 // A Contest runs this node's part in a Kaggle-style competition, as the hidden test's owner (the organiser) or as a participant.

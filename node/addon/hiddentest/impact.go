@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api/shell"
-	"caucus/node/input"
 )
 
-// News lists the consequences of changing the competition's table or test, which the test's owner must see or confirm.
-type News struct {
+// An Impact lists the consequences of changing the competition's table or test, which the test's owner must see or confirm.
+type Impact struct {
 	// Data that has been private so far, and that members would now receive.
 	HiddenRows    int
 	TestRows      int      // rows of an earlier test
@@ -30,19 +30,19 @@ type News struct {
 	AreNewest    bool
 	Resumes      bool // the drawn rows are those of an earlier test, whose leaderboard therefore continues
 
-	Deleted     int  // hidden rows that the file no longer has
-	StillHidden int  // rows that stay back only because of Settings.KeepsHidden
-	KnownInTest int  // rows of the test file that members already got as training data
-	IsLearnt    bool // this node's own model may have been trained on rows of the hidden test
-	EndsHandOut bool
-	Edits       string // summary of what has changed in the training table and the hidden test; may be empty
+	Deleted         int  // hidden rows that the file no longer has
+	StillHidden     int  // rows that stay back only because of Settings.KeepsHidden
+	KnownInTest     int  // rows of the test file that members already got as training data
+	IsTrainedOnTest bool // this node's own model may have been trained on rows of the hidden test
+	EndsHandOut     bool
+	Edits           string // summary of what has changed in the training table and the hidden test; may be empty
 
 	// Hashed into Question.Code, so that a confirmation is valid for only one change.
 	tests   int    // number of tests so far, so that each new competition needs a different confirmation code
 	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
 	table   string // the same fingerprint if the owner has released another table's column of the same name
 
-	unsureRows080 int      // see News.code080
+	unsureRows080 int      // see Impact.code080
 	unasked090    []string // those of Columns that releases up to 0.9.0 did not ask about
 }
 
@@ -52,7 +52,7 @@ type Question struct {
 	Code string // the value for --yes that confirms exactly this question
 
 	advice       string   // how to avoid the question; may be empty
-	earlierCodes []string // see News.earlierCodes
+	earlierCodes []string // see Impact.earlierCodes
 }
 
 // Accepts reports whether code confirms q.
@@ -65,7 +65,7 @@ func (q *Question) Error() string {
 }
 
 // Question returns the warning that the test's owner must confirm before the change applies, or nil.
-func (n News) Question() *Question {
+func (n Impact) Question() *Question {
 	w := n.warning()
 	if w.shown == nil {
 		return nil
@@ -80,20 +80,20 @@ func (n News) Question() *Question {
 	return q
 }
 
-func (n News) warning() (w warning) {
+func (n Impact) warning() (w warning) {
 	n.warnOfNewContest(&w)
 	n.warnOfLeaving(&w)
 	return w
 }
 
-func (n News) code() string {
+func (n Impact) code() string {
 	hashed := fmt.Sprint(n.tests, n.content, n.table, strings.Join(n.warning().hashed, " "))
 	return digest([]byte(hashed))[:6]
 }
 
-func (n News) asksForNewContest() bool { return n.EndsContest || n.Known > 0 }
+func (n Impact) asksForNewContest() bool { return n.EndsContest || n.Known > 0 }
 
-func (n News) warnOfNewContest(w *warning) {
+func (n Impact) warnOfNewContest(w *warning) {
 	if !n.asksForNewContest() {
 		return
 	}
@@ -116,14 +116,14 @@ func (n News) warnOfNewContest(w *warning) {
 	if n.Asked > 0 {
 		w.add(mayHaveSeenRows, n.Asked)
 	}
-	if n.IsLearnt {
+	if n.IsTrainedOnTest {
 		w.add(ownModelTrained)
 	} else if n.Known+n.Asked == 0 {
 		w.add(nobodyHasRows)
 	}
 }
 
-func (n News) warnOfLeaving(w *warning) {
+func (n Impact) warnOfLeaving(w *warning) {
 	if n.HiddenRows > 0 {
 		w.add(hiddenRowsLeave, ml.CountRows(n.HiddenRows))
 	}
@@ -151,7 +151,7 @@ func (n News) warnOfLeaving(w *warning) {
 }
 
 // Notes returns the messages for the test's owner that need no confirmation.
-func (n News) Notes() (notes []string) {
+func (n Impact) Notes() (notes []string) {
 	if n.EndsHandOut {
 		notes = append(notes, "your node no longer hands out its table, so your model is trained on all rows. The scores are kept. "+
 			"If you hand it out again (--hand-out), the same test resumes, and its leaderboard mentions the pause")
@@ -176,5 +176,5 @@ func nameColumns(names []string) string {
 	if len(names) == 1 {
 		return "column " + names[0]
 	}
-	return "columns " + input.ListNames(names)
+	return "columns " + phrase.Names(names)
 }

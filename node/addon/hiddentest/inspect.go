@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/node/input"
@@ -17,7 +18,7 @@ func (t *Test) inspect(own ml.Card) error {
 	hasColumn := func(c ml.Column) bool { return t.asked.Has(c.Name) }
 	if !own.IsPictures() && len(own.Columns) > 0 && !slices.ContainsFunc(own.Columns, hasColumn) {
 		return fmt.Errorf("%s has the target, but none of the features (%s). Merge it with the file that has them",
-			t.path, input.ListNames(ml.Names(own.Columns)))
+			t.path, phrase.Names(ml.Names(own.Columns)))
 	}
 	answers := rowmatch.Count(t.answers)
 	if len(answers) == 1 {
@@ -34,7 +35,7 @@ func (t *Test) inspect(own ml.Card) error {
 	}
 	if unknown != nil {
 		t.Notes = append(t.Notes, fmt.Sprintf("your test set has %s of a class that your table lacks: %s. A model that was not trained on it gets them wrong",
-			ml.CountRows(rowsWithUnknown), input.ListNames(unknown)))
+			ml.CountRows(rowsWithUnknown), phrase.Names(unknown)))
 	}
 	if name := t.givenAwayBy(own); name != "" {
 		t.isGivenAway = true

@@ -15,7 +15,7 @@ func (k *keeper) question(table string) hiddentest.Question {
 	k.t.Helper()
 	outcome, err := hiddentest.Change(k.state, k.settings(table, "", byStatus))
 	check(k.t, err)
-	if q := outcome.News.Question(); q != nil {
+	if q := outcome.Impact.Question(); q != nil {
 		return *q
 	}
 	return hiddentest.Question{}
@@ -99,10 +99,10 @@ func TestTheNewestRowsAreSaidToBeHiddenOnlyIfTheyAre(t *testing.T) {
 	for day := range 150 {
 		days = append(days, float64(day))
 	}
-	begin := func(rows int) hiddentest.News {
+	begin := func(rows int) hiddentest.Impact {
 		w := k.settings(text(header, loans(0, rows), usual), "", byStatus)
 		w.NewContest, w.Dates = true, func() []float64 { return days[:rows] }
-		return k.take(w).News
+		return k.take(w).Impact
 	}
 	first := begin(100)
 	k.handOut(text(header, loans(0, 150), usual), byStatus)

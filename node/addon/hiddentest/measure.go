@@ -15,6 +15,7 @@ import (
 	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -31,7 +32,7 @@ const retryDelay = 5 * time.Second // delay before a member that failed to answe
 // A modelID identifies the model that answered for a member. When it changes, the member is measured again.
 type modelID struct {
 	version   uint32
-	copy      *team.Copy
+	lent      *team.LentModel
 	otherTask string
 }
 
@@ -149,12 +150,12 @@ func otherTask(self, m *team.Member) string {
 	case m.Target != "" && self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(self.Target):
 		return fmt.Sprintf("it predicts %s, not %s", reach.Printable(m.Target, 60), self.Target)
 	case m.Labels != nil && self.Labels != nil:
-		return fmt.Sprintf("its classes or features differ from those of the test, whose classes are %s", input.ListNames(self.Labels))
+		return fmt.Sprintf("its classes or features differ from those of the test, whose classes are %s", phrase.Names(self.Labels))
 	}
 	return fmt.Sprintf(`its table does not match that of %s: "caucus compare" shows where`, self.Name)
 }
 
-func modelOf(m *team.Member) modelID { return modelID{m.Version, m.Copy, m.OtherTask} }
+func modelOf(m *team.Member) modelID { return modelID{m.Version, m.LentInUse, m.OtherTask} }
 
 // isDue reports whether m can be asked now and its current model has not been measured yet.
 func (k *scorekeeper) isDue(v *team.View, m *team.Member) bool {
@@ -183,7 +184,7 @@ func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 	now.Card, now.Questions = hashCard(0, m), k.test.hashes
 	if !m.IsLender() && m.Lent == nil {
 		_ = k.team.Folder.Remove(votesFile(m.ID)) // ignore the error: usually there is no file
-	} else if now.Predictions != nil && by.Copy == nil && m.ID != v.Self.ID {
+	} else if now.Predictions != nil && by.LentInUse == nil && m.ID != v.Self.ID {
 		k.saveVotes(votesFile(m.ID), now.votes)
 	}
 	k.mu.Lock()
@@ -226,7 +227,7 @@ func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (pr
 	r = k.test.score(v, m, ballots, predicted)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
 	predicted.Used = k.test.hashColumns(k.test.findColumns(r.Columns))
-	r.ByCopy = m.Copy != nil
+	r.ByCopy = m.LentInUse != nil
 	if !m.IsPictures() {
 		r.Lacks = reach.Printable(m.Lacks(k.test.asked.Names), 60)
 	}

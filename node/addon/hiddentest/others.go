@@ -41,8 +41,8 @@ func (c *change) listRowsOfOthers() {
 			count = max(count, c.countDespiteRewriting(other.State, known, newlyOffered))
 		}
 		if count > 0 {
-			c.News.OtherRows = append(c.News.OtherRows, OtherRows{other.Node, count})
-			c.News.content = c.Source.content
+			c.Impact.OtherRows = append(c.Impact.OtherRows, OtherRows{other.Node, count})
+			c.Impact.content = c.Source.content
 		}
 	}
 }

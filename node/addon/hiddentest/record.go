@@ -18,7 +18,7 @@ const (
 	withheld       // neither a test row nor given to members, since it would leak a label of the test
 )
 
-// A row is the saved state of one row of a table.
+// A row is the saved state of one row of a table. gob stores its fields by name, so they cannot be renamed.
 type row struct {
 	ID        uint64 // hash of the row's cells when first seen; unchanged by later edits
 	Side      side

@@ -37,7 +37,7 @@ func load060(dir string) (s State, _ error) {
 		}
 	}
 	if !s.HandsOut && s.Tables != nil {
-		s.markLearnt(s.Tables[len(s.Tables)-1].Names)
+		s.markTrainedOn(s.Tables[len(s.Tables)-1].Names)
 	}
 	for _, name := range byAge(dir, "board-*.json") {
 		s.Tests = append(s.Tests, savedTest{Board: name, Began: modified(filepath.Join(dir, name))})

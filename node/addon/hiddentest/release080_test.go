@@ -3,16 +3,16 @@ package hiddentest
 import "testing"
 
 func TestACodeOf090StillConfirmsAQuestionWithMoreColumns(t *testing.T) {
-	before := News{HiddenRows: 3}.Question()
-	now := News{HiddenRows: 3, Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
+	before := Impact{HiddenRows: 3}.Question()
+	now := Impact{HiddenRows: 3, Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
 	if !now.Accepts(before.Code) {
 		t.Errorf("%q does not accept the code of %q", now.Text, before.Text)
 	}
 }
 
 func TestTheCodeForOneTablesColumnDoesNotReleaseItsNamesake(t *testing.T) {
-	first := News{Columns: []string{"id"}}.Question()
-	second := News{Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
+	first := Impact{Columns: []string{"id"}}.Question()
+	second := Impact{Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
 	if second.Accepts(first.Code) {
 		t.Errorf("both questions accept %s", first.Code)
 	}

@@ -57,27 +57,27 @@ func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSe
 
 // score computes m's result. A model gets no score if it answered no row or was trained on rows of the test.
 func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, predicted predictionSet) (r result) {
-	voted, learnt := 0, 0
+	voted, trainedOn := 0, 0
 	for _, b := range ballots {
 		if b.Abstain == "" {
 			voted++
 		}
-		if b.Origin.IsLearnt() && (b.Origin != vote.HeldOut || m.Folds == team.FoldsReported) {
-			learnt++
+		if b.Origin.MayBeTrainingRow() && (b.Origin != vote.HeldOut || m.Folds == team.FoldsReported) {
+			trainedOn++
 		}
 	}
-	maxLearnt := len(ballots) / 20
+	maxTrainedOn := len(ballots) / 20
 	if m.Format < 6 { // before 0.6.0, a node also reports chance duplicates as rows it was trained on, so tolerate more
-		maxLearnt = len(ballots) / 2
+		maxTrainedOn = len(ballots) / 2
 	}
 	r.Figure = t.grade(predicted)
 	switch {
 	case voted == 0 || math.IsInf(r.Figure, 0):
 		r.Figure, r.Reason = 0, "it abstained on every row"
-	case learnt > maxLearnt:
+	case trainedOn > maxTrainedOn:
 		r.Figure, r.Reason = 0, "it was trained on test rows"
 	case t.isGivenAway:
-	case v.Self.HandsOut != "" || m.Copy != nil:
+	case v.Self.HandsOut != "" || m.LentInUse != nil:
 		// Check only models trained on the handed-out table, and local copies. Any other member's node reports which test rows
 		// it was trained on, and its model may beat the score on its card just because its own data is harder than the test.
 		r.IsTooGood = isTooGood(m, r.Figure, len(ballots))

@@ -195,7 +195,7 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 						t.Fatalf("row %s was handed out, and is hidden now", id)
 					}
 				} else if l.id < len(rows) && !slices.Contains(first, id) {
-					t.Fatalf("row %s was hidden, and is handed out now: %+v", id, outcome.News)
+					t.Fatalf("row %s was hidden, and is handed out now: %+v", id, outcome.Impact)
 				}
 			}
 			if hidden < 15 {

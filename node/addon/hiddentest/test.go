@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/ml/rowmatch"
@@ -119,7 +120,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	})
 	if len(others) > 0 {
 		t.file = t.file.without(others...)
-		t.Notes = append(t.Notes, "these test columns are not sent to members, since your model does not use them: "+input.ListNames(others))
+		t.Notes = append(t.Notes, "these test columns are not sent to members, since your model does not use them: "+phrase.Names(others))
 	}
 	return nil
 }
@@ -131,7 +132,7 @@ func (t *Test) setOffered(offered *HandOut) {
 		return
 	}
 	t.table = offered.Digest
-	if offered.isLearnt {
+	if offered.isTrainedOnTest {
 		t.warn("handing out was off for a while, so the teacher's model may have been trained on the test. Students could have got test labels from that model")
 		t.Notes = append(t.Notes, "your model may have been trained on test rows while handing out was off, and the leaderboard says so")
 	}
@@ -241,7 +242,7 @@ func (t *Test) makeInputs(own ml.Card) error {
 		return fmt.Errorf("no test row has a usable target value. Put them in the column %s", own.Target)
 	}
 	if own.Number == nil && !slices.ContainsFunc(t.answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) {
-		return fmt.Errorf("it has labels such as %.40q, but this node's classes are %s. Use the same class names in both files", t.answers[0], input.ListNames(own.Labels))
+		return fmt.Errorf("it has labels such as %.40q, but this node's classes are %s. Use the same class names in both files", t.answers[0], phrase.Names(own.Labels))
 	}
 	return nil
 }

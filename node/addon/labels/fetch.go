@@ -113,7 +113,7 @@ func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member
 		kept[row.Key()], rows[i].Label = true, from.Answer(row.Label)
 	}
 	maps.DeleteFunc(f, func(_ rowHash, row Row) bool { return !kept[row.Key()] }) // evict rows that the member has deleted
-	s.Take(from.ID, from.News, rows)
+	s.Take(from.ID, from.LabelsDigest, rows)
 	return nil
 }
 

@@ -1,7 +1,7 @@
 // Package labels stores rows whose true labels users have supplied: on this node, or on the members named in
 // --labels-from (its "teachers").
 //
-// Each node announces changes to its rows by gossip, as cluster.News. Nodes that use its rows then fetch them. Only
+// Each node announces changes to its rows by gossip, as cluster.LabelsDigest. Nodes that use its rows then fetch them. Only
 // the owner of the rows saves them to disk. Rows labelled under --here stay local until Store.Share.
 package labels
 
@@ -27,11 +27,11 @@ type Store struct {
 	config   Config
 	folder   *state.Folder
 	log      *slog.Logger
-	from     []string           // whose labels this node uses: "me", "members", names or ids
-	announce func(cluster.News) // announces this node's labels to the team
-	changed  func()             // called when the result of TrainingRows changes
-	idKey    []byte             // secret HMAC key for row ids
-	canAsk   func([]Row) bool   // reports whether rows fit into one prediction request
+	from     []string                   // whose labels this node uses: "me", "members", names or ids
+	announce func(cluster.LabelsDigest) // announces this node's labels to the team
+	changed  func()                     // called when the result of TrainingRows changes
+	idKey    []byte                     // secret HMAC key for row ids
+	canAsk   func([]Row) bool           // reports whether rows fit into one prediction request
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
@@ -44,7 +44,7 @@ type Store struct {
 // Open loads the labelled rows from a state directory. The node always uses its own, whatever c.From says.
 func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	s := &Store{
-		config: c, folder: folder, log: log, from: c.From, announce: func(cluster.News) {}, changed: func() {},
+		config: c, folder: folder, log: log, from: c.From, announce: func(cluster.LabelsDigest) {}, changed: func() {},
 		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().HashKey()),
 		others: map[identity.ID]*owner{},
 	}
@@ -81,11 +81,11 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 	}
 	s.canAsk = func(rows []Row) bool { return canAsk(t.Now(), rows) }
 	if !c.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
-		s.announce = t.Cluster.SetNews
+		s.announce = t.Cluster.SetLabelsDigest
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
 	if len(s.own) > 0 {
-		s.announce(s.news())
+		s.announce(s.digest())
 		s.changed()
 	}
 	routes{srv, s}.add()
@@ -94,7 +94,9 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 		return json.Marshal(s.Rows())
 	})
 	t.FetchMissing(10*time.Second,
-		func(m *team.Member) bool { return m.SharesTask() && s.Hear(m.ID, m.Name, m.News) && !m.CardPending },
+		func(m *team.Member) bool {
+			return m.SharesTask() && s.Hear(m.ID, m.Name, m.LabelsDigest) && !m.CardPending
+		},
 		func(ctx context.Context, m *team.Member) error { return s.fetch(ctx, t.Cluster, m) })
 	t.Watch(func(_ context.Context, v *team.View) {
 		s.Forget(func(id identity.ID) bool {
@@ -168,7 +170,7 @@ func (s *Store) replace(own []Packed) error {
 	}
 	s.own = own
 	s.takeSample()
-	s.announce(s.news())
+	s.announce(s.digest())
 	s.changed()
 	return nil
 }

@@ -92,7 +92,7 @@ func TestYouDecideWhoseLabelsCount(t *testing.T) {
 				name string
 				rows []labels.Row
 			}{{"idofana", "ana", rows(0, 60)}, {"idofcy", "me", rows(60, 79)}} {
-				news := cluster.News{Labels: len(other.rows), Version: 1}
+				news := cluster.LabelsDigest{Rows: len(other.rows), Hash: 1}
 				if l.Hear(other.id, other.name, news) {
 					l.Take(other.id, news, other.rows)
 				}
@@ -108,7 +108,7 @@ func TestYouDecideWhoseLabelsCount(t *testing.T) {
 		}
 		// Somebody else calls their node ana.
 		l, _ := open(t, root, c.from...)
-		if l.Hear("another", "ana", cluster.News{Labels: 19}) != (c.want.From == "me, members") {
+		if l.Hear("another", "ana", cluster.LabelsDigest{Rows: 19}) != (c.want.From == "me, members") {
 			t.Errorf("%v: the wrong answer to another ana", c.from)
 		}
 	}

@@ -17,11 +17,11 @@ import (
 
 // An owner is another node that has labelled rows.
 type owner struct {
-	name    string
-	news    cluster.News
-	fetched cluster.News // the announcement (count and checksum) for which the rows were last fetched
-	cache   rowCache
-	rows    []Row
+	name      string
+	announced cluster.LabelsDigest
+	fetched   cluster.LabelsDigest // the announcement (count and checksum) for which the rows were last fetched
+	cache     rowCache
+	rows      []Row
 }
 
 const (
@@ -30,15 +30,15 @@ const (
 	teachersFile    = "teachers.json"
 )
 
-// news returns the count and checksum that announce this node's labels. The caller must hold s.mu.
-func (s *Store) news() cluster.News {
+// digest returns the count and checksum that announce this node's labels. The caller must hold s.mu.
+func (s *Store) digest() cluster.LabelsDigest {
 	text, _ := json.Marshal(s.shared)
-	return cluster.News{Labels: len(s.shareable()), Version: crc32.ChecksumIEEE(text)}
+	return cluster.LabelsDigest{Rows: len(s.shareable()), Hash: crc32.ChecksumIEEE(text)}
 }
 
 // Hear records the count and checksum that another node announces for its labelled rows. It returns true if the rows have
 // changed and this node uses them (--labels-from). The caller should then fetch them, and pass them to Take.
-func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool) {
+func (s *Store) Hear(id identity.ID, name string, digest cluster.LabelsDigest) (fetch bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.others[id]
@@ -49,17 +49,17 @@ func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool
 		o = &owner{cache: rowCache{}}
 		s.others[id] = o
 	}
-	o.name, o.news = name, news
+	o.name, o.announced = name, digest
 	s.teachers.Bind(name, id)
-	return s.teachers.Has(id) && o.fetched != news
+	return s.teachers.Has(id) && o.fetched != digest
 }
 
-// Take stores, in memory only, the labelled rows fetched from another node. news is the value that was passed to Hear.
-func (s *Store) Take(id identity.ID, news cluster.News, rows []Row) {
+// Take stores, in memory only, the labelled rows fetched from another node. digest is the value that was passed to Hear.
+func (s *Store) Take(id identity.ID, digest cluster.LabelsDigest, rows []Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if o := s.others[id]; o != nil && s.teachers.Has(id) {
-		o.rows, o.fetched = distinct(rows, Row.Key), news
+		o.rows, o.fetched = distinct(rows, Row.Key), digest
 		s.changed()
 	}
 }
@@ -130,16 +130,16 @@ func (s *Store) Labels() api.Labels {
 	maxLabels := 0
 	for _, id := range slices.Sorted(maps.Keys(s.others)) {
 		o := s.others[id]
-		if o.news.Labels == 0 {
+		if o.announced.Rows == 0 {
 			continue
 		}
 		name, flag := o.name, o.name
 		if _, taken := out.Given[name]; taken || s.teachers.IsTaken(name, id) {
 			name, flag = fmt.Sprintf("%s (%s)", name, id.Short()), string(id)
 		}
-		out.Given[name] = o.news.Labels
-		if out.Used == 0 && o.news.Labels > maxLabels {
-			maxLabels = o.news.Labels
+		out.Given[name] = o.announced.Rows
+		if out.Used == 0 && o.announced.Rows > maxLabels {
+			maxLabels = o.announced.Rows
 			out.Note = fmt.Sprintf("to fit weights on the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, maxLabels, shell.Quote(flag))
 		}
 	}

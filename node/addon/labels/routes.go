@@ -14,6 +14,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -62,7 +63,7 @@ func (s routes) whatLeaves() string {
 		text = "Members get these rows without their labels, since this node runs or has run a hidden test."
 	}
 	if extra := s.store.ExtraColumns(schema.Names); len(extra) > 0 {
-		text += fmt.Sprintf(" They include columns that your model does not use: %s.", input.ListNames(extra))
+		text += fmt.Sprintf(" They include columns that your model does not use: %s.", phrase.Names(extra))
 	}
 	return text
 }
@@ -169,7 +170,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 		return nil, fmt.Errorf("the target value %.40q is not a number. In a file, check which column is the target (--label COLUMN)", unknown)
 	case len(kept) == 0:
 		return nil, fmt.Errorf("no model has the class %.40q, only %s. In a file, check which column is the target (--label COLUMN)",
-			unknown, input.ListNames(known))
+			unknown, phrase.Names(known))
 	}
 	repeats := s.store.countRepeats(kept, s.Team.Now().Schema.Card.Card)
 	noRoom, err := s.store.Add(kept)

@@ -79,7 +79,7 @@ func (d *download) part(sum, old []byte, ask source) ([]byte, error) {
 }
 
 // state returns what this node has from an owner, and the download of its model, which it creates if needed.
-func (c *Copies) state(id identity.ID) (loan, *download) {
+func (c *Store) state(id identity.ID) (loan, *download) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.downloads[id] == nil {
@@ -93,11 +93,11 @@ var errUnusable = errors.New("the lent model cannot be used")
 
 // fetchParts downloads the parts of m that this node lacks, and stores the copy. For each owner, only one call may run at a
 // time.
-func (c *Copies) fetchParts(m *manifest, askModel, askVotes source) (err error) {
+func (c *Store) fetchParts(m *manifest, askModel, askVotes source) (err error) {
 	old, modelDownload := c.state(m.owner)
 	p := &Parcel{manifest: m}
-	if old.copy != nil {
-		p.file = old.copy.File
+	if old.model != nil {
+		p.file = old.model.File
 	}
 	if old.parcel != nil {
 		p.votes = old.parcel.votes
@@ -108,7 +108,7 @@ func (c *Copies) fetchParts(m *manifest, askModel, askVotes source) (err error) 
 	if p.file, err = modelDownload.part(m.ModelSum, p.file, askModel); err != nil {
 		return err
 	}
-	if err = p.load(old.copy); err == nil {
+	if err = p.load(old.model); err == nil {
 		err = lent.CheckSpeed(p.model, m.Card.Card)
 	}
 	if err != nil {
@@ -120,28 +120,28 @@ func (c *Copies) fetchParts(m *manifest, askModel, askVotes source) (err error) 
 
 // LacksUnsigned reports whether this node should download an unsigned copy from m: m lends with a release before 0.7.0, this
 // node lacks m's current model, and there is room for it.
-func (c *Copies) LacksUnsigned(m *team.Member) bool {
+func (c *Store) LacksUnsigned(m *team.Member) bool {
 	if m.Profile == nil || m.CardPending || !m.Lends || m.Edition.Run != 0 || !hasRoom(c.snapshot(), m.ID) {
 		return false
 	}
 	old, d := c.state(m.ID)
-	return (old.copy == nil || old.copy.Version != m.Version) && (d.refused == nil || *d.refused != m.Version)
+	return (old.model == nil || old.model.Version != m.Version) && (d.refused == nil || *d.refused != m.Version)
 }
 
 // FetchUnsigned downloads the model of a member for which LacksUnsigned is true. Only one call per member may run at a time.
-func (c *Copies) FetchUnsigned(m *team.Member, ask source) (err error) {
+func (c *Store) FetchUnsigned(m *team.Member, ask source) (err error) {
 	if !hasRoom(c.snapshot(), m.ID) {
 		return errNoRoom
 	}
 	l, d := c.state(m.ID)
-	old := l.copy
+	old := l.model
 	if d.file == nil && old != nil { // usually the model is unchanged, and then only its hash is transferred
 		d.sum, d.file = sha256.Sum256(old.File), old.File
 	}
 	if err := d.read(ask); err != nil {
 		return err
 	}
-	fetched := &borrowed{ID: m.ID, Card: m.Original().Card, Copy: team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: d.file}}
+	fetched := &borrowed{ID: m.ID, Card: m.Original().Card, LentModel: team.LentModel{Name: m.Name, Version: m.Version, Time: time.Now(), File: d.file}}
 	d.file, d.refused = nil, new(m.Version)
 	if len(fetched.File) <= lent.MaxSize && sha256.Sum256(fetched.File) != d.sum {
 		return errors.New("the lent model is damaged")

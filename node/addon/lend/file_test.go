@@ -111,7 +111,7 @@ func TestCopiesOfFormat7StillVote(t *testing.T) {
 			t.Fatal(name, err)
 		}
 		models := []ml.Model{p.Model()}
-		if answers, ok := p.Model().(team.Answers); ok {
+		if answers, ok := p.Model().(team.LentPredictions); ok {
 			models = append(models, answers.ByNearestGroup(p.Card.Groups))
 		}
 		for _, m := range models {

@@ -6,7 +6,7 @@
 //	votes     out-of-fold predictions, encrypted for those who have the same table          package heldout
 //
 // A parcel arrives in one of three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file
-// (file.go, mailed.go). In each case it becomes a team.Copy, which is examined and weighed like any member.
+// (file.go, mailed.go). In each case it becomes a team.LentModel, which is examined and weighed like any member.
 //
 // An owner stops lending by signing a manifest without a model: a withdrawal. Only an owner's newest manifest counts, so
 // manifests may arrive in any order. transfer.go and download.go move the parts, and store.go stores them.
@@ -29,8 +29,8 @@ import (
 
 // A Policy decides which copies may leave this node. Its errors say why one must not.
 type Policy interface {
-	// CheckAnswers is asked whenever this node's copy is about to leave, since a hidden test may have begun.
-	CheckAnswers() error
+	// CheckPredictions is asked whenever this node's copy is about to leave, since a hidden test may have begun.
+	CheckPredictions() error
 	// CheckBorrowed is about passing on a teammate's copy.
 	CheckBorrowed(owner identity.ID, card ml.Card) error
 	// Warnings are shown when this node's copy is exported.
@@ -53,8 +53,8 @@ const retryDelay = 2 * time.Second
 type exchange struct {
 	team   *team.Team
 	own    *lender
-	copies *Copies
-	mailed []mailedCopy
+	store  *Store
+	mailed []mailedModel
 
 	fetching sync.Map // the owners whose copies are being downloaded
 
@@ -63,7 +63,7 @@ type exchange struct {
 	sent  map[identity.ID]sentOffers
 
 	showing sync.Mutex
-	shown   map[identity.ID]*team.Copy
+	shown   map[identity.ID]*team.LentModel
 	notes   []string
 }
 
@@ -74,13 +74,13 @@ func Start(s *server.Server, c Config) error {
 	if err != nil {
 		return err
 	}
-	e := &exchange{team: t, own: newLender(t, c), copies: copies}
+	e := &exchange{team: t, own: newLender(t, c), store: copies}
 	e.heard, e.sent = map[identity.ID]map[identity.ID]heardOffer{}, map[identity.ID]sentOffers{}
 	for _, p := range c.Mailed {
-		e.mailed = append(e.mailed, newMailedCopy(p.owner, p.asCopy(c.HeldOut)))
+		e.mailed = append(e.mailed, newMailedModel(p.owner, p.asLentModel(c.HeldOut)))
 	}
 	// The newest file comes first, so that the order of --with does not decide who votes.
-	slices.SortFunc(e.mailed, func(a, b mailedCopy) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.owner, b.owner)) })
+	slices.SortFunc(e.mailed, func(a, b mailedModel) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.owner, b.owner)) })
 	t.Cluster.KeepContacts(func(id identity.ID) bool { return copies.All()[id] != nil }) // forgetting an owner deletes its copy
 	e.serveOffers()
 	e.serveParts()
@@ -90,7 +90,7 @@ func Start(s *server.Server, c Config) error {
 		e.introduceOwners()
 		e.show()
 	})
-	t.FetchMissing(retryDelay, e.hasNewsFor, func(ctx context.Context, m *team.Member) error {
+	t.FetchMissing(retryDelay, e.lacksOffers, func(ctx context.Context, m *team.Member) error {
 		_, err := e.tell(ctx, m)
 		return err
 	})
@@ -103,12 +103,12 @@ func Start(s *server.Server, c Config) error {
 func (e *exchange) show() {
 	e.showing.Lock()
 	defer e.showing.Unlock()
-	e.copies.Prune(e.isLent)
-	all := e.copies.All()
+	e.store.Prune(e.isLent)
+	all := e.store.All()
 	notes := e.addMailed(all)
 	if !maps.Equal(all, e.shown) || !slices.Equal(notes, e.notes) {
 		e.shown, e.notes = all, notes
-		e.team.Update(func(f *team.Facts) { f.Copies, f.CopyNotes = all, notes })
+		e.team.Update(func(f *team.Facts) { f.LentModels, f.MailedNotes = all, notes })
 	}
 }
 

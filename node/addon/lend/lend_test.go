@@ -42,7 +42,7 @@ func pack(t testing.TB, m ml.Model) []byte {
 	return file
 }
 
-func open(t testing.TB, root string) (copies *lend.Copies, stop func() error) {
+func open(t testing.TB, root string) (copies *lend.Store, stop func() error) {
 	t.Helper()
 	folder, err := state.OpenFolder(root, "ana")
 	if err != nil {

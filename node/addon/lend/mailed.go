@@ -13,26 +13,26 @@ import (
 	"caucus/node/team"
 )
 
-// A mailedCopy is a copy that the user gave this node as a file (--with). It votes like a member.
-type mailedCopy struct {
+// A mailedModel is a copy that the user gave this node as a file (--with). It votes like a member.
+type mailedModel struct {
 	owner identity.ID
-	*team.Copy
-	membersOnly *team.Copy // Copy with MembersOnly set; used if the owner lends to this team with --members-only
+	*team.LentModel
+	membersOnly *team.LentModel // LentModel with MembersOnly set; used if the owner lends to this team with --members-only
 }
 
-func newMailedCopy(owner identity.ID, c *team.Copy) mailedCopy {
+func newMailedModel(owner identity.ID, c *team.LentModel) mailedModel {
 	c.Mailed = true
 	closed, profile := *c, *c.Profile
 	profile.MembersOnly = true
 	closed.Profile = &profile
-	return mailedCopy{owner, c, &closed}
+	return mailedModel{owner, c, &closed}
 }
 
 // addMailed adds the exported model files to copies, which has one entry per owner. If an owner has two copies, the newer wins,
 // except that a file never replaces the lent copy of an owner who is online. The notes warn the user about each file that
 // never votes, or that is counted as another member although it may come from a different person.
-func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string) {
-	v, loans := e.team.Now(), e.copies.snapshot()
+func (e *exchange) addMailed(copies map[identity.ID]*team.LentModel) (notes []string) {
+	v, loans := e.team.Now(), e.store.snapshot()
 	for _, mailed := range e.mailed {
 		owner, note := mailed.ownerAmong(e.possibleOwners(copies))
 		old, m := copies[owner], v.Member(owner)
@@ -45,13 +45,13 @@ func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string)
 			note = fmt.Sprintf("the files of %s and %s come from one node, so they count once", old.Name, mailed.Name)
 		case !bytes.Equal(old.File, mailed.File):
 			note = fmt.Sprintf("%s has several files, and only the newest votes. Remove the others", mailed.Name)
-			if old.IsAnswers() && mailed.IsAnswers() {
+			if old.IsPredictions() && mailed.IsPredictions() {
 				note += ", or ask for one file with predictions for all rows"
 			}
 		}
 		lendsNow := old != nil && !old.Mailed && m != nil && m.Online
 		if m != v.Self && !lendsNow && (old == nil || mailed.replaces(old)) {
-			copies[owner] = mailed.Copy
+			copies[owner] = mailed.LentModel
 			if lent := loans[owner].newest; lent != nil && lent.Card.MembersOnly {
 				copies[owner] = mailed.membersOnly
 			}
@@ -65,7 +65,7 @@ func (e *exchange) addMailed(copies map[identity.ID]*team.Copy) (notes []string)
 
 // replaces reports whether m is newer than another copy of the same owner. It compares their editions, or their times if one
 // has no edition: only a copy made by a running node has one.
-func (m mailedCopy) replaces(other *team.Copy) bool {
+func (m mailedModel) replaces(other *team.LentModel) bool {
 	if other.Profile == nil || m.Profile.Edition.Run == 0 || other.Profile.Edition.Run == 0 {
 		return m.Time.After(other.Time)
 	}
@@ -78,7 +78,7 @@ type namedCard struct {
 }
 
 // possibleOwners returns this node, its teammates and the owners of the copies, as far as their cards are known.
-func (e *exchange) possibleOwners(copies map[identity.ID]*team.Copy) map[identity.ID]namedCard {
+func (e *exchange) possibleOwners(copies map[identity.ID]*team.LentModel) map[identity.ID]namedCard {
 	v, all := e.team.Now(), map[identity.ID]namedCard{}
 	for id, c := range copies {
 		if c.Profile != nil {
@@ -97,7 +97,7 @@ func (e *exchange) possibleOwners(copies map[identity.ID]*team.Copy) map[identit
 // ownerAmong returns the id under which an exported model votes. "caucus export" and "caucus train" run without a node, so the id
 // in their files matches no member. Such a file is assigned to the member with the same name, or else to a member with the
 // same table and model. If there is neither, it keeps its own id.
-func (m mailedCopy) ownerAmong(members map[identity.ID]namedCard) (_ identity.ID, note string) {
+func (m mailedModel) ownerAmong(members map[identity.ID]namedCard) (_ identity.ID, note string) {
 	if _, ok := members[m.owner]; ok {
 		return m.owner, ""
 	}
@@ -118,7 +118,7 @@ func (m mailedCopy) ownerAmong(members map[identity.ID]namedCard) (_ identity.ID
 	return m.owner, ""
 }
 
-func (m mailedCopy) hasTableOf(other *team.Card) bool {
+func (m mailedModel) hasTableOf(other *team.Card) bool {
 	own := m.Profile
 	sameRange := func(a, b ml.Column) bool {
 		return a.Name == b.Name && a.Min == b.Min && a.Max == b.Max && a.Typical == b.Typical
@@ -133,7 +133,7 @@ func (m mailedCopy) hasTableOf(other *team.Card) bool {
 	return !areComparable || own.Groups.SameTable(other.Groups)
 }
 
-func (m mailedCopy) hasModelOf(other *team.Card) bool {
+func (m mailedModel) hasModelOf(other *team.Card) bool {
 	own := m.Profile
 	sameScores := own.Accuracy == other.Accuracy && own.Rounded().Balanced == other.Rounded().Balanced && reflect.DeepEqual(own.Number, other.Number)
 	return own.IsBuiltIn() && own.Kind == other.Kind && sameScores && m.hasTableOf(other)

@@ -107,7 +107,7 @@ type Parcel struct {
 
 // load checks the parts against the manifest's hashes, and sets p.model. old is the owner's previous copy, or nil. If old has
 // the same file, its loaded model is reused.
-func (p *Parcel) load(old *team.Copy) (err error) {
+func (p *Parcel) load(old *team.LentModel) (err error) {
 	if !bytes.Equal(sumOf(p.file), p.ModelSum) || !bytes.Equal(sumOf(p.votes), p.VotesSum) || len(p.votes) > maxVotes {
 		return errors.New("it was changed after its owner signed it")
 	}
@@ -127,11 +127,11 @@ func (p *Parcel) load(old *team.Copy) (err error) {
 	return nil
 }
 
-// asCopy converts a loaded parcel to a team.Copy. own, which may be nil, decrypts the out-of-fold predictions with this
+// asLentModel converts a loaded parcel to a team.LentModel. own, which may be nil, decrypts the out-of-fold predictions with this
 // node's table.
-func (p *Parcel) asCopy(own *heldout.Votes) *team.Copy {
+func (p *Parcel) asLentModel(own *heldout.Votes) *team.LentModel {
 	version := uint32(p.Card.Edition.Run) + uint32(p.Card.Edition.Change)
-	return &team.Copy{
+	return &team.LentModel{
 		Name: p.Name, Version: version, Time: p.Time, File: p.file, Model: p.model,
 		Profile: team.NewProfile(p.Card, version, p.model), Table: own.Unseal(p.votes, p.owner, p.Card.RowIDs),
 	}

@@ -73,13 +73,13 @@ func (e *exchange) offers() (offers []offer) {
 	if own := e.own.current(); own != nil {
 		offers = append(offers, own.offer())
 	}
-	for id, l := range e.copies.snapshot() {
+	for id, l := range e.store.snapshot() {
 		switch {
 		case e.isOnline(id):
 		case e.mayPassOn(l):
 			offers = append(offers, l.newest.offer())
 		case l.newest == nil:
-			offers = append(offers, offer{Owner: id, Name: l.copy.Name, Team: e.team.Cluster.TeamTag()})
+			offers = append(offers, offer{Owner: id, Name: l.model.Name, Team: e.team.Cluster.TeamTag()})
 		case !l.newest.isWithdrawal() && e.team.Cluster.Admits(id, l.newest.Team):
 			offers = append(offers, offer{Owner: id, Name: l.newest.Name, Team: l.newest.Team})
 		}
@@ -92,8 +92,8 @@ func takesOffers(m *team.Member) bool {
 	return m.Online && m.Profile != nil && !m.CardPending && m.Format >= signedSince
 }
 
-// hasNewsFor reports whether m lacks this node's current offers.
-func (e *exchange) hasNewsFor(m *team.Member) bool {
+// lacksOffers reports whether m lacks this node's current offers.
+func (e *exchange) lacksOffers(m *team.Member) bool {
 	e.mu.Lock()
 	last := e.sent[m.ID]
 	e.mu.Unlock()
@@ -136,7 +136,7 @@ func (e *exchange) serveOffers() {
 		}
 		e.hear(from, offers)
 		r := receipt{Offers: e.offers(), Fetching: len(e.wanted(from)) > 0}
-		if p := e.copies.snapshot()[from].parcel; p != nil && e.copies.isStored(from) {
+		if p := e.store.snapshot()[from].parcel; p != nil && e.store.isStored(from) {
 			r.HasYours = slices.ContainsFunc(offers, func(o offer) bool { return o.Owner == from && o.Edition == p.edition() })
 		}
 		return json.Marshal(r)
@@ -195,13 +195,13 @@ func (e *exchange) wanted(from identity.ID) (offers []offer) {
 
 // lacks reports whether this node needs the offered copy or withdrawal, and may store it.
 func (e *exchange) lacks(o offer) bool {
-	return o.Edition.Run > 0 && e.copies.lacks(o) && e.team.Cluster.Admits(o.Owner, o.Team) && !e.isOutdated(o)
+	return o.Edition.Run > 0 && e.store.lacks(o) && e.team.Cluster.Admits(o.Owner, o.Team) && !e.isOutdated(o)
 }
 
 // introduceOwners adds the owners of offered copies to the cluster's known members. Answers then list such an owner as
 // missing until its copy has been downloaded, or for good if the copy cannot be passed on.
 func (e *exchange) introduceOwners() {
-	loans := e.copies.snapshot()
+	loans := e.store.snapshot()
 	for _, m := range e.team.Now().Members[1:] {
 		for _, o := range e.heardFrom(m.ID) {
 			if m.Online && o.Owner != m.ID && !o.Withdrawal && loans[o.Owner].newest == nil {

@@ -107,7 +107,7 @@ func (e *exchange) export(c *gin.Context) (any, error) {
 		// Released versions of the Python package match on "lends nothing".
 		return nil, api.NewProblem(http.StatusConflict, "this node lends nothing, so there is nothing to export. Turn on lending (--lend)")
 	}
-	if err := e.own.Policy.CheckAnswers(); err != nil {
+	if err := e.own.Policy.CheckPredictions(); err != nil {
 		return nil, api.NewProblem(http.StatusConflict, err.Error())
 	}
 	file, err := WriteFile(e.team.Folder.Key(), name, e.team.OwnCard(), e.own.File, e.own.HeldOut)

@@ -32,16 +32,16 @@ var errNoRoom = fmt.Errorf("this node has reached its limit of %d lent models", 
 type borrowed struct {
 	ID   identity.ID
 	Card ml.Card
-	team.Copy
+	team.LentModel
 	Manifest []byte `json:",omitempty"` // since format 7, like Votes
 	Votes    []byte `json:",omitempty"`
 }
 
 // A loan is what this node has from one owner. Any field may be nil.
 type loan struct {
-	newest *manifest  // the newest manifest seen from the owner; older ones are refused
-	copy   *team.Copy // the copy that votes; it lags behind newest while new parts are being downloaded
-	parcel *Parcel    // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
+	newest *manifest       // the newest manifest seen from the owner; older ones are refused
+	model  *team.LentModel // the copy that votes; it lags behind newest while new parts are being downloaded
+	parcel *Parcel         // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
 }
 
 // isComplete reports whether this node has all that the newest manifest describes.
@@ -49,8 +49,8 @@ func (l loan) isComplete() bool {
 	return l.newest.isWithdrawal() || l.parcel != nil && l.parcel.edition() == l.newest.edition()
 }
 
-// Copies stores what this node has borrowed, in memory and in the state directory.
-type Copies struct {
+// A Store holds what this node has borrowed, in memory and in the state directory.
+type Store struct {
 	folder *state.Folder
 	log    *slog.Logger
 	table  *heldout.Votes // this node's table, which decrypts the out-of-fold predictions in copies; may be nil
@@ -61,15 +61,15 @@ type Copies struct {
 }
 
 // Open loads the copies saved in the state directory, and deletes damaged ones.
-func Open(folder *state.Folder, log *slog.Logger, table *heldout.Votes) (*Copies, error) {
-	c := &Copies{folder: folder, log: log, table: table, loans: map[identity.ID]loan{}, downloads: map[identity.ID]*download{}}
-	if err := c.loadEach(lentFolder, c.loadCopy); err != nil {
+func Open(folder *state.Folder, log *slog.Logger, table *heldout.Votes) (*Store, error) {
+	c := &Store{folder: folder, log: log, table: table, loans: map[identity.ID]loan{}, downloads: map[identity.ID]*download{}}
+	if err := c.loadEach(lentFolder, c.loadModel); err != nil {
 		return nil, err
 	}
 	return c, c.loadEach(manifestFolder, c.loadManifests)
 }
 
-func (c *Copies) loadEach(subfolder string, load func(identity.ID, []byte) error) error {
+func (c *Store) loadEach(subfolder string, load func(identity.ID, []byte) error) error {
 	dir := c.folder.Path(subfolder)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return state.CannotWrite(dir, err)
@@ -92,7 +92,7 @@ func (c *Copies) loadEach(subfolder string, load func(identity.ID, []byte) error
 
 var errHalfWritten = errors.New("the file is truncated")
 
-func (c *Copies) loadCopy(id identity.ID, text []byte) error {
+func (c *Store) loadModel(id identity.ID, text []byte) error {
 	var saved borrowed
 	err := json.Unmarshal(text, &saved)
 	switch {
@@ -104,7 +104,7 @@ func (c *Copies) loadCopy(id identity.ID, text []byte) error {
 		return errNoRoom
 	case saved.Manifest == nil:
 		if saved.Model, err = lent.Read(saved.File, saved.Card); err == nil {
-			c.loans[id] = loan{copy: &saved.Copy}
+			c.loans[id] = loan{model: &saved.LentModel}
 		}
 		return err
 	}
@@ -115,11 +115,11 @@ func (c *Copies) loadCopy(id identity.ID, text []byte) error {
 	if err := p.load(nil); err != nil {
 		return err
 	}
-	c.loans[id] = loan{p.manifest, p.asCopy(c.table), p}
+	c.loans[id] = loan{p.manifest, p.asLentModel(c.table), p}
 	return nil
 }
 
-func (c *Copies) loadManifests(id identity.ID, text []byte) error {
+func (c *Store) loadManifests(id identity.ID, text []byte) error {
 	var saved [][]byte
 	if err := json.Unmarshal(text, &saved); err != nil {
 		return err
@@ -149,7 +149,7 @@ func hasRoom(loans map[identity.ID]loan, id identity.ID) bool {
 }
 
 // lacks reports whether an offer is newer or more complete than what this node has, and there is room for it.
-func (c *Copies) lacks(o offer) bool {
+func (c *Store) lacks(o offer) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l := c.loans[o.Owner]
@@ -158,7 +158,7 @@ func (c *Copies) lacks(o offer) bool {
 }
 
 // setManifest stores m, unless this node already has that manifest or a newer one from the same owner.
-func (c *Copies) setManifest(m *manifest) error {
+func (c *Store) setManifest(m *manifest) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l, isKnown := c.loans[m.owner]
@@ -180,23 +180,23 @@ func (c *Copies) setManifest(m *manifest) error {
 
 // apply records m as the newest manifest of its owner. If m names a new model or new votes, the old copy keeps voting until
 // they are downloaded. The old copy is deleted at once if m is a withdrawal, or if m also switches on --members-only.
-func (c *Copies) apply(m *manifest) {
+func (c *Store) apply(m *manifest) {
 	l := c.loans[m.owner]
 	l.newest = m
 	switch old := l.parcel; {
 	case old != nil && m.hasPartsOf(old.manifest) && ml.Fits(old.model, m.Card.Card):
 		l.parcel = &Parcel{manifest: m, file: old.file, votes: old.votes, model: old.model}
-		l.copy = l.parcel.asCopy(c.table)
+		l.model = l.parcel.asLentModel(c.table)
 	case m.isWithdrawal(), old != nil && m.Card.MembersOnly && !old.Card.MembersOnly:
-		l.copy, l.parcel = nil, nil
+		l.model, l.parcel = nil, nil
 		c.remove(lentFolder, m.owner)
 	}
 	c.loans[m.owner] = l
 }
 
 // setParcel stores a loaded parcel, unless a newer manifest or a withdrawal arrived during its download.
-func (c *Copies) setParcel(p *Parcel) {
-	copied := p.asCopy(c.table)
+func (c *Store) setParcel(p *Parcel) {
+	copied := p.asLentModel(c.table)
 	text, _ := json.Marshal(borrowed{p.owner, p.Card.Card, *copied, p.signed, p.votes}) // cannot fail: the card came as JSON
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -207,13 +207,13 @@ func (c *Copies) setParcel(p *Parcel) {
 }
 
 // setUnsigned stores a copy without a manifest, as lent by a release before 0.7.0. hasChanged also saves it to disk.
-func (c *Copies) setUnsigned(fetched *borrowed, hasChanged bool) error {
+func (c *Store) setUnsigned(fetched *borrowed, hasChanged bool) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !hasRoom(c.loans, fetched.ID) { // concurrent downloads have taken the last free slot
 		return errNoRoom
 	}
-	c.loans[fetched.ID] = loan{copy: &fetched.Copy}
+	c.loans[fetched.ID] = loan{model: &fetched.LentModel}
 	if hasChanged {
 		text, _ := json.Marshal(fetched) // cannot fail: the card came as JSON
 		c.remove(manifestFolder, fetched.ID)
@@ -222,33 +222,33 @@ func (c *Copies) setUnsigned(fetched *borrowed, hasChanged bool) error {
 	return nil
 }
 
-func (c *Copies) write(subfolder string, id identity.ID, content []byte) {
+func (c *Store) write(subfolder string, id identity.ID, content []byte) {
 	if err := c.folder.WriteOrRetry(filepath.Join(subfolder, string(id)), content); err != nil {
 		c.log.Warn("saving a lent model failed; will retry", "member", id, "error", err)
 	}
 }
 
 // isStored reports whether all that this node has from an owner is on disk, and so survives a restart.
-func (c *Copies) isStored(id identity.ID) bool {
+func (c *Store) isStored(id identity.ID) bool {
 	return !c.folder.IsPending(filepath.Join(lentFolder, string(id))) && !c.folder.IsPending(filepath.Join(manifestFolder, string(id)))
 }
 
-func (c *Copies) remove(subfolder string, id identity.ID) {
+func (c *Store) remove(subfolder string, id identity.ID) {
 	_ = c.folder.Remove(filepath.Join(subfolder, string(id))) // ignore the error: there may be no such file
 }
 
-func (c *Copies) snapshot() map[identity.ID]loan {
+func (c *Store) snapshot() map[identity.ID]loan {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return maps.Clone(c.loans)
 }
 
 // All returns the copies, keyed by owner.
-func (c *Copies) All() map[identity.ID]*team.Copy {
-	all := map[identity.ID]*team.Copy{}
+func (c *Store) All() map[identity.ID]*team.LentModel {
+	all := map[identity.ID]*team.LentModel{}
 	for id, l := range c.snapshot() {
-		if l.copy != nil {
-			all[id] = l.copy
+		if l.model != nil {
+			all[id] = l.model
 		}
 	}
 	return all
@@ -256,7 +256,7 @@ func (c *Copies) All() map[identity.ID]*team.Copy {
 
 // Prune deletes the copies for which isLent is false. It keeps withdrawals: without them, this node would accept an old copy
 // again from a teammate who still has one.
-func (c *Copies) Prune(isLent func(identity.ID, team.Edition) bool) {
+func (c *Store) Prune(isLent func(identity.ID, team.Edition) bool) {
 	for id, l := range c.snapshot() {
 		if l.newest.isWithdrawal() || isLent(id, l.newest.edition()) {
 			continue

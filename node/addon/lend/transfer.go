@@ -38,7 +38,7 @@ var errNotHere = errors.New("this node has no such lent model")
 // find returns a parcel or withdrawal that this node may send, and for whose manifest matches is true. It searches the
 // borrowed copies, then this node's own. If there is none, it returns an empty Parcel.
 func (e *exchange) find(matches func(*manifest) bool) Parcel {
-	for _, l := range e.copies.snapshot() {
+	for _, l := range e.store.snapshot() {
 		if !e.mayPassOn(l) || !matches(l.newest) {
 			continue
 		}
@@ -48,7 +48,7 @@ func (e *exchange) find(matches func(*manifest) bool) Parcel {
 		return *l.parcel
 	}
 	if own := e.own.current(); own != nil && matches(own.manifest) && e.own.MaySend(e.team.Context().Done()) {
-		if own.isWithdrawal() || e.own.Policy.CheckAnswers() == nil { // another node of the user may have begun a hidden test
+		if own.isWithdrawal() || e.own.Policy.CheckPredictions() == nil { // another node of the user may have begun a hidden test
 			return *own
 		}
 	}
@@ -84,7 +84,7 @@ func (e *exchange) serveParts() {
 // canFetchFrom reports whether m offers a copy that this node wants and is not already downloading.
 func (e *exchange) canFetchFrom(m *team.Member) bool {
 	isFree := func(owner identity.ID) bool { _, isBusy := e.fetching.Load(owner); return !isBusy }
-	return isFree(m.ID) && e.copies.LacksUnsigned(m) || slices.ContainsFunc(e.wanted(m.ID), func(o offer) bool { return isFree(o.Owner) })
+	return isFree(m.ID) && e.store.LacksUnsigned(m) || slices.ContainsFunc(e.wanted(m.ID), func(o offer) bool { return isFree(o.Owner) })
 }
 
 // fetchFrom downloads all that this node wants from m.
@@ -92,8 +92,8 @@ func (e *exchange) fetchFrom(ctx context.Context, m *team.Member) (problems erro
 	ask := func(topic cluster.Topic) source {
 		return func(have []byte) (io.ReadCloser, error) { return e.team.Cluster.Fetch(ctx, m.ID, topic, have) }
 	}
-	if e.copies.LacksUnsigned(m) {
-		problems = e.fetchOnce(m.ID, m.Name, func() error { return e.copies.FetchUnsigned(m, ask(topicCopy)) })
+	if e.store.LacksUnsigned(m) {
+		problems = e.fetchOnce(m.ID, m.Name, func() error { return e.store.FetchUnsigned(m, ask(topicCopy)) })
 	}
 	for _, o := range e.wanted(m.ID) {
 		err := e.fetchOnce(o.Owner, o.Name, func() error { return e.fetchOffer(m.ID, o, ask) })
@@ -134,14 +134,14 @@ func (e *exchange) fetchOffer(from identity.ID, o offer, ask func(cluster.Topic)
 	case !e.team.Cluster.Readmit(m.owner, m.Name, m.Team):
 		return errNoRoom
 	}
-	if err := e.copies.setManifest(m); err != nil || !e.copies.lacks(m.offer()) {
+	if err := e.store.setManifest(m); err != nil || !e.store.lacks(m.offer()) {
 		return err
 	}
 	e.show()
 	if from == m.owner {
-		return e.copies.fetchParts(m, ask(topicCopy), ask(topicVotes))
+		return e.store.fetchParts(m, ask(topicCopy), ask(topicVotes))
 	}
-	return e.copies.fetchParts(m, ask(topicPassedOn), ask(topicVotes))
+	return e.store.fetchParts(m, ask(topicPassedOn), ask(topicVotes))
 }
 
 func fetchManifest(owner identity.ID, ask source) (*manifest, error) {
@@ -170,7 +170,7 @@ func fetchManifest(owner identity.ID, ask source) (*manifest, error) {
 // withdraw stores a withdrawal. It forgets an owner who has left, or whom this node knew only through the copy.
 func (e *exchange) withdraw(m *manifest) error {
 	card := e.team.CardOf(m.owner)
-	err := e.copies.setManifest(m)
+	err := e.store.setManifest(m)
 	if card == nil || m.Left && !card.Edition.After(m.edition()) {
 		e.team.Cluster.Forget(m.owner)
 	}

@@ -51,7 +51,7 @@ func ReadMembers(packed []byte) (members []Member, _ error) {
 		_ = json.Unmarshal(text, &m) // cannot fail: read has decoded it
 		card, loaded := facts.Cards[idOf(i)].Card, view.Self.Model
 		if i > 0 {
-			loaded = facts.Copies[idOf(i)].Model
+			loaded = facts.LentModels[idOf(i)].Model
 		}
 		for _, digest := range []*string{&card.Digest, &card.Order} { // in a pack, a digest is only a serial number: make it unique
 			if *digest != "" {
@@ -90,13 +90,13 @@ func read(packed []byte) (*file, *team.Facts, error) {
 }
 
 func (f file) facts() (team.Facts, error) {
-	facts := team.Facts{Trust: f.Trust, For: api.ForAnyone, Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
+	facts := team.Facts{Learned: f.Learned, For: api.ForAnyone, Cards: map[identity.ID]*team.Profile{}, LentModels: map[identity.ID]*team.LentModel{}}
 	facts.Fixed = f.Fixed
-	facts.Trust.IsPacked = true
+	facts.Learned.IsPacked = true
 	if len(f.Members) == 0 || len(f.Members) > lent.MaxCopies+1 {
 		return facts, fmt.Errorf("it has %d members", len(f.Members))
 	}
-	for _, x := range append(slices.Collect(maps.Values(f.Trust.Of)), 10*f.Trust.Power, 1+f.Trust.Margin/1e100) {
+	for _, x := range append(slices.Collect(maps.Values(f.Learned.Of)), 10*f.Learned.Power, 1+f.Learned.Margin/1e100) {
 		if !(x > 1e-9 && x < 1000) {
 			return facts, errors.New("its weights are out of range")
 		}
@@ -120,7 +120,7 @@ func (f file) facts() (team.Facts, error) {
 		if facts.Cards[idOf(i)] = team.NewProfile(redacted(m.Card), 0, loaded); i == 0 {
 			facts.Self = cluster.Member{ID: idOf(i), Name: m.Name, Kind: m.Card.Kind, Online: true}
 		} else {
-			facts.Copies[idOf(i)] = &team.Copy{Name: m.Name, Time: m.Lent, Model: loaded}
+			facts.LentModels[idOf(i)] = &team.LentModel{Name: m.Name, Time: m.Lent, Model: loaded}
 		}
 	}
 	if form.Columns, form.LeftOut = f.Columns, f.LeftOut; len(f.Columns) == 0 {

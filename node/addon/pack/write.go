@@ -37,13 +37,13 @@ const (
 )
 
 type file struct {
-	Format  string            `json:"format"`
-	Version int               `json:"version"`
-	Trust   team.Trust        `json:"trust"`
-	Columns []ml.Column       `json:"columns"` // the packing node's columns, which give the order of values sent without names
-	LeftOut []int             `json:"left_out,omitempty"`
-	Fixed   api.FixedWeights  `json:"weights,omitempty"` // replaces Trust; since format 9
-	Members []json.RawMessage `json:"members"`           // when the file is loaded, the first member plays the local node (View.Self)
+	Format  string              `json:"format"`
+	Version int                 `json:"version"`
+	Learned team.LearnedWeights `json:"trust"`
+	Columns []ml.Column         `json:"columns"` // the packing node's columns, which give the order of values sent without names
+	LeftOut []int               `json:"left_out,omitempty"`
+	Fixed   api.FixedWeights    `json:"weights,omitempty"` // replaces Learned; since format 9
+	Members []json.RawMessage   `json:"members"`           // when the file is loaded, the first member plays the local node (View.Self)
 }
 
 type member struct {
@@ -63,12 +63,12 @@ type Own struct {
 
 // Write packs the copies of teammates' models that this node holds, and its own model if that can be exported.
 func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
-	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
+	out := &api.Pack{Learnt: len(v.Learned.Of) > 0}
 	var members []member
 	minVersion := 3
 	ids := map[identity.ID]identity.ID{}
 	for _, m := range v.Known() {
-		copied, err := copyOf(v, m, own, policy)
+		copied, err := lentModelOf(v, m, own, policy)
 		if err != nil {
 			out.Missing = append(out.Missing, m.Name+": "+err.Error())
 			continue
@@ -101,7 +101,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 	if v.Schema.IsPictures() {
 		minVersion = 5
 	}
-	f := file{Format: format, Version: minVersion, Trust: v.Trust, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
+	f := file{Format: format, Version: minVersion, Learned: v.Learned, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
 	if v.IsFixed() {
 		if err := f.fixWeights(v, ids); err != nil {
 			return nil, err
@@ -110,10 +110,10 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		out.Notes = append(out.Notes, "the pack keeps this node's fixed weights (--weights)")
 	}
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
-		f.Trust.Reason, f.Trust.Margin = "the weights were fitted on labelled rows", 0
+		f.Learned.Reason, f.Learned.Margin = "the weights were fitted on labelled rows", 0
 	}
 	out.Notes = slices.Concat(out.Notes, v.Notes) // such as a misspelt name in --weights, which the pack cannot repeat
-	f.renumberTrust(ids)
+	f.renumberWeights(ids)
 	packed := slices.DeleteFunc(slices.Clone(v.Voters), func(m *team.Member) bool { return ids[m.ID] == "" })
 	if note := v.MutedWarning(packed...).ForOwner(); note != "" {
 		out.Notes = append(out.Notes, note)
@@ -156,28 +156,28 @@ func withoutOverruledDoubts(credit map[identity.ID]team.Credit, v *team.View) ma
 	return credit
 }
 
-// renumberTrust gives f.Trust the pack's own ids, and drops the members that have none.
-func (f *file) renumberTrust(ids map[identity.ID]identity.ID) {
-	old := f.Trust
-	f.Trust = team.Trust{Reason: old.Reason, Power: old.Power, Margin: old.Margin, Best: ids[old.Best]}
-	f.Trust.Of = withNewIDs(old.Of, ids)
+// renumberWeights gives f.Learned the pack's own ids, and drops the members that have none.
+func (f *file) renumberWeights(ids map[identity.ID]identity.ID) {
+	old := f.Learned
+	f.Learned = team.LearnedWeights{Reason: old.Reason, Power: old.Power, Margin: old.Margin, Best: ids[old.Best]}
+	f.Learned.Of = withNewIDs(old.Of, ids)
 	for _, id := range old.Muted {
 		if ids[id] != "" {
-			f.Trust.Muted = append(f.Trust.Muted, ids[id])
+			f.Learned.Muted = append(f.Learned.Muted, ids[id])
 			f.Version = 9 // earlier releases would count its vote
 		}
 	}
 	for _, id := range old.Disbelieved {
-		f.Trust.Disbelieved = append(f.Trust.Disbelieved, ids[id])
+		f.Learned.Disbelieved = append(f.Learned.Disbelieved, ids[id])
 	}
 	copies := map[identity.ID][]identity.ID{}
 	for id, original := range withNewIDs(old.CopyOf, ids) {
 		copies[original] = append(copies[original], id)
 	}
-	f.Trust.CopyOf = map[identity.ID]identity.ID{}
+	f.Learned.CopyOf = map[identity.ID]identity.ID{}
 	for _, same := range copies {
 		for i := 0; i < len(same) && len(same) > 1; i++ {
-			f.Trust.CopyOf[same[i]] = slices.Min(same)
+			f.Learned.CopyOf[same[i]] = slices.Min(same)
 			f.Version = 9 // earlier releases would give each copy a whole vote
 		}
 	}
@@ -226,8 +226,8 @@ func (f file) encode() ([]byte, error) {
 	return packed.Bytes(), err
 }
 
-// copyOf returns the model file to pack for m, or the reason why m is left out.
-func copyOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Copy, error) {
+// lentModelOf returns the model file to pack for m, or the reason why m is left out.
+func lentModelOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.LentModel, error) {
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
@@ -235,7 +235,7 @@ func copyOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Copy, e
 		return nil, errors.New("it " + m.Doubt.Text)
 	case m != v.Self && m.Profile != nil && m.MembersOnly:
 		return nil, errors.New("it is for members only, and anyone can query a pack")
-	case m.Lent.IsAnswers() || m == v.Self && m.LentAnswers > 0:
+	case m.Lent.IsPredictions() || m == v.Self && m.LentAnswers > 0:
 		return nil, errors.New("it lends only predictions, and a pack needs a model")
 	case m.Lent != nil && m.Lent.Mailed:
 		return nil, errors.New("it came as an exported model file, which is not passed on. " +
@@ -253,12 +253,12 @@ func copyOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Copy, e
 	}
 	switch {
 	case own.File != nil:
-		return &team.Copy{Time: time.Now(), File: own.File}, nil
+		return &team.LentModel{Time: time.Now(), File: own.File}, nil
 	case !ml.IsBuiltIn(m.Model):
 		return nil, cmp.Or(own.Refusal, lent.WhyNot(m.Model))
 	}
 	file, err := lent.Encode(m.Model, "")
-	return &team.Copy{Time: time.Now(), File: file}, err
+	return &team.LentModel{Time: time.Now(), File: file}, err
 }
 
 // omittedWeight returns the share of the team's vote that belongs to members without an entry in packed.

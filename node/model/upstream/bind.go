@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/input"
 	"caucus/node/model/upstream/curl"
 )
 
@@ -80,7 +80,7 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	}
 	if forgotten != nil {
 		const text = "the request has the same %s for every row, since names are matched only in a command without placeholders. %s"
-		b.warnings = append(b.warnings, fmt.Sprintf(text, input.WithAnd(forgotten), placeholderAdvice))
+		b.warnings = append(b.warnings, fmt.Sprintf(text, phrase.NamesAnd(forgotten), placeholderAdvice))
 	}
 	return b, nil
 }
@@ -124,7 +124,7 @@ func (b *binding) bindFields(o Options) {
 	if misfits != nil {
 		const text = "the pasted values of %s are unlike those in your table, so the app may misread yours. " +
 			"Encode the table as the app expects, or confirm it with placeholders"
-		b.warnings = append(b.warnings, fmt.Sprintf(text, input.WithAnd(misfits)))
+		b.warnings = append(b.warnings, fmt.Sprintf(text, phrase.NamesAnd(misfits)))
 	}
 }
 
@@ -157,10 +157,10 @@ func mayHave(c ml.Column, value string) bool {
 func (b *binding) note() string {
 	var notes []string
 	if len(b.unsent) > 0 {
-		notes = append(notes, "columns that the request does not send: "+input.ListNames(b.unsent))
+		notes = append(notes, "columns that the request does not send: "+phrase.Names(b.unsent))
 	}
 	if b.fixed != nil {
-		notes = append(notes, "fields that are sent as pasted, for every row: "+input.ListNames(b.fixed))
+		notes = append(notes, "fields that are sent as pasted, for every row: "+phrase.Names(b.fixed))
 	}
 	return strings.Join(notes, "; ")
 }

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/input"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/wire"
 )
@@ -150,7 +150,7 @@ func (s *Server) Withheld() string {
 		return ""
 	}
 	const text = "the server does not receive %s. If it reads such a column, list all its features with --feature-names"
-	return fmt.Sprintf(text, input.WithAnd(names))
+	return fmt.Sprintf(text, phrase.NamesAnd(names))
 }
 
 // Lacking returns a note that lists the server's features which the table does not have, or "".
@@ -161,7 +161,7 @@ func (s *Server) Lacking() string {
 	}
 	const text = "the server reads %s, which your table lacks. " +
 		"To fill a field from another column, pass a curl command with placeholders such as {{COLUMN}}"
-	return fmt.Sprintf(text, input.ListNames(names))
+	return fmt.Sprintf(text, phrase.Names(names))
 }
 
 func (s *Server) lackingColumns(card ml.Card) (names []string) {

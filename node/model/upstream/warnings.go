@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api/shell"
-	"caucus/node/input"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
@@ -87,7 +87,7 @@ func (s *Server) statedWarnings(f *candidate) (notes []string) {
 	if unmapped := s.unmappedClasses(); len(unmapped) > 0 {
 		const text = "--reply-values gives no reply the class %s. " +
 			"If the app never predicts it, check the codes and units that it expects"
-		notes = append(notes, fmt.Sprintf(text, input.ListNames(unmapped)))
+		notes = append(notes, fmt.Sprintf(text, phrase.Names(unmapped)))
 	}
 	isAmbiguous := func(sample sniff.Sample) bool { return s.stated.reply.Prediction.HasOtherMatch(sample.Reply) }
 	if slices.ContainsFunc(f.samples(), isAmbiguous) {

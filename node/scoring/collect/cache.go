@@ -165,13 +165,13 @@ func (c *Cache) prune(v *team.View, q Questions) {
 // predictions returns m's predictions by row hash. It first asks m about the uncached rows, skipping row k if done[k] is
 // set. If m is offline or answers nothing, it returns m's earlier predictions.
 func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
-	from := source{m.ID, q.Name, m.Copy != nil}
+	from := source{m.ID, q.Name, m.LentInUse != nil}
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
 	if m.TakesOriginals() { // votes that an earlier release has cached were cast without the original cells
 		now.Model++
 	}
 	if from.Copy {
-		now.Version = crc32.ChecksumIEEE(m.Copy.File)
+		now.Version = crc32.ChecksumIEEE(m.LentInUse.File)
 	}
 	c.mu.Lock()
 	old := c.records[from]
@@ -255,7 +255,7 @@ func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Me
 		return table.Pick(all, indexes)
 	}
 	predictions, _ := Ask(ctx, v, m, table.Pick(rows, indexes), c.Limits) // their number shows a failure
-	mayBeDown := m.Copy == nil && m.Format < 5 && !hasAnswered
+	mayBeDown := m.LentInUse == nil && m.Format < 5 && !hasAnswered
 	hasVote := slices.ContainsFunc(predictions, func(p ml.Prediction) bool { return p.Abstain == "" })
 	if mayBeDown && !hasVote {
 		return nil

@@ -66,7 +66,7 @@ func TestCollect(t *testing.T) {
 				Cards:  map[identity.ID]*team.Profile{"ana": team.NewProfile(card, 0, &model{}), "bo": team.NewProfile(card, version, &c.owner)},
 			}
 			if !c.noCopy {
-				f.Copies = map[identity.ID]*team.Copy{"bo": {Model: lent}}
+				f.LentModels = map[identity.ID]*team.LentModel{"bo": {Model: lent}}
 			}
 			v, q := team.Build(f), collect.Questions{Rows: input.Rows{Names: input.NamesOf(card.Columns)}}
 			for x := range 20 + 10*run {

@@ -79,7 +79,7 @@ func (c *Cache) hasChanged(
 ) bool {
 	isOutOfFold := q.HeldOut != nil && m.HasOurFolds() // such votes are computed only once
 	hadOutage, isDue := c.due[m.ID]
-	if !isDue || !CanChange(m) || m.Copy != nil || isOutOfFold || m.IsDown() {
+	if !isDue || !CanChange(m) || m.LentInUse != nil || isOutOfFold || m.IsDown() {
 		return false
 	}
 	from := source{ID: m.ID, Set: q.Name}

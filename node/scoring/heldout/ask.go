@@ -150,9 +150,9 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 		}
 		return all, nil
 	}
-	if m.Copy != nil {
+	if m.LentInUse != nil {
 		for _, row := range rows {
-			all = append(all, m.Copy.Table.HeldOut(row))
+			all = append(all, m.LentInUse.Table.HeldOut(row))
 		}
 		return all, nil
 	}

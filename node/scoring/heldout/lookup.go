@@ -19,14 +19,14 @@ const unseenTwins = 4
 //
 // The flags matter because lookUp answers a flagged row with an out-of-fold prediction. For a new row that only happens to
 // equal a training row, that would underrate the model: the real model was trained on the equal row, the fold's was not.
-func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
+func unmarkChance(predictions []ml.Prediction, chance float64) (trained int) {
 	for _, p := range predictions {
 		if p.Trained {
-			learnt++
+			trained++
 		}
 	}
-	if rowmatch.IsBeyondChance(learnt, len(predictions), chance) {
-		return learnt
+	if rowmatch.IsBeyondChance(trained, len(predictions), chance) {
+		return trained
 	}
 	for k := range predictions {
 		predictions[k].Trained = false

@@ -53,7 +53,7 @@ func (h *Votes) Seal(owner identity.ID) []byte {
 
 // Unseal reads the output of another node's Seal, which is untrusted. It reports whether that node's table matches this
 // node's, and decrypts the votes if they are for the same rows. ids is from that node's card. It and h may be nil.
-func (h *Votes) Unseal(text []byte, owner identity.ID, ids *team.RowIDs) (found team.CopyTable) {
+func (h *Votes) Unseal(text []byte, owner identity.ID, ids *team.RowIDs) (found team.LentTable) {
 	var s sealed
 	if h == nil || h.hashes.Cells == nil || json.Unmarshal(text, &s) != nil {
 		return found

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/scoring/finding"
 )
 
@@ -129,7 +129,7 @@ func Rare(e api.Evaluation, minRows int) (found []api.EvaluationFinding) {
 				values = append(values, "anyone", true, "found_anyone", anyone, "false_alarms_anyone", alarms)
 			}
 			if names := unmeasuredVoters(e); names != nil {
-				values = append(values, "without", input.WithAnd(names))
+				values = append(values, "without", phrase.NamesAnd(names))
 			}
 			found = append(found, finding.RareLabel.With(values...))
 		}

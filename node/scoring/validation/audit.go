@@ -46,10 +46,10 @@ func (r *Result) auditOn(training []Row) []audit.Verdict {
 	if r.tableDoubt != "" {
 		return audit.Run(e)
 	}
-	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose trust
+	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose learned weight
 	// is fitted on them.
 	isAuditable := func(row Row, j int) bool {
-		return j > 0 && r.isAuditable(row, j) && !r.isUsable(vote.LowerTrust, row, j)
+		return j > 0 && r.isAuditable(row, j) && !r.isUsable(vote.LowerWeight, row, j)
 	}
 	for _, row := range training {
 		e.Audited = append(e.Audited, r.onlyVotes(row, isAuditable))
@@ -84,7 +84,7 @@ func (r *Result) withTableMates(row Row) Row {
 	}
 	row.Votes = slices.Clone(row.Votes)
 	for j, m := range r.View.Voters {
-		if row.Votes[j].Abstain != "" && m.CanVote() && r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust) {
+		if row.Votes[j].Abstain != "" && m.CanVote() && r.credibility[j].origin(OnTable(m)).Allows(vote.LowerWeight) {
 			row.Votes[j] = row.Votes[0]
 		}
 	}
@@ -100,8 +100,8 @@ func (r *Result) mute(audited []audit.Verdict) (muted team.IDs, verdicts map[ide
 		if j := slices.Index(v.Voters, m); j >= 0 {
 			now = audited[j]
 		}
-		earlier, hasFailed := v.Trust.Verdicts[m.ID]
-		hasFailed = hasFailed || v.Trust.Muted.Has(m.ID) // release 0.9.0 saved no verdicts
+		earlier, hasFailed := v.Learned.Verdicts[m.ID]
+		hasFailed = hasFailed || v.Learned.Muted.Has(m.ID) // release 0.9.0 saved no verdicts
 		switch {
 		case now.IsBeaten && now.HasQuorum:
 			verdicts[m.ID] = team.Verdict{Model: m.ModelHash(), Rival: team.Skill(now.Rival)}
@@ -156,7 +156,7 @@ func (r *Result) attendance() (present, absent int) {
 func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
 	for j, m := range r.View.Voters {
 		verdict := r.verdicts[j]
-		if !r.Trust.FailsAudit(m) || verdict.Rows == 0 {
+		if !r.Learned.FailsAudit(m) || verdict.Rows == 0 {
 			continue
 		}
 		onCentroids := j > 0 && len(r.Means) > 0
@@ -169,14 +169,14 @@ func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
 	return notes
 }
 
-// lowerByUpperBounds lowers the trust of each voter that does worse than the reference on rows that it may have trained
+// lowerByUpperBounds lowers the learned weight of each voter that does worse than the reference on rows that it may have trained
 // on. Leakage can only flatter, so such errors are real. Only leak-free votes of the reference count, and each voter is
 // compared with it alone, so a model that has memorised the rows costs nobody any weight.
-func (r *Result) lowerByUpperBounds(trust []float64, rows []Row, reference int) {
-	for j := range trust {
+func (r *Result) lowerByUpperBounds(learned []float64, rows []Row, reference int) {
+	for j := range learned {
 		var pairs weight.ValidationSet
 		for _, row := range rows {
-			if !r.isUsable(vote.UpperBound, row, j) || !row.IsFairTo(j) || !r.isUsable(vote.RaiseTrust, row, reference) {
+			if !r.isUsable(vote.UpperBound, row, j) || !row.IsFairTo(j) || !r.isUsable(vote.RaiseWeight, row, reference) {
 				continue
 			}
 			pair := row.Row
@@ -186,8 +186,8 @@ func (r *Result) lowerByUpperBounds(trust []float64, rows []Row, reference int) 
 			pairs = append(pairs, pair)
 		}
 		if pairs != nil {
-			fitted := pairs.FitTrust(2)
-			trust[j] = min(trust[j], trust[reference]*fitted[1]/fitted[0])
+			fitted := pairs.FitWeights(2)
+			learned[j] = min(learned[j], learned[reference]*fitted[1]/fitted[0])
 		}
 	}
 }

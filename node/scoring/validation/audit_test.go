@@ -63,9 +63,9 @@ func TestAMemoriserCostsNobodyAnyWeight(t *testing.T) {
 			r.Votes[j] = validation.NoVote
 		}
 	}, members...)
-	for id, trust := range with.Trust.Of {
-		if trust != without.Trust.Of[id] || with.Trust.Muted != nil {
-			t.Errorf("%s has the trust %v, not %v; muted: %v", id, trust, without.Trust.Of[id], with.Trust.Muted)
+	for id, learned := range with.Learned.Of {
+		if learned != without.Learned.Of[id] || with.Learned.Muted != nil {
+			t.Errorf("%s has the learned weight %v, not %v; muted: %v", id, learned, without.Learned.Of[id], with.Learned.Muted)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func TestWhatIsACopy(t *testing.T) {
 		name      string
 		bo, cy    member
 		different int // number of rows on which their votes differ
-		want      int // members in Trust.CopyOf
+		want      int // members in Weight.CopyOf
 	}{
 		{"the same table, type and votes", tree("bo"), tree("cy"), 0, 2},
 		{"not with other parameters, which change a vote", tree("bo"), tree("cy"), 1, 0},
@@ -95,8 +95,8 @@ func TestWhatIsACopy(t *testing.T) {
 				}
 			}
 			r := validation.Run(e)
-			if len(r.Trust.CopyOf) != c.want {
-				t.Fatalf("the copies are %v", r.Trust.CopyOf)
+			if len(r.Learned.CopyOf) != c.want {
+				t.Fatalf("the copies are %v", r.Learned.CopyOf)
 			}
 			ana := r.Scoreboard("", api.ForAnyone).Members[0].Counts
 			if c.want > 0 && math.Abs(ana-0.5) > 0.1 {

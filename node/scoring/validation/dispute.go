@@ -18,7 +18,7 @@ func (r *Result) checkTable() {
 	if r.View.Self.IsTrusted || len(r.View.Voters) == 1 {
 		return
 	}
-	set := r.validationSet(vote.Answer, r.withStandIns(r.trainingRows()), 1, r.equalTrust())
+	set := r.validationSet(vote.Answer, r.withStandIns(r.trainingRows()), 1, r.equalFactors())
 	for accused := 1; accused < len(r.View.Voters); accused++ {
 		if r.doubtAbout(accused, set, r.table).Text == "" {
 			continue

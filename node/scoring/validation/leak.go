@@ -29,29 +29,29 @@ func (e *Evidence) passedLeakCheck(m *team.Member) bool {
 	return e.HasCells[m.ID] && m.Folds == team.FoldsReady && m.LeakCheck.Passed
 }
 
-// lowerLeaks mutes the voters that fail their own check: their trust (vote weight multiplier) drops to almost zero, or to the
+// lowerLeaks mutes the voters that fail their own check: their learned weight drops to almost zero, or to the
 // value measured on a separate test file. A voter is spared if it was scored on enough rows outside its training data.
-func (r *Result) lowerLeaks(trust []float64, rows []Row) {
-	usual := r.meanWithoutLeaks(trust)
+func (r *Result) lowerLeaks(learned []float64, rows []Row) {
+	usual := r.meanWithoutLeaks(learned)
 	for j, m := range r.View.Voters {
 		if !failsOwnCheck(m) || hasEnoughNewRows(rows, j) {
 			continue
 		}
-		trust[j] = weight.Negligible
-		if earned := r.trustOnFile(m); earned > 0 {
-			trust[j] = earned * usual
+		learned[j] = weight.Negligible
+		if earned := r.weightOnFile(m); earned > 0 {
+			learned[j] = earned * usual
 		}
 	}
 }
 
-// trustOnFile returns m's vote weight multiplier as measured on a test file, or 0 if m has restarted, maybe with another
+// weightOnFile returns m's vote weight multiplier as measured on a test file, or 0 if m has restarted, maybe with another
 // model.
-func (r *Result) trustOnFile(m *team.Member) float64 {
+func (r *Result) weightOnFile(m *team.Member) float64 {
 	test := r.FileResults[m.ID]
 	if m.Online && m.HasRestartedSince(test.Version) {
 		return 0
 	}
-	return test.Trust
+	return test.Weight
 }
 
 // leaksOnFile uses a test file to fit a fair vote weight multiplier for each voter that fails its own check.
@@ -60,10 +60,10 @@ func (r *Result) leaksOnFile(file []Row) map[identity.ID]FileResult {
 	if !slices.ContainsFunc(r.View.Voters, failsOwnCheck) {
 		return tests
 	}
-	trust := r.validationSet(vote.RaiseTrust, file, 2, r.equalTrust()).FitTrust(len(r.View.Voters))
+	learned := r.validationSet(vote.RaiseWeight, file, 2, r.equalFactors()).FitWeights(len(r.View.Voters))
 	for j, m := range r.View.Voters {
 		if failsOwnCheck(m) && hasEnoughNewRows(file, j) {
-			tests[m.ID] = FileResult{Trust: trust[j] / r.meanWithoutLeaks(trust), Version: m.Version}
+			tests[m.ID] = FileResult{Weight: learned[j] / r.meanWithoutLeaks(learned), Version: m.Version}
 		}
 	}
 	return tests
@@ -74,11 +74,11 @@ func hasEnoughNewRows(rows []Row, voter int) bool {
 }
 
 // meanWithoutLeaks returns the mean weight multiplier of the voters that lowerLeaks leaves alone, or 1 if there are none.
-func (r *Result) meanWithoutLeaks(trust []float64) float64 {
+func (r *Result) meanWithoutLeaks(learned []float64) float64 {
 	sum, voters := 0.0, 0.0
 	for j, m := range r.View.Voters {
 		if !failsOwnCheck(m) {
-			sum, voters = sum+trust[j], voters+1
+			sum, voters = sum+learned[j], voters+1
 		}
 	}
 	if voters == 0 {
@@ -87,14 +87,14 @@ func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 	return sum / voters
 }
 
-// KeepTrust returns the vote weight multipliers to use while some votes are missing, as when teammates are offline. Each
+// KeepWeights returns the vote weight multipliers to use while some votes are missing, as when teammates are offline. Each
 // voter keeps its earlier value. The exception is a voter whose leakage was just found or fixed: it gets its new value,
 // because muting or unmuting it does not depend on the missing votes.
-func (r *Result) KeepTrust(earlier map[identity.ID]float64) map[identity.ID]float64 {
+func (r *Result) KeepWeights(earlier map[identity.ID]float64) map[identity.ID]float64 {
 	kept := map[identity.ID]float64{}
 	maps.Copy(kept, earlier)
 	for _, m := range r.View.Voters {
-		if now := r.Trust.Of[m.ID]; m.CanVote() && !m.IsFitting() && weight.IsNegligible(now) != weight.IsNegligible(earlier[m.ID]) {
+		if now := r.Learned.Of[m.ID]; m.CanVote() && !m.IsFitting() && weight.IsNegligible(now) != weight.IsNegligible(earlier[m.ID]) {
 			kept[m.ID] = now
 		}
 	}

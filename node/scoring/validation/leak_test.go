@@ -80,7 +80,7 @@ func TestIfAllHaveALeakNoNewRowsAreClaimed(t *testing.T) {
 
 func TestALeakCountsWhileTheTrustIsKept(t *testing.T) {
 	r := validation.Run(newClass(1, builtIn("ana", 0.8), leaky("bo", 0.6, team.LeakColumn), builtIn("cy", 0.8)).evidence(0))
-	kept := r.KeepTrust(map[identity.ID]float64{"ana": 0.7, "cy": 1e-6, "away": 2})
+	kept := r.KeepWeights(map[identity.ID]float64{"ana": 0.7, "cy": 1e-6, "away": 2})
 	if kept["ana"] != 0.7 || kept["away"] != 2 || kept["bo"] == 0 || kept["bo"] > 1e-4 || kept["cy"] < 1 {
 		t.Errorf("got %v", kept)
 	}

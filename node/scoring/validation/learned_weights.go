@@ -32,73 +32,75 @@ func (e *Evidence) labelled() []Row {
 
 // withTwoDigits rounds voting weights that were fitted on a hidden test. Every ensemble prediction shows the weights, and their
 // full precision would reveal individual targets of the test.
-func withTwoDigits(t team.Trust) team.Trust {
+func withTwoDigits(t team.LearnedWeights) team.LearnedWeights {
 	t.Power, t.Margin = ml.Digits(t.Power, 2), ml.Digits(t.Margin, 2)
-	for id, trust := range t.Of {
-		t.Of[id] = ml.Digits(trust, 2)
+	for id, learned := range t.Of {
+		t.Of[id] = ml.Digits(learned, 2)
 	}
 	return t
 }
 
-// learn fits each voter's weight (its trust), and calibrates the ensemble prediction.
-func (r *Result) learn() team.Trust {
+// learn fits each voter's weight, and calibrates the ensemble prediction.
+func (r *Result) learn() team.LearnedWeights {
 	v := r.View
-	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
-	trust.Muted, trust.Verdicts = r.mute(r.verdicts)
-	whole := r.validationSet(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that all voters were asked about
+	learned := r.learnWeights(slices.Concat(r.labelled(), r.table))
+	learned.Muted, learned.Verdicts = r.mute(r.verdicts)
+	whole := r.validationSet(vote.Rank, r.labelled(), 1, r.factors(learned)) // rows that all voters were asked about
 	if r.allShareTable() {
-		whole = append(whole, r.validationSet(vote.LowerTrust, r.table, 2, r.factors(trust))...)
+		whole = append(whole, r.validationSet(vote.LowerWeight, r.table, 2, r.factors(learned))...)
 	}
-	trust.Power = whole.FitPower(len(v.Labels), v.Formula().Skew)
+	learned.Power = whole.FitPower(len(v.Labels), v.Formula().Skew)
 	if v.Self.Number != nil && len(whole) >= weight.MinRows {
-		trust.Margin = ml.ErrorBound(whole.Scores(whole.Answers(weight.Formula{})))
+		learned.Margin = ml.ErrorBound(whole.Scores(whole.Answers(weight.Formula{})))
 	}
 	best := 0
 	for j, m := range v.Voters {
-		if trust.In(m, compare.Doubt{}) > trust.In(v.Voters[best], compare.Doubt{}) {
+		if learned.Effective(m, compare.Doubt{}) > learned.Effective(v.Voters[best], compare.Doubt{}) {
 			best = j
 		}
-		if s := r.standings[j]; s == suspectedLeak || s == refuted {
-			trust.Disbelieved = append(trust.Disbelieved, m.ID)
+		if s := r.credibility[j]; s == suspectedLeak || s == refuted {
+			learned.Disbelieved = append(learned.Disbelieved, m.ID)
 		}
 	}
-	if trust.Of[v.Voters[best].ID] >= weight.HighTrust {
-		trust.Best = v.Voters[best].ID
+	if learned.Of[v.Voters[best].ID] >= weight.HighLearnedWeight {
+		learned.Best = v.Voters[best].ID
 	}
-	trust.Reason = r.reason(best, trust.Best != "").Text
-	return trust
+	learned.Reason = r.reason(best, learned.Best != "").Text
+	return learned
 }
 
 func (r *Result) allShareTable() bool {
 	for j, m := range r.View.Voters {
-		if m.CanVote() && !failsOwnCheck(m) && !r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust) {
+		if m.CanVote() && !failsOwnCheck(m) && !r.credibility[j].origin(OnTable(m)).Allows(vote.LowerWeight) {
 			return false
 		}
 	}
 	return true
 }
 
-// trustFrom fits the voters' weights on "proven" votes: those on rows that the voter is known not to have trained on.
+// learnWeights fits the voters' weights on "proven" votes: those on rows that the voter is known not to have trained on.
 // Unproven votes, such as the out-of-fold votes that an owner reports, may look better than they are. So they cannot
 // lift a member above the best proven member or the baseline (see reportedCeilings), but they lower its weight if they
 // are worse. A member with no usable votes gets the default weight.
-func (r *Result) trustFrom(rows []Row) team.Trust {
-	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}, CopyOf: r.copyOf}
-	proven := r.validationSet(vote.RaiseTrust, rows, 2, r.equalTrust())
-	weights := proven.FitTrust(len(voters))
+func (r *Result) learnWeights(rows []Row) team.LearnedWeights {
+	voters, learned := r.View.Voters, team.LearnedWeights{Of: map[identity.ID]float64{}, CopyOf: r.copyOf}
+	proven := r.validationSet(vote.RaiseWeight, rows, 2, r.equalFactors())
+	weights := proven.FitWeights(len(voters))
 	r.stack(proven, weights)
 	var unproven []int
 	best := 0 // among the voters with leak-free votes, the one with the most weight; this node if there is none
 	for j := range voters {
-		isUnproven := func(row Row) bool { return r.isUsable(vote.LowerTrust, row, j) && !r.isUsable(vote.RaiseTrust, row, j) }
+		isUnproven := func(row Row) bool {
+			return r.isUsable(vote.LowerWeight, row, j) && !r.isUsable(vote.RaiseWeight, row, j)
+		}
 		if slices.ContainsFunc(rows, isUnproven) {
 			unproven = append(unproven, j)
-		} else if r.anyUsable(vote.RaiseTrust, rows, j) && (weights[j] > weights[best] || slices.Contains(unproven, best)) {
+		} else if r.anyUsable(vote.RaiseWeight, rows, j) && (weights[j] > weights[best] || slices.Contains(unproven, best)) {
 			best = j
 		}
 	}
 	if unproven != nil {
-		claimed, bestWeight := r.validationSet(vote.LowerTrust, rows, 2, r.equalTrust()).FitTrust(len(voters)), weights[best]
+		claimed, bestWeight := r.validationSet(vote.LowerWeight, rows, 2, r.equalFactors()).FitWeights(len(voters)), weights[best]
 		ceilings := r.reportedCeilings(rows)
 		for _, j := range unproven {
 			ceiling := max(bestWeight, weights[j], bestWeight*ceilings[j]/ceilings[best])
@@ -108,22 +110,22 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 	r.lowerByUpperBounds(weights, rows, best)
 	r.lowerLeaks(weights, rows)
 	for j, m := range voters {
-		trust.Of[m.ID] = weights[j] * float64(len(weights)) / floats.Sum(weights)
+		learned.Of[m.ID] = weights[j] * float64(len(weights)) / floats.Sum(weights)
 	}
-	return trust
+	return learned
 }
 
-// stack refits the trust of the stacked voters. Stacking fits what a vote counts in the end, which for a copy is only a
-// part of its trust.
-func (r *Result) stack(set weight.ValidationSet, trust []float64) {
+// stack refits the weights of the stacked voters. Stacking fits what a vote counts in the end, which for a copy is only a
+// part of its weight.
+func (r *Result) stack(set weight.ValidationSet, learned []float64) {
 	voters := r.stacked()
 	seats := r.seats()
 	for _, j := range voters {
-		trust[j] *= seats[j]
+		learned[j] *= seats[j]
 	}
-	set.Stack(trust, voters)
+	set.Stack(learned, voters)
 	for _, j := range voters {
-		trust[j] /= seats[j]
+		learned[j] /= seats[j]
 	}
 }
 
@@ -133,7 +135,7 @@ func (r *Result) stack(set weight.ValidationSet, trust []float64) {
 func (r *Result) stacked() (voters []int) {
 	hasNotebook := false
 	for j, m := range r.View.Voters {
-		if m.CanVote() && r.anyUsable(vote.RaiseTrust, r.table, j) {
+		if m.CanVote() && r.anyUsable(vote.RaiseWeight, r.table, j) {
 			voters, hasNotebook = append(voters, j), hasNotebook || r.passedLeakCheck(m)
 		}
 	}
@@ -161,7 +163,7 @@ func score(set weight.ValidationSet, voter int) (w api.MemberWeight) {
 
 // reason explains the weights to the user. best is the most trusted voter, and leads says whether it is clearly ahead.
 func (r *Result) reason(best int, leads bool) api.EvaluationFinding {
-	shared, labelled := r.validationSet(vote.LowerTrust, r.table, 2, r.equalTrust()), r.validationSet(vote.LowerTrust, r.labelled(), 1, r.equalTrust())
+	shared, labelled := r.validationSet(vote.LowerWeight, r.table, 2, r.equalFactors()), r.validationSet(vote.LowerWeight, r.labelled(), 1, r.equalFactors())
 	all := slices.Concat(labelled, shared)
 	scores, isRight := r.scores(all), func(m api.MemberWeight) bool { return m.Correct > 0 }
 	kind := finding.MostTrusted

@@ -19,7 +19,7 @@ import (
 // missingFeatures lists the features of m's model that were missing when it predicted this node's table or labelled rows.
 // For a test file, package consensus reports them.
 func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
-	if !m.CanVote() || m.Copy.IsAnswers() { // stored predictions need no features
+	if !m.CanVote() || m.LentInUse.IsPredictions() { // stored predictions need no features
 		return ""
 	}
 	missingFrom := func(given input.Names) string {
@@ -46,7 +46,7 @@ func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
 // mutedNote names the muted members, with the same advice as the notes on predictions and weights.
 func (b *Board) mutedNote() string {
 	v := *b.View
-	v.Trust = b.Trust // the view is older than this validation
+	v.Learned = b.Learned // the view is older than this validation
 	return v.MutedWarning(v.Voters...).ForOwner()
 }
 
@@ -55,7 +55,7 @@ func (b *Board) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
 	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
 	name, rank := "", math.MaxInt
 	for j, m := range b.View.Voters {
-		if b.standings[j] == farAhead {
+		if b.credibility[j] == farAhead {
 			notes = append(notes, finding.FarAhead.With("member", m.Name))
 		}
 		if s := scores[j]; s.Rank > 0 && s.Rank < rank && m.Later != nil && m.Match >= team.SameOrder {
@@ -78,7 +78,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	// Find the voter's most common vote.Origin: among its scored votes if it has a rank, otherwise among its unscored ones.
 	origin, maxCount := vote.NewRow, 0
 	for _, o := range slices.Sorted(maps.Keys(counts)) {
-		if o.IsLearnt() {
+		if o.MayBeTrainingRow() {
 			s.Trained += counts[o]
 		}
 		if o.Allows(vote.Rank) == (s.Rank > 0) && counts[o] > maxCount {
@@ -92,10 +92,10 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
 		// A silenced vote has almost no weight. Weights are relative, so nobody is silenced if all voters have leakage.
-		silenced := weight.IsNegligible(b.Trust.Learnt(m.ID))
-		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
+		silenced := weight.IsNegligible(b.Learned.Fitted(m.ID))
+		measured := !silenced && (b.weightOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
-	case compare.IsInverted(s.AUCRange) && !origin.IsLearnt():
+	case compare.IsInverted(s.AUCRange) && !origin.MayBeTrainingRow():
 		return finding.Swapped, nil
 	case m.SplitsPersons && onTable && s.Rank == 0:
 		return finding.SplitsPersons, nil
@@ -103,18 +103,18 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
 		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
 	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
-		return finding.ByCopy, []any{"answers", m.Lent.IsAnswers()}
+		return finding.ByCopy, []any{"answers", m.Lent.IsPredictions()}
 	case counts[vote.Reported] > 0 && s.Rank > 0:
 		return finding.Reported, nil
-	case origin == vote.Learnt && s.Counted > 0 && m.HasOurFolds():
+	case origin == vote.InSample && s.Counted > 0 && m.HasOurFolds():
 		return finding.FewInCommon, nil
 	case len(counts) > 0:
 		return notesOn[origin], nil
 	case !m.Online && !onTable && len(b.Test) > 0 && b.Test[0].Votes[voter].Abstain == NoVote.Abstain:
 		return finding.MissedTest, nil
 	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
-		return finding.NotAsked, []any{"answers", m.Lent.IsAnswers(), "swapped", b.Own.Doubts[m.ID].Swapped}
-	case OnTable(m) == vote.Learnt && !b.hasRows:
+		return finding.NotAsked, []any{"answers", m.Lent.IsPredictions(), "swapped", b.Own.Doubts[m.ID].Swapped}
+	case OnTable(m) == vote.InSample && !b.hasRows:
 		return finding.Untestable, nil
 	}
 	return finding.NoAnswer, nil
@@ -122,6 +122,6 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 
 var notesOn = map[vote.Origin]finding.Kind{
 	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows,
-	vote.Learnt: finding.Untestable, vote.Unchecked: finding.UnknownRows,
+	vote.InSample: finding.Untestable, vote.Unchecked: finding.UnknownRows,
 	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
 }

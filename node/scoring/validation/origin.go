@@ -14,7 +14,7 @@ func OnTable(m *team.Member) vote.Origin {
 	case m.Match >= team.SameOrder && m.IsFitting():
 		return vote.StandIn
 	case m.Match >= team.SameGroups:
-		return vote.Learnt
+		return vote.InSample
 	case m.Match == team.OtherColumns:
 		return vote.OtherColumns
 	case m.Digest == "" && m.Groups == nil:
@@ -35,7 +35,7 @@ func heldOutBy(m *team.Member) vote.Origin {
 func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	switch {
 	case isOwnRow && m.SplitsPersons:
-		return vote.Learnt
+		return vote.InSample
 	case claimed == vote.HeldOut && (!isOwnRow || m.HasOurFolds()):
 		return heldOutBy(m)
 	case claimed == vote.HeldOut:
@@ -43,7 +43,7 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	case !isOwnRow || claimed != vote.NewRow && m.Match == team.OtherTable:
 		return claimed
 	case m.Match >= team.SameGroups:
-		return vote.Learnt
+		return vote.InSample
 	}
 	return OnTable(m)
 }
@@ -52,12 +52,12 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 // mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters that fail
 // their own check are left out: lowerLeaks mutes them.
 func (e *Evidence) NeedsMeans() map[*team.Member]bool {
-	needs, standings := map[*team.Member]bool{}, e.review(nil)
+	needs, credibility := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {
 		if j == 0 || !m.CanVote() || failsOwnCheck(m) {
 			continue
 		}
-		origin := standings[j].origin(OnTable(m))
+		origin := credibility[j].origin(OnTable(m))
 		if !origin.Allows(vote.Answer) || origin == vote.OtherRows && !m.HasLentModel() {
 			needs[m] = true
 		}

@@ -26,9 +26,9 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 		for _, rows := range []*[]Row{&from.table, &from.Means, &from.Labelled, &from.Taught, &from.Test} {
 			*rows = slices.DeleteFunc(slices.Clone(*rows), func(row Row) bool { return row.Index%folds == fold })
 		}
-		trust := from.trustFrom(slices.Concat(from.labelled(), from.table))
-		trust.Muted, _ = from.mute(from.audit())
-		factors[fold] = r.factors(trust)
+		learned := from.learnWeights(slices.Concat(from.labelled(), from.table))
+		learned.Muted, _ = from.mute(from.audit())
+		factors[fold] = r.factors(learned)
 	}
 	return factors
 }
@@ -37,7 +37,7 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 // extra weight (--for anyone). The weights for a row are fitted on the other folds, so they don't depend on its right
 // answer, or on that of a row with the same Index. The votes are not reviewed for leakage.
 func OutOfFold(v *team.View, test []Row) []vote.Ballot {
-	r := &Result{Evidence: Evidence{View: v, Test: test}, standings: make([]Standing, len(v.Voters))}
+	r := &Result{Evidence: Evidence{View: v, Test: test}, credibility: make([]Credibility, len(v.Voters))}
 	r.copyOf = r.findCopies()
 	factors, combiner := r.foldFactors(), r.newCombiner(api.Auto, api.ForAnyone)
 	answers := slices.Repeat([]vote.Ballot{NoVote}, len(test))

@@ -6,7 +6,7 @@ import (
 	"caucus/node/vote"
 )
 
-// reportedCeilings returns, for each voter, the most trust that reported out-of-fold votes can earn it. Such votes may
+// reportedCeilings returns, for each voter, the most weight that reported out-of-fold votes can earn it. Such votes may
 // flatter, so nothing in them counts beyond what this node has verified to be possible on its table: a voter that
 // reports a lower loss than the baseline's is fitted with the baseline's votes instead. Without a baseline, all
 // ceilings are equal.
@@ -33,13 +33,13 @@ func (r *Result) reportedCeilings(rows []Row) []float64 {
 			}
 		}
 	}
-	return r.validationSet(vote.LowerTrust, capped, 2, r.equalTrust()).FitTrust(voters)
+	return r.validationSet(vote.LowerWeight, capped, 2, r.equalFactors()).FitWeights(voters)
 }
 
 // isReported reports whether the voter's vote on row is out of fold only according to its owner.
 func (r *Result) isReported(row Row, voter int) bool {
 	b := &row.Votes[voter]
-	return b.Abstain == "" && r.standings[voter].origin(b.Origin) == vote.Reported
+	return b.Abstain == "" && r.credibility[voter].origin(b.Origin) == vote.Reported
 }
 
 // beatsBaseline reports whether the voter's reported votes have a lower loss than the baseline's on the same rows.

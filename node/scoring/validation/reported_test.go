@@ -7,8 +7,8 @@ import (
 	"caucus/node/team"
 )
 
-// lead returns the trust of bo over that of ana.
-func lead(r *validation.Result) float64 { return r.Trust.Learnt("bo") / r.Trust.Learnt("ana") }
+// lead returns the learned weight of bo over that of ana.
+func lead(r *validation.Result) float64 { return r.Learned.Fitted("bo") / r.Learned.Fitted("ana") }
 
 func TestReportedVotesEarnAtMostTheBaselinesWeight(t *testing.T) {
 	for name, ana := range map[string]member{"verified": builtIn("ana", 0.6), "reported": reporter("ana", 0.6, 0)} {
@@ -22,7 +22,7 @@ func TestReportedVotesEarnAtMostTheBaselinesWeight(t *testing.T) {
 			}
 			asBaseline := lead(validation.Run(e))
 			if flattered < 3 || flattered > asBaseline*1.001 {
-				t.Errorf("bo has %.2f times the trust of ana, and with the baseline's votes %.2f", flattered, asBaseline)
+				t.Errorf("bo has %.2f times the learned weight of ana, and with the baseline's votes %.2f", flattered, asBaseline)
 			}
 		})
 	}
@@ -40,12 +40,12 @@ func TestTrustedVotesCountAtFaceValue(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := newClass(1, builtIn("ana", 0.8), c.bo).evidence(c.labelled)
-			if r := validation.Run(e); r.Trust.Disbelieved == nil || lead(r) > 1.001 {
-				t.Fatalf("bo is believed without trust: %+v", r.Trust)
+			if r := validation.Run(e); r.Learned.Disbelieved == nil || lead(r) > 1.001 {
+				t.Fatalf("bo is believed, but has no more weight: %+v", r.Learned)
 			}
 			e.View.Voters[1].IsTrusted = true
-			if r := validation.Run(e); r.Trust.Disbelieved != nil || lead(r) < 2 || scores(r)[1].Rank != 1 {
-				t.Errorf("bo is not believed: %+v", r.Trust)
+			if r := validation.Run(e); r.Learned.Disbelieved != nil || lead(r) < 2 || scores(r)[1].Rank != 1 {
+				t.Errorf("bo is not believed: %+v", r.Learned)
 			}
 		})
 	}

@@ -21,27 +21,27 @@ const (
 	zRefute             = 3    // standard errors to call a member's score inflated; stricter, since many members are tested
 )
 
-// A Standing says whether to believe a member's score on rows that it may have trained on.
-type Standing string
+// A Credibility says whether to believe a member's score on rows that it may have trained on.
+type Credibility string
 
-// The standings. Most members have the empty one: nothing is suspicious.
+// The levels of credibility. Most members have the empty one: nothing is suspicious.
 const (
-	suspectedLeak Standing = "too good"
-	farAhead      Standing = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
-	refuted       Standing = "refuted"   // the member's lead was mostly gone on new rows
-	confirmed     Standing = "confirmed" // the member's score held up on new rows
-	trusted       Standing = "trusted"   // the user vouches for the member (--trust), so it is not reviewed
+	suspectedLeak Credibility = "too good"
+	farAhead      Credibility = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
+	refuted       Credibility = "refuted"   // the member's lead was mostly gone on new rows
+	confirmed     Credibility = "confirmed" // the member's score held up on new rows
+	trusted       Credibility = "trusted"   // the user vouches for the member (--trust), so it is not reviewed
 )
 
-// origin relabels a vote according to its member's standing: a Reported vote of a confirmed or trusted member
+// origin relabels a vote according to its member's credibility: a Reported vote of a confirmed or trusted member
 // becomes Confirmed.
-func (s Standing) origin(o vote.Origin) vote.Origin {
+func (c Credibility) origin(o vote.Origin) vote.Origin {
 	switch {
-	case s == suspectedLeak && o.Allows(vote.CheckLeakage):
+	case c == suspectedLeak && o.Allows(vote.CheckLeakage):
 		return vote.SuspectedLeak
-	case s == refuted && isClaim(o):
+	case c == refuted && isClaim(o):
 		return vote.Refuted
-	case (s == confirmed || s == trusted) && o == vote.Reported:
+	case (c == confirmed || c == trusted) && o == vote.Reported:
 		return vote.Confirmed
 	}
 	return o
@@ -53,16 +53,16 @@ func isNew(o vote.Origin) bool   { return o == vote.NewRow }
 
 // A FileResult records what the new rows of a test file showed about a member.
 type FileResult struct {
-	Standing Standing `json:"standing"`
-	Loss     float64  `json:"loss"`            // the member's loss on this node's table; if it changes, the votes have changed
-	Version  uint32   `json:"version"`         // the member's version, to detect a restart
-	Trust    float64  `json:"trust,omitempty"` // replaces Standing for a model with leakage: its vote weight over the others' mean
+	Credibility Credibility `json:"standing"`
+	Loss        float64     `json:"loss"`            // the member's loss on this node's table; if it changes, the votes have changed
+	Version     uint32      `json:"version"`         // the member's version, to detect a restart
+	Weight      float64     `json:"trust,omitempty"` // replaces Credibility for a model with leakage: its vote weight over the others' mean
 }
 
 // holds reports whether t still applies: the member's loss on this node's table must be unchanged. Unless t is a refutation,
 // it also expires when the member restarts, which may bring a different model with the same out-of-fold votes.
 func (t FileResult) holds(m *team.Member, loss float64) bool {
-	return math.Abs(t.Loss-loss) <= 1e-9*loss && (t.Standing == refuted || !m.Online || !m.HasRestartedSince(t.Version))
+	return math.Abs(t.Loss-loss) <= 1e-9*loss && (t.Credibility == refuted || !m.Online || !m.HasRestartedSince(t.Version))
 }
 
 // losses has one loss per row: 0/1 loss for labels, absolute error for numbers, and NaN for a missing vote.
@@ -227,30 +227,30 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 }
 
 // review decides for each voter whether to believe its score. file holds the rows of a test file, or is nil.
-func (e *Evidence) review(file []Row) []Standing {
-	claims, standings := e.claims(file), make([]Standing, len(e.View.Voters))
+func (e *Evidence) review(file []Row) []Credibility {
+	claims, levels := e.claims(file), make([]Credibility, len(e.View.Voters))
 	for j, c := range claims {
 		m := e.View.Voters[j]
 		if c.isSuspected && e.passedLeakCheck(m) {
-			standings[j] = farAhead
+			levels[j] = farAhead
 		} else if c.isSuspected {
-			standings[j] = suspectedLeak
+			levels[j] = suspectedLeak
 		}
 		if test, ok := e.FileResults[m.ID]; ok && test.holds(m, e.lossOnTable(j)) {
-			standings[j] = test.Standing
+			levels[j] = test.Credibility
 		}
 	}
 	for _, rows := range [][]Row{e.labelled(), file} {
 		for j, settled := range settle(claims, rows) {
-			standings[j] = cmp.Or(settled, standings[j])
+			levels[j] = cmp.Or(settled, levels[j])
 		}
 	}
 	for j, m := range e.View.Voters {
 		if m.IsTrusted {
-			standings[j] = trusted
+			levels[j] = trusted
 		}
 	}
-	return standings
+	return levels
 }
 
 func (e *Evidence) claims(file []Row) []claim {
@@ -269,9 +269,9 @@ func (e *Evidence) lossOnTable(voter int) float64 {
 // settledBy returns the members whose scores on this node's table are confirmed or refuted by a test file's rows.
 func (e *Evidence) settledBy(file []Row) map[identity.ID]FileResult {
 	tests := map[identity.ID]FileResult{}
-	for j, standing := range settle(e.claims(file), file) {
-		if onTable := e.lossOnTable(j); standing != "" && !math.IsNaN(onTable) {
-			tests[e.View.Voters[j].ID] = FileResult{Standing: standing, Loss: onTable, Version: e.View.Voters[j].Version}
+	for j, level := range settle(e.claims(file), file) {
+		if onTable := e.lossOnTable(j); level != "" && !math.IsNaN(onTable) {
+			tests[e.View.Voters[j].ID] = FileResult{Credibility: level, Loss: onTable, Version: e.View.Voters[j].Version}
 		}
 	}
 	return tests
@@ -279,12 +279,12 @@ func (e *Evidence) settledBy(file []Row) map[identity.ID]FileResult {
 
 // settle checks each voter's claimed score against its votes on new rows. Each result is confirmed, refuted or empty.
 // Only rows with the voter's features can refute it, but its errors on the others still prevent a confirmation.
-func settle(claims []claim, rows []Row) []Standing {
-	settled, onNew := make([]Standing, len(claims)), make([]losses, len(claims))
+func settle(claims []claim, rows []Row) []Credibility {
+	settled, onNew := make([]Credibility, len(claims)), make([]losses, len(claims))
 	var witnesses []int // voters with verified out-of-fold votes, to compare the others with; lowest loss on new rows first
 	for j, c := range claims {
 		onNew[j] = lossesOf(rows, j, isNew)
-		if onNew[j].sample().rows >= weight.MinRows && !c.isSuspected && c.has(j, vote.RaiseTrust) {
+		if onNew[j].sample().rows >= weight.MinRows && !c.isSuspected && c.has(j, vote.RaiseWeight) {
 			witnesses = append(witnesses, j)
 		}
 	}
@@ -299,11 +299,11 @@ func settle(claims []claim, rows []Row) []Standing {
 			return isRefuted(claimed, onNew[witnesses[w]].minus(errors))
 		}
 		switch {
-		case onNew[j].sample().rows < weight.MinRows || !c.isSuspected && !c.has(j, vote.LowerTrust):
+		case onNew[j].sample().rows < weight.MinRows || !c.isSuspected && !c.has(j, vote.LowerWeight):
 		case isRefutedBy(onNew[j].onCompleteRows(rows, j)):
 			settled[j] = refuted
 		case isRefutedBy(onNew[j]):
-		case (c.isSuspected || !c.has(j, vote.RaiseTrust)) && c.holdsFor(onNew[j], onNew[0]):
+		case (c.isSuspected || !c.has(j, vote.RaiseWeight)) && c.holdsFor(onNew[j], onNew[0]):
 			settled[j] = confirmed
 		}
 	}

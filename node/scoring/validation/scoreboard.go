@@ -51,7 +51,7 @@ func (r *Result) NewBoard(method, audience string) *Board {
 
 func (b *Board) add(row Row, factors []weight.Factors) {
 	for j, v := range row.Votes {
-		if origin := b.standings[j].origin(v.Origin); v.Abstain == "" || origin.IsLearnt() {
+		if origin := b.credibility[j].origin(v.Origin); v.Abstain == "" || origin.MayBeTrainingRow() {
 			b.origins[j][origin]++
 		}
 		if b.isUsable(vote.UpperBound, row, j) && !math.IsNaN(row.Number) {
@@ -83,10 +83,10 @@ func (b *Board) comparable(rows []Row) []Row {
 	const enoughShare = 0.7 // allows for natural duplicates: 23 % of new rows in the red wine data equal old ones
 	for j := range b.View.Voters {
 		rest := slices.DeleteFunc(slices.Clone(rows), func(row Row) bool {
-			o := b.standings[j].origin(row.Votes[j].Origin)
-			return o.IsLearnt() && !o.Allows(vote.Rank)
+			o := b.credibility[j].origin(row.Votes[j].Origin)
+			return o.MayBeTrainingRow() && !o.Allows(vote.Rank)
 		})
-		isLargeTable := j == 0 && b.standings[0].origin(OnTable(b.View.Self)).Allows(vote.Rank) && len(rest) > 0
+		isLargeTable := j == 0 && b.credibility[0].origin(OnTable(b.View.Self)).Allows(vote.Rank) && len(rest) > 0
 		if isLargeTable || len(rest) >= enoughRows || float64(len(rest)) >= enoughShare*float64(len(rows)) {
 			rows = rest
 		}
@@ -141,13 +141,13 @@ func (r *Result) scoredRows() ([]Row, finding.Kind) {
 }
 
 // AddFile scores rows of a test file, using the vote weights learnt so far. It returns a FileResult for each member whose
-// score on this node's table the file confirms or refutes, and for each member with leakage whose trust it could measure.
+// score on this node's table the file confirms or refutes, and for each member with leakage whose learned weight it could measure.
 func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
-	old, factors, anyone := b.standings, b.factors(b.Trust), b.combiner
+	old, factors, anyone := b.credibility, b.factors(b.Learned), b.combiner
 	anyone.For = api.ForAnyone
-	b.standings = b.review(rows)
-	for j, s := range b.standings {
-		b.standings[j] = cmp.Or(s, old[j])
+	b.credibility = b.review(rows)
+	for j, s := range b.credibility {
+		b.credibility[j] = cmp.Or(s, old[j])
 	}
 	for _, row := range sortedByCase(b.comparable(rows)) {
 		b.add(row, factors)
@@ -210,7 +210,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
 			notes = append(notes, finding.Twins.With("member", m.Name))
 		}
-		hasWeight := !weight.IsNegligible(b.Trust.Learnt(m.ID)) && !b.Trust.IsMuted(m)
+		hasWeight := !weight.IsNegligible(b.Learned.Fitted(m.ID)) && !b.Learned.IsMuted(m)
 		if m.CanVote() && (s.Counted > 0 || hasWeight) {
 			canVote++
 		}

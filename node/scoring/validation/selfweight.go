@@ -76,7 +76,7 @@ func (r *Result) measure() team.OwnValidation {
 	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
-	doubts := r.findDoubts(r.validationSet(vote.Answer, all, 1, r.equalTrust()))
+	doubts := r.findDoubts(r.validationSet(vote.Answer, all, 1, r.equalFactors()))
 	from := r.withoutNeedlessMeans(doubts)
 	own := from.measureOwnRows(from.ownRows(), doubts)
 	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnValidation.SelfWeight {
@@ -100,7 +100,7 @@ func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 // isStopped reports whether a voter has no part in the predictions for this node's rows.
 func (r *Result) isStopped(m *team.Member, doubts map[identity.ID]compare.Doubt) bool {
 	isSwappedByOthers := m.Doubt.Swapped && r.View.OwnValidation.Doubts[m.ID].Text == ""
-	return isSwappedByOthers || doubts[m.ID].Swapped || doubts[m.ID].OtherCodes || r.Trust.FailsAudit(m)
+	return isSwappedByOthers || doubts[m.ID].Swapped || doubts[m.ID].OtherCodes || r.Learned.FailsAudit(m)
 }
 
 // withoutNeedlessMeans returns r without its centroids if only stopped voters needed them, since real rows show more.
@@ -123,26 +123,26 @@ func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Doubt) *Res
 // prediction interval, and whether the team beats this node alone. The result's State is api.Measured if a teammate
 // took part.
 func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt) (own team.OwnValidation) {
-	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalTrust())
+	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalFactors())
 	own.Doubts = doubts
-	factors := r.equalTrust()
-	// Find out which sorts of teammates voted. stacked is true if a teammate's trust is learnt from this node's training
-	// table. apart is true if a teammate's trust cannot be learnt there; only then does this node's vote get a self weight.
+	factors := r.equalFactors()
+	// Find out which sorts of teammates voted. stacked is true if a teammate's weight is fitted on this node's training
+	// table. apart is true if a teammate's weight cannot be fitted there; only then does this node's vote get a self weight.
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
 		stopped := r.isStopped(m, doubts)
-		factors[j].Trust = r.Trust.In(m, compare.Doubt{Swapped: stopped})
+		factors[j].Learned = r.Learned.Effective(m, compare.Doubt{Swapped: stopped})
 		factors[j].Fixed = m.Fixed
 		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
 		switch {
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
-		case r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust):
+		case r.credibility[j].origin(OnTable(m)).Allows(vote.LowerWeight):
 			stacked = stacked || r.anyUsable(vote.Rank, all, 0)
 		default:
 			apart, otherTable = true, otherTable || m.Match < team.SameGroups
 		}
 	}
-	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew, IsFixed: v.IsFixed()}
+	f := weight.Formula{Labels: len(v.Labels), Power: r.Learned.Power, Skew: v.Formula().Skew, IsFixed: v.IsFixed()}
 	f.HasStandIn = v.HasStandIn()
 	labelled := r.withStandIns(r.Labelled)
 	figures, onMeans := all, len(r.Means) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
@@ -165,7 +165,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	}
 	// Without out-of-fold predictions, a built-in model stands in for this node's. That compares tables, and not models.
 	hasEvidence := otherTable || !v.HasStandIn()
-	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !weight.IsNegligible(r.Trust.Learnt(v.Self.ID))
+	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !weight.IsNegligible(r.Learned.Fitted(v.Self.ID))
 	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
 		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
 	}
@@ -194,7 +194,7 @@ func (r *Result) fitSelfWeight(set weight.ValidationSet, f weight.Formula, onMea
 	if onMeans {
 		selfWeight, fading.ShiftShare = set.RaiseForShift(selfWeight)
 	}
-	fading.OutlierDensity = r.validationSet(vote.Answer, r.table, 0, r.equalTrust()).OutlierDensity()
+	fading.OutlierDensity = r.validationSet(vote.Answer, r.table, 0, r.equalFactors()).OutlierDensity()
 	return selfWeight, fading
 }
 
@@ -289,7 +289,7 @@ func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	}
 	// An external model of this node gets no score: withStandIns may have replaced its votes with those of r.Baseline.
 	fitted := ml.IsBuiltIn(v.Self.Model)
-	table := r.validationSet(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
+	table := r.validationSet(vote.Answer, r.withStandIns(r.Table), 1, r.equalFactors())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]
 		if right == nil || m.Lent != nil && m.Lent.Mailed || m.Match >= team.SameGroups && (j > 0 || !fitted) {

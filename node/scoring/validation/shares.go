@@ -15,11 +15,11 @@ import (
 // weights builds the reply of GET /weights: each voter's weight, and its score on the labelled rows.
 func (r *Result) weights() api.Weights {
 	rows := r.labelled()
-	labelled := r.validationSet(vote.Rank, rows, 1, r.equalTrust())
-	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Trust.Reason, Power: r.Trust.Power}
-	out.Off = r.Trust.Margin
+	labelled := r.validationSet(vote.Rank, rows, 1, r.equalFactors())
+	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Learned.Reason, Power: r.Learned.Power}
+	out.Off = r.Learned.Margin
 	out.Notes = finding.Texts(r.auditFigures())
-	if r.Trust.Best != "" {
+	if r.Learned.Best != "" {
 		out.Method = api.Learnt
 	}
 	counts := r.meanShares("", "")
@@ -49,7 +49,7 @@ func (r *Result) meanShares(method, audience string) []float64 {
 		audience = api.ForAnyone
 	}
 	c := r.newCombiner(method, audience)
-	factors := r.factors(r.Trust)
+	factors := r.factors(r.Learned)
 	shares := make([]float64, len(r.View.Voters))
 	for _, row := range rows {
 		addShares(shares, c, r.liveVotes(row, c.Method, factors))
@@ -69,7 +69,7 @@ func (r *Result) liveVotes(row Row, method string, factors []weight.Factors) []v
 	row.Votes = slices.Clone(row.Votes)
 	for j, m := range r.View.Voters {
 		b := &row.Votes[j]
-		isUnasked := b.Abstain == NoVote.Abstain || b.Abstain != "" && b.Origin.IsLearnt()
+		isUnasked := b.Abstain == NoVote.Abstain || b.Abstain != "" && b.Origin.MayBeTrainingRow()
 		if isUnasked && m.CanVote() && !m.IsDown() {
 			*b = vote.Ballot{Label: standIn.Label, Probabilities: standIn.Probabilities, Number: standIn.Number}
 			b.TableID = m.TableID

@@ -17,7 +17,7 @@ func (r *Result) isInverted(rows []Row, voter int) bool {
 	}
 	var votes []metrics.BinaryVote
 	for _, row := range rows {
-		if b := row.Votes[voter]; r.isUsable(vote.Answer, row, voter) && !b.Origin.IsLearnt() {
+		if b := row.Votes[voter]; r.isUsable(vote.Answer, row, voter) && !b.Origin.MayBeTrainingRow() {
 			votes = append(votes, metrics.BinaryVote{Label: row.Label, Case: row.Case, Probabilities: b.Probabilities})
 		}
 	}

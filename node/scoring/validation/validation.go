@@ -1,4 +1,4 @@
-// Package validation evaluates votes on rows with known targets. It computes each member's score and trust (a
+// Package validation evaluates votes on rows with known targets. It computes each member's score and learned weight (a
 // multiplier for its vote), and the self weight (extra weight for this node's vote on rows like its own). It uses no
 // network, clock or file.
 //
@@ -6,10 +6,10 @@
 //
 //	origin.go           finds a vote's origin from the model cards and from what its member claims
 //	review.go           flags suspiciously good members, and confirms or refutes them on new rows
-//	leak.go             lowers the trust of notebooks with leakage
+//	leak.go             lowers the learned weight of notebooks with leakage
 //	copies.go           finds the copies of one model
 //	dispute.go          finds out whether this node's own table is the faulty one
-//	audit.go            mutes faulty members, and lowers trust by errors on rows that a model may have seen
+//	audit.go            mutes faulty members, and lowers weights by errors on rows that a model may have seen
 //	learned_weights.go  fits each voter's learned weight
 //	shares.go           averages the weights that result
 //	selfweight.go       estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
@@ -94,27 +94,27 @@ type Result struct {
 	Thresholds vote.Thresholds // set only in a copy, for the leaderboard of one request
 
 	Evidence
-	Trust   team.Trust
+	Learned team.LearnedWeights
 	Own     team.OwnValidation
 	Weights api.Weights
 
-	standings []Standing // the outcome of the leakage review, by voter
-	table     []Row      // Evidence.Table without the rows that are also in Labelled
+	credibility []Credibility // the outcome of the leakage review, by voter
+	table       []Row         // Evidence.Table without the rows that are also in Labelled
 
 	copyOf     map[identity.ID]identity.ID // see findCopies
 	tableDoubt team.TableDoubt             // see checkTable
 	verdicts   []audit.Verdict             // by voter
 }
 
-// Run checks the votes for leakage, then fits a weight multiplier (trust) for each voter, and the extra weight of this
+// Run checks the votes for leakage, then fits a learned weight for each voter, and the extra weight of this
 // node's vote.
 func Run(e Evidence) *Result {
-	r := &Result{Evidence: e, standings: e.review(nil), copyOf: e.findCopies()}
+	r := &Result{Evidence: e, credibility: e.review(nil), copyOf: e.findCopies()}
 	r.table, r.Means = e.notLabelled(e.Table), e.notLabelled(e.Means)
 	r.checkTable()
 	r.verdicts = r.audit()
-	if r.Trust = r.learn(); e.Test != nil {
-		r.Trust = withTwoDigits(r.Trust)
+	if r.Learned = r.learn(); e.Test != nil {
+		r.Learned = withTwoDigits(r.Learned)
 	}
 	if r.Own = r.measure(); r.Own.Doubts == nil { // without own rows, only test files can raise a doubt
 		r.Own.Doubts = r.fileDoubts()
@@ -124,9 +124,9 @@ func Run(e Evidence) *Result {
 	return r
 }
 
-// UseTrust replaces the fitted trust of each member, and derives the weights that users see from it.
-func (r *Result) UseTrust(of map[identity.ID]float64) {
-	r.Trust.Of = of
+// UseWeights replaces the learned weight of each member, and derives the weights that users see from it.
+func (r *Result) UseWeights(of map[identity.ID]float64) {
+	r.Learned.Of = of
 	r.Weights = r.weights()
 }
 
@@ -145,7 +145,7 @@ var NoVote = vote.Ballot{Abstain: "it has not answered"}
 // isUsable reports whether the voter voted on row, and that vote is safe enough from leakage for the given purpose.
 func (r *Result) isUsable(use vote.Use, row Row, voter int) bool {
 	b := &row.Votes[voter]
-	return b.Abstain == "" && r.standings[voter].origin(b.Origin).Allows(use)
+	return b.Abstain == "" && r.credibility[voter].origin(b.Origin).Allows(use)
 }
 
 func (r *Result) anyUsable(use vote.Use, rows []Row, voter int) bool {
@@ -184,19 +184,19 @@ func (r *Result) validationSet(use vote.Use, rows []Row, minVotes int, factors [
 	return set
 }
 
-// equalTrust returns weight factors that give every voter a trust of 1.
-func (r *Result) equalTrust() []weight.Factors {
+// equalFactors returns weight factors that give every voter a learned weight of 1.
+func (r *Result) equalFactors() []weight.Factors {
 	factors := make([]weight.Factors, len(r.View.Voters))
 	for j, m := range r.View.Voters {
-		factors[j] = weight.Factors{Trust: 1, CopyID: team.Trust{CopyOf: r.copyOf}.CopyID(m, r.View.Voters)}
+		factors[j] = weight.Factors{Learned: 1, CopyID: team.LearnedWeights{CopyOf: r.copyOf}.CopyID(m, r.View.Voters)}
 	}
 	return factors
 }
 
-// factors returns the multipliers that /consensus would apply to each voter's vote, given this trust.
-func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
+// factors returns the multipliers that /consensus would apply to each voter's vote, given these learned weights.
+func (r *Result) factors(learned team.LearnedWeights) (factors []weight.Factors) {
 	for _, m := range r.View.Voters {
-		factors = append(factors, trust.Factors(m, cmp.Or(r.Own.Doubts[m.ID], m.Doubt), r.View.Voters))
+		factors = append(factors, learned.Factors(m, cmp.Or(r.Own.Doubts[m.ID], m.Doubt), r.View.Voters))
 	}
 	return factors
 }
@@ -204,7 +204,7 @@ func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 // newCombiner returns a Combiner that combines votes as /consensus will once the node has adopted r.
 func (r *Result) newCombiner(method, audience string) weight.Combiner {
 	f := r.View.Formula()
-	f.Power, f.SelfWeight, f.FromGroupMeans = r.Trust.Power, r.Own.SelfWeight, r.Own.FromGroupMeans
+	f.Power, f.SelfWeight, f.FromGroupMeans = r.Learned.Power, r.Own.SelfWeight, r.Own.FromGroupMeans
 	f.Fading = r.Own.Fading
 	return weight.Combiner{Formula: f, Method: cmp.Or(method, api.Auto), For: cmp.Or(audience, r.View.For)}
 }

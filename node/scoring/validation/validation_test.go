@@ -78,13 +78,13 @@ type class struct {
 }
 
 func newClass(seed uint64, members ...member) *class {
-	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
+	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, LentModels: map[identity.ID]*team.LentModel{}}
 	for _, m := range members {
 		id, its := identity.ID(m.name), model{card: m.card.Card}
 		f.Others = append(f.Others, cluster.Member{ID: id, Name: m.name, Online: true})
 		f.Cards[id] = team.NewProfile(m.card, 0, its)
 		if m.card.Lends {
-			f.Copies[id] = &team.Copy{Model: its}
+			f.LentModels[id] = &team.LentModel{Model: its}
 		}
 	}
 	f.Self, f.Others = f.Others[0], f.Others[1:]
@@ -143,7 +143,7 @@ func Example() {
 	c := newClass(1, builtIn("ana", 0.8), reporter("bo", 0.8, 0.85), lender("cy", 0.8, 1))
 	result := validation.Run(c.evidence(0))
 	for _, s := range scores(result) {
-		fmt.Printf("%s: %s, rank %d, trust %.1f\n", s.Name, s.Origin, s.Rank, result.Trust.Learnt(identity.ID(s.Name)))
+		fmt.Printf("%s: %s, rank %d, trust %.1f\n", s.Name, s.Origin, s.Rank, result.Learned.Fitted(identity.ID(s.Name)))
 	}
 	// Output:
 	// ana: held_out, rank 2, trust 0.9
@@ -199,7 +199,7 @@ func TestWhatEachOriginMayDo(t *testing.T) {
 				code = f.Code
 			}
 		}
-		trust := cmp.Compare(math.Round(5*math.Log(r.Trust.Learnt("bo")/r.Trust.Learnt("ana"))), 0)
+		trust := cmp.Compare(math.Round(5*math.Log(r.Learned.Fitted("bo")/r.Learned.Fitted("ana"))), 0)
 		got := fmt.Sprint(code, board.Members[1].Rank > 0, trust, len(e.NeedsMeans()) > 0, board.HasTeam())
 		if want := fmt.Sprint(c.code, c.ranked, c.trust, c.onMeans, c.ranked); got != want {
 			t.Errorf("%s: got %s, want %s", c.name, got, want)
@@ -227,18 +227,18 @@ func TestSeededTeams(t *testing.T) {
 		for k, row := range e.Table { // so the baseline is no better than the proven members
 			e.Baseline[k] = row.Votes[0]
 		}
-		capped := validation.Run(e).Trust
-		proven := max(capped.Learnt("ana"), capped.Learnt("bo"))
-		if gain := r.Trust.Learnt("dee"); seed%2 == 0 && max(capped.Learnt("dee"), capped.Learnt("cy")) > proven*1.001 || seed%3 == 2 && gain > honest.Trust.Learnt("dee")*1.001 {
-			t.Errorf("seed %d: the trust is %v", seed, r.Trust.Of)
+		capped := validation.Run(e).Learned
+		proven := max(capped.Fitted("ana"), capped.Fitted("bo"))
+		if gain := r.Learned.Fitted("dee"); seed%2 == 0 && max(capped.Fitted("dee"), capped.Fitted("cy")) > proven*1.001 || seed%3 == 2 && gain > honest.Learned.Fitted("dee")*1.001 {
+			t.Errorf("seed %d: the trust is %v", seed, r.Learned.Of)
 		}
 	}
 }
 
 func TestTheOwnNotebookIsNotBelievedEither(t *testing.T) {
 	r := validation.Run(newClass(1, notebook("ana", 0.8, 1), builtIn("bo", 0.8)).evidence(0))
-	if s := scores(r); s[0].Origin != "too_good" || s[1].Rank != 1 || r.Trust.Learnt("ana") > r.Trust.Learnt("bo") {
-		t.Errorf("%+v\n%v", s, r.Trust.Of)
+	if s := scores(r); s[0].Origin != "too_good" || s[1].Rank != 1 || r.Learned.Fitted("ana") > r.Learned.Fitted("bo") {
+		t.Errorf("%+v\n%v", s, r.Learned.Of)
 	}
 }
 
@@ -313,7 +313,7 @@ func TestNobodyScoresBestInATie(t *testing.T) {
 		row.Votes[1] = vote.Ballot{Label: label, Probabilities: vote.FromLabel(label, 0.6, 2)}
 		row.Votes[2] = row.Votes[1]
 	}
-	trust := validation.Run(validation.Evidence{View: c.view, Labelled: rows}).Trust
+	trust := validation.Run(validation.Evidence{View: c.view, Labelled: rows}).Learned
 	if trust.Best != "ana" || !strings.HasPrefix(trust.Reason, "a member has more weight if") {
 		t.Errorf("%+v", trust)
 	}

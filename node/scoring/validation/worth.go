@@ -28,7 +28,7 @@ func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
 		return finding.Unanswered.With()
 	case len(own.Doubts) > 0:
 		return finding.OtherLabels.With()
-	case anybody(r.Trust.FailsAudit), anybody((*team.Member).IsUnfit):
+	case anybody(r.Learned.FailsAudit), anybody((*team.Member).IsUnfit):
 		return finding.AllMuted.With()
 	case anybody(func(m *team.Member) bool { return m.Match >= team.SameGroups }):
 		return finding.SameRows.With()

@@ -34,7 +34,7 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 		}
 		c := node.Config{Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()), For: whose}
 		if isLent {
-			if c.LentCopy, err = lent.Encode(model, ""); err != nil {
+			if c.LentFile, err = lent.Encode(model, ""); err != nil {
 				t.Fatal(err)
 			}
 		}

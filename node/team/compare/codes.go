@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/input"
 	"caucus/node/vote/weight"
 )
 
@@ -40,7 +40,7 @@ func Codes(set weight.ValidationSet, labels []string, known [][]int) (voters []i
 	if lacking < ml.MinRows || near < minCodesDensity*lacking { // too little evidence: a rare label may be absent by chance
 		return nil, Doubt{}
 	}
-	names := func(indexes []int) string { return input.ListNames(table.Pick(labels, indexes)) }
+	names := func(indexes []int) string { return phrase.Names(table.Pick(labels, indexes)) }
 	const text = "has the classes %s, and you have %s, for similar rows. " +
 		"If they mean the same, use the same labels. Until then, it votes only on anyone's rows (--for anyone)."
 	return voters, Doubt{Text: fmt.Sprintf(text, names(other), names(own)), OtherCodes: true}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -63,7 +64,7 @@ func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []
 	for i, d := range list {
 		name := d.Members[0]
 		if len(d.Members) > 1 {
-			name += " (like " + someOf(d.Members[1:], 2) + ")"
+			name += " (like " + phrase.Excerpt(d.Members[1:], 2) + ")"
 		}
 		list[i].Text = strings.Replace(d.Text, namePlaceholder, name, 1)
 	}
@@ -93,7 +94,7 @@ func otherMeaning(files []*File, f *File) []api.Difference {
 		return nil
 	}
 	const text = namePlaceholder + " has the classes %s, and you have %s. If they mean the same, use the same class labels."
-	return []api.Difference{{Kind: api.InLabels, Text: fmt.Sprintf(text, someOf(f.Labels, 5), someOf(own.Labels, 5))}}
+	return []api.Difference{{Kind: api.InLabels, Text: fmt.Sprintf(text, phrase.Excerpt(f.Labels, 5), phrase.Excerpt(own.Labels, 5))}}
 }
 
 // missing counts the words that are not among others, in any spelling.
@@ -111,12 +112,4 @@ func missing(words, others []string) (n int) {
 		}
 	}
 	return n
-}
-
-// someOf joins the first limit words, and ends a long list with "and N more".
-func someOf(words []string, limit int) string {
-	if len(words) > limit+1 {
-		return fmt.Sprintf("%s and %d more", someOf(words[:limit], limit), len(words)-limit)
-	}
-	return fmt.Sprintf("%.200s", strings.Join(words, ", "))
 }

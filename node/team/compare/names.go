@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -170,7 +171,7 @@ func values(c *ml.Column) string {
 	case c.Picture:
 		return "pictures"
 	case c.Text:
-		return cmp.Or(someOf(c.Values, 5), "texts")
+		return cmp.Or(phrase.Excerpt(c.Values, 5), "texts")
 	case c.Min == 0 && c.Max == 0:
 		return "unknown"
 	case c.Min == c.Max:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -92,7 +93,7 @@ func sideBySide(lines []line, team []string) api.SideBySide {
 	out, lacking := api.SideBySide{Name: lines[0].first.Name}, slices.Clone(team)
 	for _, l := range lines {
 		c := ml.Card{Columns: []ml.Column{l.all}}.Rounded().Columns[0]
-		v := api.Values{Who: someOf(l.members, 3), Text: values(&c)}
+		v := api.Values{Who: phrase.Excerpt(l.members, 3), Text: values(&c)}
 		if hasRange(&c) {
 			v.Text += ", median " + cell(&c, c.Typical)
 			v.Range = []float64{c.Min, c.Typical, c.Max}
@@ -102,7 +103,7 @@ func sideBySide(lines []line, team []string) api.SideBySide {
 		lacking = slices.DeleteFunc(lacking, func(member string) bool { return slices.Contains(l.members, member) })
 	}
 	if len(lacking) > 0 {
-		out.Values, out.Notable = append(out.Values, api.Values{Who: someOf(lacking, 3), Text: "not used"}), true
+		out.Values, out.Notable = append(out.Values, api.Values{Who: phrase.Excerpt(lacking, 3), Text: "not used"}), true
 	}
 	return out
 }

@@ -30,20 +30,20 @@ const (
 	// 0.324 with a fixed exponent, and also with none.
 	DefaultPower = 1.5
 
-	// These keep the weights from overfitting a few labelled rows. In FitTrust, each member starts with trustPriorRows
+	// These keep the weights from overfitting a few labelled rows. In FitWeights, each member starts with learnedPriorRows
 	// imaginary rows on which it was average. In FitPower, powerPenalty pulls the exponent towards DefaultPower. Both count
 	// the probability of a true target as at least minProbability, so that one bad miss cannot dominate. With 20 to 200
 	// labelled rows, the "joint" benchmark is unchanged, and "numbers" rises from 0.52 to 0.72.
-	trustPriorRows = 3
-	powerPenalty   = 10
-	minProbability = 0.001
+	learnedPriorRows = 3
+	powerPenalty     = 10
+	minProbability   = 0.001
 
-	// ValidationSet.Stack pulls its weights towards those from FitTrust, which count as much as stackPriorRows rows of evidence. The
+	// ValidationSet.Stack pulls its weights towards those from FitWeights, which count as much as stackPriorRows rows of evidence. The
 	// worst of 700 simulated teams of three on 20 public tables then has 1.05 times the error of plain stacking (1.06 with
-	// stackPriorRows = 0; 1.12 with FitTrust alone).
+	// stackPriorRows = 0; 1.12 with FitWeights alone).
 	//
 	// The best member may go offline, so the others must keep some weight. The share stackPriorShare of the result comes from
-	// FitTrust's weights, and each voter gets at least stackMinShare of an equal share.
+	// FitWeights's weights, and each voter gets at least stackMinShare of an equal share.
 	stackPriorRows  = 10
 	stackPriorShare = 0.02
 	stackMinShare   = 0.001
@@ -96,7 +96,7 @@ const (
 
 // These constants are definitions, and were not tuned.
 const (
-	Negligible       = 1e-6 // the weight of a vote that only decides if nobody else votes
-	HighTrust        = 1.1  // a reply points out a member whose learned weight multiplier is at least this
-	influentialShare = 0.2  // a prediction interval is widened to cover every vote with at least this share of the total weight
+	Negligible        = 1e-6 // the weight of a vote that only decides if nobody else votes
+	HighLearnedWeight = 1.1  // a reply points out a member whose learned weight is at least this
+	influentialShare  = 0.2  // a prediction interval is widened to cover every vote with at least this share of the total weight
 )

@@ -14,11 +14,12 @@ func Example() {
 	bo := vote.Ballot{Label: 1, Probabilities: []float64{0.1, 0.9}}
 	cy := vote.Ballot{Label: 0, Probabilities: []float64{0.6, 0.4}, MissingShare: 0.5} // the row lacks half of what cy needs
 
-	// 1. Weigh each vote: similarity x trust x coverage. Space.Locate finds the similarity, and ValidationSet.FitTrust the trust.
+	// 1. Weigh each vote: similarity x learned weight x coverage. Space.Locate finds the similarity, and
+	// ValidationSet.FitWeights the learned weight.
 	ballots := []vote.Ballot{
-		weight.Weigh(api.Auto, ana, weight.Factors{Similarity: 0.3, Trust: 1, OwnRowScore: 1}),
-		weight.Weigh(api.Auto, bo, weight.Factors{Similarity: 0.5, Trust: 1.2}),
-		weight.Weigh(api.Auto, cy, weight.Factors{Similarity: 0.2, Trust: 1}),
+		weight.Weigh(api.Auto, ana, weight.Factors{Similarity: 0.3, Learned: 1, OwnRowScore: 1}),
+		weight.Weigh(api.Auto, bo, weight.Factors{Similarity: 0.5, Learned: 1.2}),
+		weight.Weigh(api.Auto, cy, weight.Factors{Similarity: 0.2, Learned: 1}),
 	}
 
 	// 2. Combine the votes. Their weighted mean for yes is 0.64, so bo outweighs the majority. The power sharpens that.

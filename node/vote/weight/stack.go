@@ -6,25 +6,25 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// Stack redistributes the given voters' weights, trust[j], to minimise the squared error of their weighted mean. The total
+// Stack redistributes the given voters' weights, learned[j], to minimise the squared error of their weighted mean. The total
 // stays the same. This is stacking, with a ridge penalty towards the old weights. It uses the rows on which all these
 // voters vote, and changes nothing if there are too few.
 //
-// FitTrust alone stays too close to equal weights: on 150 rows, its error is up to 1.22 times that of stacking.
-func (e ValidationSet) Stack(trust []float64, voters []int) {
+// FitWeights alone stays too close to equal weights: on 150 rows, its error is up to 1.22 times that of stacking.
+func (e ValidationSet) Stack(learned []float64, voters []int) {
 	products, rows := e.errorProducts(voters)
 	if rows < MinRows || len(voters) < 2 {
 		return
 	}
 	prior, minError := make([]float64, len(voters)), products[0][0]
 	for i, j := range voters {
-		prior[i], minError = trust[j], min(minError, products[i][i])
+		prior[i], minError = learned[j], min(minError, products[i][i])
 	}
 	total := floats.Sum(prior)
 	floats.Scale(1/total, prior)
 	penalty := max(stackPriorRows*minError/float64(rows), tiny)
 	for i, share := range minimizeOnSimplex(products, prior, penalty) {
-		trust[voters[i]] = total * max((1-stackPriorShare)*share+stackPriorShare*prior[i], stackMinShare/float64(len(voters)))
+		learned[voters[i]] = total * max((1-stackPriorShare)*share+stackPriorShare*prior[i], stackMinShare/float64(len(voters)))
 	}
 }
 

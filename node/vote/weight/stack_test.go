@@ -33,10 +33,10 @@ func TestStack(t *testing.T) {
 				set[k].Votes = append(set[k].Votes, vote.Ballot{Number: noise * random.NormFloat64()})
 			}
 		}
-		trust := []float64{1, 1, 1}
-		set.Stack(trust, c.voters)
-		if !slices.EqualFunc(trust, c.want, func(got, want float64) bool { return got > 0 && math.Abs(got-want) < 0.1 }) {
-			t.Errorf("%s: got %.3f, want %v", c.name, trust, c.want)
+		learned := []float64{1, 1, 1}
+		set.Stack(learned, c.voters)
+		if !slices.EqualFunc(learned, c.want, func(got, want float64) bool { return got > 0 && math.Abs(got-want) < 0.1 }) {
+			t.Errorf("%s: got %.3f, want %v", c.name, learned, c.want)
 		}
 	}
 }

@@ -66,36 +66,36 @@ func (e ValidationSet) medianError() float64 {
 	return max(errors[len(errors)/2], tiny)
 }
 
-// FitTrust returns a multiplier for each voter's weight; their mean is 1. It fits them like the weights of a mixture model,
+// FitWeights returns a multiplier for each voter's weight; their mean is 1. It fits them like the weights of a mixture model,
 // by expectation-maximisation (EM). A voter's multiplier rises if its share of the probability that the team gives to the
 // true targets is larger than its share of the weight.
-func (e ValidationSet) FitTrust(voters int) []float64 {
+func (e ValidationSet) FitWeights(voters int) []float64 {
 	const steps = 200
-	trust := slices.Repeat([]float64{1}, voters)
+	learned := slices.Repeat([]float64{1}, voters)
 	rows := e.castVotes()
 	for range steps {
-		earned := slices.Repeat([]float64{trustPriorRows}, voters)
+		earned := slices.Repeat([]float64{learnedPriorRows}, voters)
 		promised := slices.Clone(earned)
 		for _, votes := range rows {
-			accumulate(votes, trust, earned, promised)
+			accumulate(votes, learned, earned, promised)
 		}
 		floats.Div(earned, promised)
-		if slices.Equal(earned, trust) { // further steps would change nothing
+		if slices.Equal(earned, learned) { // further steps would change nothing
 			break
 		}
-		trust = earned
+		learned = earned
 	}
 	mean := 0.0
-	for _, x := range trust {
+	for _, x := range learned {
 		mean += x / float64(voters)
 	}
-	for j := range trust {
-		trust[j] /= mean
+	for j := range learned {
+		learned[j] /= mean
 	}
-	return trust
+	return learned
 }
 
-// A castVote has what FitTrust needs of one ballot.
+// A castVote has what FitWeights needs of one ballot.
 type castVote struct {
 	voter              int
 	weight, likelihood float64
@@ -115,16 +115,16 @@ func (e ValidationSet) castVotes() [][]castVote {
 	return rows
 }
 
-// accumulate is FitTrust's expectation step for one row. earned[j] gets voter j's share of the true target's likelihood.
-// promised[j] gets its share of the weight divided by trust[j], so that earned[j]/promised[j] is the new trust.
-func accumulate(votes []castVote, trust, earned, promised []float64) {
+// accumulate is FitWeights's expectation step for one row. earned[j] gets voter j's share of the true target's likelihood.
+// promised[j] gets its share of the weight divided by learned[j], so that earned[j]/promised[j] is the new learned weight.
+func accumulate(votes []castVote, learned, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
 	for _, v := range votes {
-		credit += trust[v.voter] * v.weight * v.likelihood
-		weight += trust[v.voter] * v.weight
+		credit += learned[v.voter] * v.weight * v.likelihood
+		weight += learned[v.voter] * v.weight
 	}
 	for _, v := range votes {
-		earned[v.voter] += trust[v.voter] * v.weight * v.likelihood / credit
+		earned[v.voter] += learned[v.voter] * v.weight * v.likelihood / credit
 		promised[v.voter] += v.weight / weight
 	}
 }

@@ -34,7 +34,7 @@ func TestTrust(t *testing.T) {
 				set[i].Votes = append(set[i].Votes, vote.Ballot{Probabilities: c.P[j][i], Weight: c.W[j][i]})
 			}
 		}
-		for j, trust := range set.FitTrust(len(c.P)) {
+		for j, trust := range set.FitWeights(len(c.P)) {
 			if got := trust / float64(len(c.P)); math.Abs(got-c.Want[j]) > 1e-4 {
 				t.Errorf("case %d, member %d: got %.4f, want %.4f", n, j, got, c.Want[j])
 			}
@@ -63,7 +63,7 @@ func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
 			}
 		}
 		team := set.Answers(weight.Formula{Labels: labels})
-		if trust := set.FitTrust(voters); trust[wrong] > 1 || wrong == 0 && set.Compare(team) < 0 {
+		if trust := set.FitWeights(voters); trust[wrong] > 1 || wrong == 0 && set.Compare(team) < 0 {
 			t.Fatalf("voter %d is always wrong, and the trust is %v: %+v", wrong, trust, set)
 		}
 		credit := set.Credit(voters, 1)

@@ -1,6 +1,6 @@
 // Package weight weighs each vote, and combines the votes into one prediction. It uses no network and no clock.
 //
-//	weight   = similarity x credit² x coverage x trust                        [Weigh]
+//	weight   = similarity x credit² x coverage x learned                      [Weigh]
 //	ensemble = sharpened weighted mean of probabilities, or a trimmed mean    [Formula.Ensemble]
 //	result   = self weight x this node's vote + (1 - self weight) x ensemble  [Formula.Personalize]
 //
@@ -10,7 +10,7 @@
 //	            latter counts if no clusters of rows are published: [Space]
 //	credit      how well copies of its model score on the teammates' nearby rows; equal for all if nobody shares a model
 //	coverage    the share of its model's feature importance that the row has values for: [Importance]
-//	trust       fitted on rows with known targets: [ValidationSet.FitTrust], [ValidationSet.Stack]. It is Negligible
+//	learned     fitted on rows with known targets: [ValidationSet.FitWeights], [ValidationSet.Stack]. It is Negligible
 //	            if the member shows leakage, swaps labels, or codes them differently (1/2 for 0/1). api.ForAnyone
 //	            tolerates different codes
 //
@@ -28,8 +28,8 @@ import (
 // Factors say how much one member counts for one row.
 type Factors struct {
 	Similarity  float64 // the member's entry in Location.Weights: similarity x credit² in the package comment
-	Trust       float64
-	TrustCap    float64 // caps Trust if the row lacks columns that the model relies on; 0 means no cap
+	Learned     float64
+	LearnedCap  float64 // caps Learned if the row lacks columns that the model relies on; 0 means no cap
 	OwnRowScore float64 // this field and the next two are copied to the vote.Ballot
 	Foreignness float64
 	OtherCodes  bool
@@ -45,15 +45,15 @@ func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 		b.Weight = *f.Fixed
 		return b
 	}
-	if b.MissingLoss > 0 && f.TrustCap > 0 {
-		f.Trust = min(f.Trust, f.TrustCap)
+	if b.MissingLoss > 0 && f.LearnedCap > 0 {
+		f.Learned = min(f.Learned, f.LearnedCap)
 	}
 	switch method {
 	case api.Auto:
-		b.Weight = f.Trust * f.Similarity * (1 - max(b.MissingShare, b.MissingLoss))
+		b.Weight = f.Learned * f.Similarity * (1 - max(b.MissingShare, b.MissingLoss))
 		b.CopyID = f.CopyID
 	case api.Learnt:
-		b.Weight = f.Trust
+		b.Weight = f.Learned
 	}
 	return b
 }
@@ -106,5 +106,5 @@ func (c Combiner) Count(votes []vote.Ballot) vote.Result {
 	return c.Personal(ballots, c.Anyone(ballots))
 }
 
-// IsNegligible reports whether a trust was set to Negligible, even if it has been normalised since.
-func IsNegligible(trust float64) bool { return trust > 0 && trust < 100*Negligible }
+// IsNegligible reports whether a learned weight was set to Negligible, even if it has been normalised since.
+func IsNegligible(learned float64) bool { return learned > 0 && learned < 100*Negligible }
