@@ -12,6 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	_ "caucus/ml/tablefile/parquetfile"
 )
 
 func readLines(t *testing.T, header string, rows int, line func(i int) string) (d *dataset.Dataset, notes string) {

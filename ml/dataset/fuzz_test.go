@@ -10,6 +10,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"caucus/ml/dataset"
+	_ "caucus/ml/tablefile/xlsxfile"
 )
 
 // Any bytes give an error or a consistent dataset. The target packs them itself, so that mutations get past the checksums of

@@ -39,14 +39,14 @@ func unpack(file *counter) (*bufio.Reader, error) {
 var errLargeGzip = errors.New("the table is too large to read from a .gz file: unpack it")
 
 // limitedGzip limits the decompressed size, to guard against gzip bombs. A local file is limited only by maxRatio, and may
-// exceed maxUnpacked, because commands read such a file chunk by chunk rather than into memory.
+// exceed MaxUnpacked, because commands read such a file chunk by chunk rather than into memory.
 type limitedGzip struct {
 	unpacked counter
 	packed   *counter
 }
 
 func (z *limitedGzip) Read(b []byte) (int, error) {
-	limit := unpackedLimit(z.packed.read)
+	limit := UnpackedLimit(z.packed.read)
 	if _, isLocal := z.packed.Reader.(*os.File); isLocal {
 		limit = max(limit, maxRatio*z.packed.read)
 	}

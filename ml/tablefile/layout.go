@@ -90,7 +90,7 @@ func Open(r io.Reader, o Layout) (*Reader, error) {
 // open chooses the source of the rows by the first bytes of the file.
 func (t *Reader) open(file io.Reader) error {
 	if folder, ok := file.(*os.File); ok && isFolder(folder) {
-		return t.openParts(folder.Name())
+		return t.openParts(folder)
 	}
 	in, err := unpack(t.file)
 	for inZip := false; err == nil && begins(in, "PK"); inZip = true {
@@ -98,13 +98,11 @@ func (t *Reader) open(file io.Reader) error {
 		if packed, err = io.ReadAll(io.LimitReader(in, maxPacked)); err != nil {
 			return err
 		}
-		if file, err = tableInZip(packed, unpackedLimit(t.file.read)); err != nil {
+		if file, err = tableInZip(packed, UnpackedLimit(t.file.read)); err != nil {
 			return err
 		}
 		if file == nil || inZip {
-			t.needsBOM = true
-			t.source, err = openSheet(t, packed)
-			return err
+			return t.openSheet(packed)
 		}
 		in = bufio.NewReaderSize(file, 64<<10)
 	}
@@ -112,7 +110,10 @@ func (t *Reader) open(file io.Reader) error {
 	case err != nil:
 		return err
 	case BeginsParquet(in):
-		return t.openParquet(file)
+		if local, ok := file.(*os.File); ok {
+			return t.openParquet(local, nil)
+		}
+		return errRemoteParquet
 	}
 	t.needsBOM = begins(in, "\xef\xbb") || begins(in, "\xff\xfe") || begins(in, "\xfe\xff")
 	return t.openText(in)
@@ -196,7 +197,7 @@ func (t *Reader) Next() ([]string, error) {
 		case t.layout.Clean:
 		case isPrinted(r.cells):
 			return nil, fmt.Errorf("line %d shows that this is a printed DataFrame, which may omit rows and columns: save it with to_csv", r.line)
-		case len(t.names) > 1 && isEmpty(r.cells):
+		case len(t.names) > 1 && IsEmpty(r.cells):
 			t.gap = true
 			if len(r.cells) > 1 {
 				t.empty++
@@ -240,8 +241,8 @@ func (t *Reader) read() row {
 	r := t.source.next()
 	if t.layout.Progress != nil && r.line%1000 == 0 && !t.IsParquet() { // Parquet reports its own progress
 		part := float64(t.file.read) / float64(max(1, t.layout.Size))
-		if s, ok := t.source.(*sheetRows); ok { // a spreadsheet is loaded at once, so count rows instead of bytes
-			part = float64(s.line) / float64(s.last)
+		if s, ok := t.source.(sheetRows); ok { // a spreadsheet is loaded at once, so count rows instead of bytes
+			part = s.Progress()
 		}
 		t.layout.Progress(min(1, part))
 	}
@@ -277,7 +278,7 @@ func (t *Reader) fit(cells []string, line int) ([]string, error) {
 	if len(cells) < t.named && !t.endsEarly(cells, line) {
 		return nil, rowError("line %d has %s, but there are %d columns: %s is missing. Use an empty cell for a missing value", line, phrase.Count(len(cells), "cell", "cells"), n, t.names[len(cells)])
 	}
-	if len(cells) > t.width && !isEmpty(cells[t.width:]) {
+	if len(cells) > t.width && !IsEmpty(cells[t.width:]) {
 		return nil, rowError("line %d has %d cells, but there are only %d columns: put quotes around cells that contain %q", line, len(cells), n, t.separator)
 	}
 	for len(cells) < n {

@@ -67,7 +67,7 @@ func (t *Reader) lookAhead() {
 		if t.layout.Clean || r.err != nil && !errors.As(r.err, new(RowError)) {
 			return
 		}
-		if len(t.ahead) == 1 && r.err == nil && isEmpty(r.cells) { // leading empty lines do not count towards the limit
+		if len(t.ahead) == 1 && r.err == nil && IsEmpty(r.cells) { // leading empty lines do not count towards the limit
 			t.ahead = nil
 			continue
 		}
@@ -121,7 +121,7 @@ func (t *Reader) skipTitles() (last []string) {
 
 // isTitle reports whether a line is a title rather than part of the table: it is at least half empty, or a comment.
 func isTitle(cells, next []string, width int) bool {
-	texts := filled(cells)
+	texts := Filled(cells)
 	switch {
 	case len(texts) == 0:
 		return true
@@ -137,7 +137,7 @@ func isTitle(cells, next []string, width int) bool {
 func (t *Reader) readExtraHeaders(above, names []string) []string {
 	for len(t.ahead) > 2 && t.ahead[0].err == nil {
 		next, columns := t.ahead[0].cells, sampleColumns(t.ahead[1:], nil)
-		if t.layout.KeepEmptyRows && len(next) > 1 && isEmpty(next) {
+		if t.layout.KeepEmptyRows && len(next) > 1 && IsEmpty(next) {
 			break
 		}
 		if isSurveySubheader(next, columns) {
@@ -151,14 +151,14 @@ func (t *Reader) readExtraHeaders(above, names []string) []string {
 			break
 		}
 		t.ahead = t.ahead[1:]
-		if len(filled(names)) < len(filled(next)) || hasDuplicates(names) {
+		if len(Filled(names)) < len(Filled(next)) || hasDuplicates(names) {
 			above, names = names, next
 		} else {
 			t.leftOut("below the header", next)
 			t.skipped = append(t.skipped, next[:min(1, len(next))]...)
 		}
 	}
-	if !hasDuplicates(names) || len(filled(above)) < 2 {
+	if !hasDuplicates(names) || len(Filled(above)) < 2 {
 		return names
 	}
 	names = slices.Clone(names)
@@ -239,7 +239,7 @@ func isSurveySubheader(cells []string, columns []columnSample) bool {
 			unseen++
 		}
 	}
-	return unseen > 1 && unseen == len(filled(cells))
+	return unseen > 1 && unseen == len(Filled(cells))
 }
 
 // usualNames are common column names that are unlikely to be data.

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"caucus/ml/tablefile"
+	_ "caucus/ml/tablefile/xlsxfile"
 )
 
 // randomTable returns names and rows. The first column has numbers, and some others too.

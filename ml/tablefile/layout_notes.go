@@ -43,7 +43,7 @@ func (t *Reader) onlyNotesFollow() bool {
 		if r.err != nil {
 			return r.err == io.EOF
 		}
-		if !isEmpty(r.cells) && !t.mayBeNote(r.cells) {
+		if !IsEmpty(r.cells) && !t.mayBeNote(r.cells) {
 			return false
 		}
 	}
@@ -90,18 +90,20 @@ func (t *Reader) isSparse() bool {
 
 // leftOut tells the user that a line was skipped, unless it is a Markdown code fence or Excel's "sep=" line.
 func (t *Reader) leftOut(where string, cells []string) {
-	if text := strings.Join(filled(cells), " "); text != "" && !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "sep=") {
+	if text := strings.Join(Filled(cells), " "); text != "" && !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "sep=") {
 		t.note("Skipped (%s): %.100q.", where, text)
 	}
 }
 
-func isEmpty(cells []string) bool {
+// IsEmpty reports whether all cells are blank.
+func IsEmpty(cells []string) bool {
 	return !slices.ContainsFunc(cells, isFilled)
 }
 
 func isFilled(s string) bool { return s != "" && strings.TrimSpace(s) != "" }
 
-func filled(cells []string) (texts []string) {
+// Filled returns the cells that are not blank.
+func Filled(cells []string) (texts []string) {
 	for _, s := range cells {
 		if isFilled(s) {
 			texts = append(texts, s)
@@ -111,6 +113,6 @@ func filled(cells []string) (texts []string) {
 }
 
 func hasDuplicates(names []string) bool {
-	names = slices.Sorted(slices.Values(filled(names)))
+	names = slices.Sorted(slices.Values(Filled(names)))
 	return len(slices.Compact(names)) < len(names)
 }

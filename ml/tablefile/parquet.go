@@ -4,77 +4,74 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
-	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/parquet-go/parquet-go"
+	"caucus/ml/table"
 )
 
-// A parquetTable describes a Parquet file, or the parts in a folder. It holds no rows.
-type parquetTable struct {
-	parts   []*parquetPart // those that have rows
-	first   *parquet.File  // the metadata of the first one
-	columns []parquetColumn
-	rows    int64
-
-	packed, unpacked int64 // size of the files, and the uncompressed size that they declare
+// Parquet is the rows of a Parquet file, or of the parts in a folder.
+type Parquet interface {
+	Columns() []ParquetColumn
+	// Next and NextRaw are those of Reader.
+	Next() ([]string, error)
+	NextRaw() ([]table.Value, error)
+	// Scan gives each column the evidence for its form, and reads no more rows than that takes.
+	Scan([]*table.Column) error
 }
 
-// A parquetColumn is stored in the files, is a rangeIndex, or is a key of the partitions.
-type parquetColumn struct {
-	name        string
-	stored      *parquet.Column
-	parquetType // of a flat stored column
-	isRange     bool
-	key         int // index in parquetPart.keys
+// A ParquetColumn is what a Parquet file declares about a column.
+type ParquetColumn struct {
+	Name         string
+	IsNested     bool
+	IsTimestamp  bool
+	IsRangeIndex bool
 }
 
-func (c *parquetColumn) isFlat() bool { return c.kind != nil }
+// A ParquetOpener opens a Parquet file, or, if parts is not nil, those files of a folder.
+type ParquetOpener func(file *os.File, parts []string, layout Layout) (Parquet, error)
+
+var parquetOpener ParquetOpener
+
+// RegisterParquet lets Open read Parquet. Package parquetfile calls it when it is imported.
+func RegisterParquet(open ParquetOpener) { parquetOpener = open }
 
 // BeginsParquet reports whether in is at the start of a Parquet file.
 func BeginsParquet(in *bufio.Reader) bool { return begins(in, "PAR1\x15") }
 
-// openParquet accepts only a local file. The library trusts the page sizes that a file declares, so a file from the
+// parquetRows makes Parquet a source of rows.
+type parquetRows struct {
+	Parquet
+	columns []ParquetColumn
+}
+
+func (p *parquetRows) next() row {
+	cells, err := p.Next()
+	return row{cells: cells, err: err}
+}
+
+// errRemoteParquet refuses all but local files. The library trusts the page sizes that a file declares, so a file from the
 // network could exhaust a node's memory.
-func (t *Reader) openParquet(r io.Reader) error {
-	file, ok := r.(*os.File)
-	if !ok {
-		return errors.New("Parquet is read only unzipped, in a terminal or in the web UI of your own node. Otherwise, save it as CSV")
+var errRemoteParquet = errors.New("Parquet is read only unzipped, in a terminal or in the web UI of your own node. Otherwise, save it as CSV")
+
+func (t *Reader) openParquet(file *os.File, parts []string) error {
+	if parquetOpener == nil {
+		return errors.New("this program cannot read Parquet: import caucus/ml/tablefile/parquetfile")
 	}
-	info, err := file.Stat()
+	opened, err := parquetOpener(file, parts, t.layout)
 	if err != nil {
 		return err
 	}
-	return t.openParquetTable([]*parquetPart{{file: file, info: info}})
-}
-
-// openParquetTable checks the metadata of all parts, so that a bad one fails before any work is done.
-func (t *Reader) openParquetTable(parts []*parquetPart) (err error) {
-	defer recoverDamaged(&err)
-	rows := &parquetRows{layout: t.layout}
-	for _, part := range parts {
-		if err := rows.add(part); err != nil {
-			return part.named(err)
-		}
-		if !t.layout.Streamed && rows.unpacked > unpackedLimit(rows.packed) {
-			const text = "this Parquet file is too large when decompressed (%d MB): save it as CSV"
-			return part.named(fmt.Errorf(text, rows.unpacked>>20))
-		}
-	}
-	rows.findColumns(t.layout)
+	rows := &parquetRows{opened, opened.Columns()}
 	var header []string
 	for _, c := range rows.columns {
-		if c.stored != nil && !c.isFlat() { // it stays as an empty column, so that --drop can still name it
-			t.note("Skipped (nested column): %.60s.", c.name)
+		if c.IsNested { // it stays as an empty column, so that --drop can still name it
+			t.note("Skipped (nested column): %.60s.", c.Name)
 		}
-		if strings.HasPrefix(c.name, "__index_level_") { // an unnamed pandas index
-			c.name = ""
+		if strings.HasPrefix(c.Name, "__index_level_") { // an unnamed pandas index
+			c.Name = ""
 		}
-		header = append(header, c.name)
+		header = append(header, c.Name)
 	}
 	t.source = rows
 	t.layout.Clean = true
@@ -85,144 +82,42 @@ func (t *Reader) openParquetTable(parts []*parquetPart) (err error) {
 	return nil
 }
 
-// add appends a part. It skips an empty one, whose types pandas and Dask can only guess.
-func (p *parquetTable) add(part *parquetPart) error {
-	f, err := part.open()
-	if err != nil {
-		return err
-	}
-	if p.parts == nil {
-		p.first = f
-	}
-	p.packed += part.info.Size()
-	var rows int64
-	for _, group := range f.Metadata().RowGroups {
-		if group.TotalByteSize > unpackedLimit(p.packed) {
-			return groupTooLarge(group.TotalByteSize)
-		}
-		p.unpacked += group.TotalByteSize
-		rows += group.NumRows
-	}
-	if rows == 0 {
-		return nil
-	}
-	p.rows += rows
-	p.parts = append(p.parts, part)
-	if difference := firstDifference(describeColumns(part, f), describeColumns(p.parts[0], p.first)); difference != "" {
-		const text = "its columns differ from those of %s: %s. Name one file, or save all with one schema"
-		return fmt.Errorf(text, p.parts[0].name, difference)
+// Parquet returns the table if it is a Parquet file or a folder of them, and otherwise nil.
+func (t *Reader) Parquet() Parquet {
+	if rows, ok := t.source.(*parquetRows); ok {
+		return rows.Parquet
 	}
 	return nil
 }
 
-func groupTooLarge(bytes int64) error {
-	return fmt.Errorf("a row group of this Parquet file is too large when decompressed (%d MB or more): "+
-		"save it with a smaller row_group_size, or as CSV", bytes>>20)
+// IsParquet reports whether the table is a Parquet file, or a folder of them.
+func (t *Reader) IsParquet() bool { return t.Parquet() != nil }
+
+// IsRangeIndex reports whether a column is the RangeIndex of a Parquet file, and so not one of the file's own columns.
+func (t *Reader) IsRangeIndex(column int) bool {
+	rows, ok := t.source.(*parquetRows)
+	return ok && rows.columns[column].IsRangeIndex
 }
 
-// describeColumns returns the names and types of a part's columns, such as "optional double age".
-func describeColumns(part *parquetPart, f *parquet.File) (columns []string) {
-	for _, c := range f.Root().Columns() {
-		words := strings.Fields(parquet.NewSchema("m", parquet.Group{c.Name(): c}).String()) // message m { ... }
-		columns = append(columns, strings.TrimSuffix(strings.Join(words[3:len(words)-1], " "), ";"))
-	}
-	for _, key := range part.keys {
-		columns = append(columns, "partition "+key)
-	}
-	return columns
+// isTimestamp reports whether a column has the timestamps of a Parquet file.
+func (t *Reader) isTimestamp(column int) bool {
+	rows, ok := t.source.(*parquetRows)
+	return ok && rows.columns[column].IsTimestamp
 }
 
-func firstDifference(got, want []string) string {
-	for i := range max(len(got), len(want)) {
-		switch {
-		case i == len(got):
-			return fmt.Sprintf("it lacks %.100q", want[i])
-		case i == len(want):
-			return fmt.Sprintf("it also has %.100q", got[i])
-		case got[i] != want[i]:
-			return fmt.Sprintf("it has %.100q instead of %.100q", got[i], want[i])
+// NextInUTC is like Next, but has Parquet timestamps in UTC and whole seconds, as releases before 0.8.0 read them.
+func (t *Reader) NextInUTC() ([]string, error) {
+	cells, err := t.Next()
+	for i, cell := range cells {
+		if t.isTimestamp(i) {
+			cells[i] = t.Normalize(i, cell)
 		}
 	}
-	return ""
+	return cells, err
 }
 
-func (p *parquetTable) findColumns(o Layout) {
-	if index := namedRange(p.first); index != nil && !o.SkipRangeIndex {
-		p.columns = append(p.columns, parquetColumn{name: fmt.Sprint(index.Name), isRange: true})
-	}
-	types := arrowTypes(p.first)
-	for _, stored := range indexFirst(p.first) {
-		c := parquetColumn{name: stored.Name(), stored: stored}
-		if strings.HasPrefix(c.name, "__index_level_") { // row hashes depend on reading it by its Parquet type alone
-			delete(types, c.name)
-		}
-		if stored.Leaf() && !stored.Repeated() {
-			c.parquetType = newParquetType(stored.Type(), types[c.name])
-		}
-		p.columns = append(p.columns, c)
-	}
-	if p.parts == nil {
-		return
-	}
-	for i, key := range p.parts[0].keys {
-		if !slices.ContainsFunc(p.columns, func(c parquetColumn) bool { return c.name == key }) { // Polars stores it, too
-			p.columns = append(p.columns, parquetColumn{name: key, key: i})
-		}
-	}
-}
-
-// A rowGroup is a row group with its place in the table.
-type rowGroup struct {
-	parquet.RowGroup
-	part  *parquetPart
-	index *rangeIndex // nil if the part has none
-	first int64       // number of rows of the part before this group
-}
-
-// groups returns the row groups that have rows.
-func (p *parquetPart) groups() (groups []rowGroup, err error) {
-	f, err := p.open()
-	if err != nil {
-		return nil, p.named(err)
-	}
-	next := rowGroup{part: p, index: namedRange(f)}
-	for _, group := range f.RowGroups() {
-		if group.NumRows() > 0 {
-			next.RowGroup = group
-			groups = append(groups, next)
-			next.first += group.NumRows()
-		}
-	}
-	return groups, nil
-}
-
-// implied returns a row's cell in a column that is not stored.
-func (g *rowGroup) implied(c *parquetColumn, row int64) string {
-	switch {
-	case !c.isRange:
-		return g.part.values[c.key]
-	case g.index == nil:
-		return ""
-	}
-	return strconv.FormatInt(g.index.Start+(g.first+row)*g.index.Step, 10)
-}
-
-// damaged explains an error of the Parquet library, unless the file system has caused it.
-func damaged(err error) error {
-	if cause, ok := errors.AsType[*fs.PathError](err); ok {
-		return cause
-	}
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, errChanged):
-		return errChanged
-	}
-	return fmt.Errorf("this Parquet file is damaged (%v): download it again, or save it as CSV", err)
-}
-
-func recoverDamaged(err *error) {
-	if problem := recover(); problem != nil {
-		*err = damaged(fmt.Errorf("%v", problem))
-	}
+// Normalize returns a cell of the given column in the spelling that row hashes are made from: without spaces around it, and
+// a Parquet timestamp in UTC.
+func (t *Reader) Normalize(column int, cell string) string {
+	return table.Normalize(cell, t.isTimestamp(column))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"caucus/ml/tablefile"
+	"caucus/ml/tablefile/parquetfile"
 )
 
 // openFolder writes files, given as pairs of path and content, and opens their folder.
@@ -103,12 +104,12 @@ func TestAPartThatChangesIsNotRead(t *testing.T) {
 }
 
 func TestCellTypes(t *testing.T) {
-	for cells, want := range map[string]tablefile.CellType{
-		"1,,NA,-7": tablefile.Integer, "1,2.50,1e-07,-inf": tablefile.Float, "True,,False": tablefile.Boolean,
-		"1,007": tablefile.String, "12E3": tablefile.String, "True,1": tablefile.String, ",": tablefile.Empty,
-		"123456789012345678901": tablefile.String,
+	for cells, want := range map[string]parquetfile.CellType{
+		"1,,NA,-7": parquetfile.Integer, "1,2.50,1e-07,-inf": parquetfile.Float, "True,,False": parquetfile.Boolean,
+		"1,007": parquetfile.String, "12E3": parquetfile.String, "True,1": parquetfile.String, ",": parquetfile.Empty,
+		"123456789012345678901": parquetfile.String,
 	} {
-		var got tablefile.CellType
+		var got parquetfile.CellType
 		for cell := range strings.SplitSeq(cells, ",") {
 			got = got.With(cell)
 		}

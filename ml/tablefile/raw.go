@@ -9,13 +9,13 @@ import (
 
 // A typedSource knows which of its cells are numbers.
 type typedSource interface {
-	nextRaw() ([]table.Value, error)
+	NextRaw() ([]table.Value, error)
 }
 
 // NextRaw is like Next, but returns raw values (see table.Spell), which the caller may keep.
 func (t *Reader) NextRaw() ([]table.Value, error) {
 	if source, ok := t.source.(typedSource); ok {
-		return source.nextRaw()
+		return source.NextRaw()
 	}
 	cells, err := t.Next()
 	raw := make([]table.Value, len(cells))
@@ -42,7 +42,7 @@ func FromRaw[Row ~[]table.Value](header []string, rows []Row) (*Reader, error) {
 
 type rawRows[Row ~[]table.Value] struct{ rows []Row }
 
-func (r *rawRows[Row]) nextRaw() ([]table.Value, error) {
+func (r *rawRows[Row]) NextRaw() ([]table.Value, error) {
 	if len(r.rows) == 0 {
 		return nil, io.EOF
 	}
@@ -51,9 +51,7 @@ func (r *rawRows[Row]) nextRaw() ([]table.Value, error) {
 	return raw, nil
 }
 
-func (r *rawRows[Row]) next() row { return nextSpelled(r) }
-
-func nextSpelled(source typedSource) row {
-	raw, err := source.nextRaw()
+func (r *rawRows[Row]) next() row {
+	raw, err := r.NextRaw()
 	return row{cells: table.SpellAll(make([]string, 0, len(raw)), raw), err: err}
 }

@@ -69,12 +69,12 @@ func Read(r *Reader) (*Table, error) {
 		n := t.Rows - t.Columns[0].Added()
 		t.Rows -= n
 		t.Totals = isTotal
-		t.note("Skipped (totals of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(filled(first), " "))
+		t.note("Skipped (totals of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(Filled(first), " "))
 	}
 	t.Notes = append(t.Notes, table.InferForms(t.Columns, r.Separator())...)
-	if sheet, ok := r.source.(*sheetRows); ok {
+	if sheet, ok := r.source.(sheetRows); ok {
 		for i, c := range t.Columns {
-			c.Form.Fractions = c.Form.Percent && sheet.fractions[i]
+			c.Form.Fractions = c.Form.Percent && sheet.HasFractions(i)
 		}
 	}
 	t.Notes, t.Advice = append(r.Notes(), t.Notes...), r.advice
@@ -116,7 +116,7 @@ func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 		t.Columns = append(t.Columns, c)
 	}
 	if rows, ok := r.source.(*parquetRows); ok && !keep {
-		return nil, rows.scan(t.Columns)
+		return nil, rows.Scan(t.Columns)
 	}
 	bytes := 0
 	for len(problems) < maxProblems {

@@ -13,14 +13,14 @@ import (
 // Decompression limits, which keep a zip bomb from exhausting memory.
 const (
 	maxPacked     = 200 << 20
-	maxUnpacked   = 512 << 20
+	MaxUnpacked   = 512 << 20
 	maxRatio      = 200      // maximum compression ratio
 	alwaysAllowed = 32 << 20 // this size is allowed at any ratio: a one-hot table compresses 500-fold
 )
 
-// unpackedLimit returns the maximum decompressed size for a file of the given compressed size. Pass the size of the
+// UnpackedLimit returns the maximum decompressed size for a file of the given compressed size. Pass the size of the
 // outermost file, so that nested archives cannot multiply the limit.
-func unpackedLimit(packed int64) int64 { return min(maxUnpacked, max(alwaysAllowed, maxRatio*packed)) }
+func UnpackedLimit(packed int64) int64 { return min(MaxUnpacked, max(alwaysAllowed, maxRatio*packed)) }
 
 var tableEndings = []string{".csv", ".tsv", ".tab", ".data", ".arff", ".jsonl", ".ndjson", ".xlsx", ".parquet"}
 

@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
+	_ "caucus/ml/tablefile/xlsxfile"
 	"caucus/node/api"
 	"caucus/node/input"
 )

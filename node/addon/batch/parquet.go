@@ -16,6 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
+	"caucus/ml/tablefile/parquetfile"
 )
 
 // A Parquet file is unreadable until it is complete. So, as for a workbook, the predictions are appended to a CSV file
@@ -64,19 +65,19 @@ func checksum(raw ml.Row) string {
 type cellColumn struct {
 	sheetColumn
 	cell     int                 // index in a row of the CSV output
-	cellType *tablefile.CellType // widened by each cell, unless isKnown; all columns of classes share one
+	cellType *parquetfile.CellType // widened by each cell, unless isKnown; all columns of classes share one
 	isKnown  bool
 }
 
 // plain returns the column's cell without what only a spreadsheet needs: a decimal comma, or an escaped formula.
-func (c *cellColumn) plain(row []string, t tablefile.CellType) string {
+func (c *cellColumn) plain(row []string, t parquetfile.CellType) string {
 	cell := row[c.cell]
 	switch {
 	case c.answer && c.isKnown:
 		return strings.Replace(cell, ",", ".", 1)
 	case c.answer:
 		return table.UnescapeFormula(cell)
-	case t == tablefile.String || t == tablefile.Empty:
+	case t == parquetfile.String || t == parquetfile.Empty:
 		return cell
 	}
 	return plainCell(cell, c.form)
@@ -97,7 +98,7 @@ func plainCell(cell string, form table.Form) string {
 }
 
 // parquetColumns returns the columns of the output, and those of them that are not copied from a Parquet input.
-func (j *job) parquetColumns() (all []tablefile.OutputColumn, converted []cellColumn) {
+func (j *job) parquetColumns() (all []parquetfile.OutputColumn, converted []cellColumn) {
 	inputs := len(j.in.Header())
 	prediction := j.predictionColumn()
 	classes := j.classType()
@@ -110,32 +111,32 @@ func (j *job) parquetColumns() (all []tablefile.OutputColumn, converted []cellCo
 			name = j.header[i]
 		}
 		if j.in.IsParquet() && source != rowNumber && source < inputs {
-			all = append(all, tablefile.OutputColumn{Name: name, Copy: source})
+			all = append(all, parquetfile.OutputColumn{Name: name, Copy: source})
 			continue
 		}
-		c := cellColumn{sheetColumn: sheet, cell: i - inputs + len(j.copiedHeader()), cellType: new(tablefile.Empty)}
+		c := cellColumn{sheetColumn: sheet, cell: i - inputs + len(j.copiedHeader()), cellType: new(parquetfile.Empty)}
 		switch isVote := source == prediction || source > prediction+1; {
 		case isVote && !j.summary.number:
 			c.cellType = &classes
 		case c.answer:
-			c.cellType = new(tablefile.Float)
+			c.cellType = new(parquetfile.Float)
 			c.isKnown = true
 		}
-		all = append(all, tablefile.OutputColumn{Name: name, Copy: -1})
+		all = append(all, parquetfile.OutputColumn{Name: name, Copy: -1})
 		converted = append(converted, c)
 	}
 	return all, converted
 }
 
 // classType returns the type that holds all classes, so that it does not depend on which of them are predicted.
-func (j *job) classType() (t tablefile.CellType) {
+func (j *job) classType() (t parquetfile.CellType) {
 	for _, class := range j.card.Classes {
 		if j.sample != nil {
 			class = j.sample.plan.spelling[class]
 		}
 		t = t.With(class)
-		if t == tablefile.Float || class != "" && table.IsNA(class) { // 1.10 and 1.1 may be two classes, and NA a third
-			return tablefile.String
+		if t == parquetfile.Float || class != "" && table.IsNA(class) { // 1.10 and 1.1 may be two classes, and NA a third
+			return parquetfile.String
 		}
 	}
 	return t
@@ -147,7 +148,7 @@ func (j *job) writeParquet(ctx context.Context, file io.Writer) error {
 	err := j.eachOutputRow(ctx, func(line int, row []string) error {
 		for i := range converted {
 			if c := &converted[i]; line > 1 && !c.isKnown {
-				*c.cellType = c.cellType.With(c.plain(row, tablefile.Float))
+				*c.cellType = c.cellType.With(c.plain(row, parquetfile.Float))
 			}
 		}
 		return nil
@@ -167,7 +168,7 @@ func (j *job) writeParquet(ctx context.Context, file io.Writer) error {
 			return err
 		}
 		cells := make([]string, len(converted))
-		return j.in.WriteParquet(file, all, func() ([]string, error) {
+		return parquetfile.Write(file, j.in, all, func() ([]string, error) {
 			row, err := next()
 			if err != nil {
 				return nil, err

@@ -1,4 +1,4 @@
-package tablefile
+package parquetfile
 
 import (
 	"fmt"
@@ -8,9 +8,11 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress"
 	"github.com/parquet-go/parquet-go/encoding"
+
+	"caucus/ml/tablefile"
 )
 
-// An OutputColumn is a column for WriteParquet.
+// An OutputColumn is a column for Write.
 type OutputColumn struct {
 	Name string
 	Type CellType // of its cells
@@ -20,17 +22,17 @@ type OutputColumn struct {
 // The writer holds one row group in memory, of about groupBytes.
 const groupBytes = 32 << 20
 
-// WriteParquet writes a Parquet file. next returns a row's cells in the columns that are no copies, and io.EOF after the
-// last row. If t is Parquet, it must have as many rows; otherwise no column may be a copy. The position of t does not matter.
-func (t *Reader) WriteParquet(file io.Writer, columns []OutputColumn, next func() ([]string, error)) (err error) {
+// Write writes a Parquet file. next returns a row's cells in the columns that are no copies, and io.EOF after the
+// last row. If from is Parquet, it must have as many rows; otherwise no column may be a copy. The position of from does not matter.
+func Write(file io.Writer, from *tablefile.Reader, columns []OutputColumn, next func() ([]string, error)) (err error) {
 	defer recoverDamaged(&err)
 	input := &parquetTable{}
-	if rows, ok := t.source.(*parquetRows); ok {
+	if rows, ok := from.Parquet().(*parquetRows); ok {
 		input = &rows.parquetTable
 	}
 	w := &parquetWriter{fields: input.outputFields(columns), next: next, values: make([][]parquet.Value, len(columns))}
 	w.Writer = parquet.NewWriter(file, input.writerOptions(w.fields)...)
-	if t.IsParquet() {
+	if from.IsParquet() {
 		err = w.copyTable(input)
 	} else {
 		err = w.writeCells()

@@ -1,4 +1,5 @@
-package tablefile
+// Package xlsxfile reads Excel workbooks. Importing it lets package tablefile open them.
+package xlsxfile
 
 import (
 	"bytes"
@@ -13,9 +14,11 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"caucus/internal/advice"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
+
+func init() { tablefile.RegisterXLSX(open) }
 
 // sheetRows reads the rows of one sheet.
 type sheetRows struct {
@@ -30,37 +33,38 @@ type sheetRows struct {
 	fractions map[int]bool     // the columns that show 0.12 as 12%
 }
 
-// openSheet opens an .xlsx file, and returns the rows of the sheet that holds the table.
-func openSheet(t *Reader, packed []byte) (_ *sheetRows, err error) {
+// open is a tablefile.SheetOpener.
+func open(packed []byte, name string, limit int64) (_ tablefile.Sheet, guessed string, err error) {
 	defer func() {
 		if problem := recover(); problem != nil { // excelize panics if a part of the workbook is missing
 			err = fmt.Errorf("this .xlsx file lacks a part (%v): open it in a spreadsheet and save it again, or as CSV", problem)
 		}
 	}()
-	limit := unpackedLimit(t.file.read)
 	f, err := excelize.OpenReader(bytes.NewReader(packed), excelize.Options{UnzipSizeLimit: limit, UnzipXMLSizeLimit: limit})
 	if err != nil {
-		return nil, fmt.Errorf("this is not a readable .xlsx file (%w): if it is a zip file, unpack it; otherwise save the spreadsheet as CSV", err)
+		return nil, "", fmt.Errorf("this is not a readable .xlsx file (%w): if it is a zip file, unpack it; otherwise save the spreadsheet as CSV", err)
 	}
 	if err := plainFormats(f); err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	sheets := f.GetSheetList()
-	if name := t.layout.Sheet; name != "" {
+	if name != "" {
 		i := slices.IndexFunc(sheets, func(s string) bool { return strings.EqualFold(s, strings.TrimSpace(name)) })
 		if i < 0 {
-			return nil, fmt.Errorf("there is no sheet %q: choose one of %s", name, strings.Join(sheets, ", "))
+			return nil, "", fmt.Errorf("there is no sheet %q: choose one of %s", name, strings.Join(sheets, ", "))
 		}
-		return newSheetRows(f, sheets[i])
+		rows, err := newSheetRows(f, sheets[i])
+		return rows, "", err
 	}
 	if len(sheets) == 0 {
-		return nil, errors.New("the spreadsheet has no sheet")
+		return nil, "", errors.New("the spreadsheet has no sheet")
 	}
 	i := findSheet(f, sheets)
 	if len(sheets) > 1 {
-		t.note("Read the sheet %s. %s", sheets[i], advice.ChooseSheet)
+		guessed = sheets[i]
 	}
-	return newSheetRows(f, sheets[i])
+	rows, err := newSheetRows(f, sheets[i])
+	return rows, guessed, err
 }
 
 func newSheetRows(f *excelize.File, sheet string) (*sheetRows, error) {
@@ -107,8 +111,12 @@ func findSheet(f *excelize.File, sheets []string) (best int) {
 // cells. data is how many of those look like data: they have a number, or all their texts occur in earlier rows.
 func (s *sheetRows) firstRows() (wide, data int) {
 	seen := map[string]bool{}
-	for r := s.next(); r.err == nil && r.line <= 100; r = s.next() {
-		cells, before := filled(r.cells), len(seen)
+	for {
+		row, line, err := s.Next()
+		if err != nil || line > 100 {
+			return wide, data
+		}
+		cells, before := tablefile.Filled(row), len(seen)
 		if len(cells) < 2 {
 			continue
 		}
@@ -119,20 +127,26 @@ func (s *sheetRows) firstRows() (wide, data int) {
 			data++
 		}
 	}
-	return wide, data
 }
 
-func (s *sheetRows) next() row {
+// Progress implements tablefile.Sheet.
+func (s *sheetRows) Progress() float64 { return float64(s.line) / float64(s.last) }
+
+// HasFractions implements tablefile.Sheet.
+func (s *sheetRows) HasFractions(column int) bool { return s.fractions[column] }
+
+// Next implements tablefile.Sheet.
+func (s *sheetRows) Next() (cells []string, line int, err error) {
 	if !s.rows.Next() {
 		if err := s.rows.Error(); err != nil {
-			return row{err: fmt.Errorf("the spreadsheet is damaged or truncated: %w", err)}
+			return nil, 0, fmt.Errorf("the spreadsheet is damaged or truncated: %w", err)
 		}
-		return row{err: io.EOF}
+		return nil, 0, io.EOF
 	}
 	s.line++
-	cells, err := s.rows.Columns()
+	cells, err = s.rows.Columns()
 	if err != nil {
-		return row{err: fmt.Errorf("row %d of the spreadsheet cannot be read: %w", s.line, err)}
+		return nil, 0, fmt.Errorf("row %d of the spreadsheet cannot be read: %w", s.line, err)
 	}
 	for i, cell := range cells {
 		if number, ok := strings.CutSuffix(cell, dateMark); ok {
@@ -149,7 +163,7 @@ func (s *sheetRows) next() row {
 	}
 	s.width = len(cells)
 	s.fill(cells)
-	return row{cells: cells, line: s.line}
+	return cells, s.line, nil
 }
 
 // Excel stores dates and times as numbers: only their format tells what they are.

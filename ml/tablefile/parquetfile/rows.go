@@ -1,4 +1,4 @@
-package tablefile
+package parquetfile
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
 // blockCells is about how many cells are decoded at once. They fit into the processor's cache.
@@ -17,7 +18,7 @@ const blockCells = 8192
 // parquetRows reads a parquetTable. It holds one page of each column, and one block of rows.
 type parquetRows struct {
 	parquetTable
-	layout Layout
+	layout tablefile.Layout
 
 	opened  int           // number of parts that were opened
 	groups  []rowGroup    // the remaining ones of the last of these
@@ -25,26 +26,29 @@ type parquetRows struct {
 	block   []table.Value // the decoded rows that were not yet returned, one after another
 	skipped map[int]bool  // columns that are not decoded
 	done    int64         // number of decoded rows
-	bytes   int           // total size of the cells that next has returned
+	bytes   int           // total size of the cells that Next has returned
 }
 
-func (p *parquetRows) next() row {
-	r := nextSpelled(p)
+// Next implements tablefile.Parquet.
+func (p *parquetRows) Next() ([]string, error) {
+	raw, err := p.NextRaw()
+	cells := table.SpellAll(make([]string, 0, len(raw)), raw)
 	if p.layout.Streamed {
-		return r
+		return cells, err
 	}
-	for _, cell := range r.cells {
+	for _, cell := range cells {
 		p.bytes += 1 + len(cell)
 	}
-	if p.bytes > maxUnpacked {
-		return row{err: errTooLarge}
+	if p.bytes > tablefile.MaxUnpacked {
+		return nil, errTooLarge
 	}
-	return r
+	return cells, err
 }
 
-var errTooLarge = fmt.Errorf("this Parquet file exceeds %d MB when decompressed: save it as CSV", maxUnpacked>>20)
+var errTooLarge = fmt.Errorf("this Parquet file exceeds %d MB when decompressed: save it as CSV", tablefile.MaxUnpacked>>20)
 
-func (p *parquetRows) nextRaw() (raw []table.Value, err error) {
+// NextRaw implements tablefile.Parquet.
+func (p *parquetRows) NextRaw() (raw []table.Value, err error) {
 	if len(p.block) == 0 {
 		if p.block, err = p.readBlock(nil); err != nil {
 			return nil, err
@@ -97,9 +101,9 @@ func (p *parquetRows) nextGroup() (err error) {
 	return nil
 }
 
-// scan gives each column the evidence for its form. A column of declared numbers is read only until that is certain:
+// Scan gives each column the evidence for its form. A column of declared numbers is read only until that is certain:
 // it has a value, and a decimal point if it can have one, which settles ambiguous text in other columns.
-func (p *parquetRows) scan(columns []*table.Column) (err error) {
+func (p *parquetRows) Scan(columns []*table.Column) (err error) {
 	var block []table.Value
 	p.skipped = map[int]bool{}
 	for size := 0; len(p.skipped) < len(columns); {
@@ -125,7 +129,7 @@ func (p *parquetRows) scan(columns []*table.Column) (err error) {
 				}
 			}
 		}
-		if !p.layout.Streamed && size > maxUnpacked {
+		if !p.layout.Streamed && size > tablefile.MaxUnpacked {
 			return errTooLarge
 		}
 	}
@@ -149,7 +153,7 @@ func (g *groupReader) read(columns []parquetColumn, skipped map[int]bool, spare 
 	width := len(columns)
 	rows := int(min(int64(len(g.buffer)), g.NumRows()-g.done))
 	block = slices.Grow(spare[:0], rows*width)[:rows*width]
-	if g.bytes += int64(len(block)); g.bytes > maxUnpacked {
+	if g.bytes += int64(len(block)); g.bytes > tablefile.MaxUnpacked {
 		return nil, groupTooLarge(g.bytes)
 	}
 	for j := range columns {
@@ -182,7 +186,7 @@ func (g *groupReader) readColumn(c *parquetColumn, rows int, into []table.Value,
 		}
 		for _, v := range g.buffer[:n] {
 			raw := c.raw(v)
-			if g.bytes += int64(raw.TextSize()); g.bytes > maxUnpacked {
+			if g.bytes += int64(raw.TextSize()); g.bytes > tablefile.MaxUnpacked {
 				return groupTooLarge(g.bytes)
 			}
 			into[row*stride] = raw

@@ -1,4 +1,4 @@
-package tablefile
+package parquetfile
 
 import (
 	"encoding/json"
@@ -64,12 +64,6 @@ func (r rangeIndex) len() int64 {
 		return max(0, (r.Stop-r.Start+r.Step+1)/r.Step)
 	}
 	return 0
-}
-
-// IsRangeIndex reports whether a column is the RangeIndex of a Parquet file, and so not one of the file's own columns.
-func (t *Reader) IsRangeIndex(column int) bool {
-	rows, ok := t.source.(*parquetRows)
-	return ok && rows.columns[column].isRange
 }
 
 // pandasMetadata adapts the pandas metadata of f, which has the index and the dtypes, to a copy with more columns. In

@@ -1,4 +1,4 @@
-package tablefile
+package xlsxfile
 
 import (
 	"bytes"
@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/xuri/excelize/v2"
+
+	"caucus/ml/tablefile"
 )
 
 // A merged cell spans several rows. The file has its value only in the first one.
@@ -71,7 +73,7 @@ func (s *sheetRows) fill(cells []string) {
 			s.above[m.column] = m
 		}
 	}
-	if len(s.above) == 0 || isEmpty(cells) { // leave an empty row empty: it is only the lower part of a tall merged row
+	if len(s.above) == 0 || tablefile.IsEmpty(cells) { // leave an empty row empty: it is only the lower part of a tall merged row
 		return
 	}
 	for column, m := range s.above {

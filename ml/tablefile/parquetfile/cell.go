@@ -1,4 +1,4 @@
-package tablefile
+package parquetfile
 
 import (
 	"cmp"
@@ -133,4 +133,17 @@ func wholeNumber(v parquet.Value) *big.Int {
 		n.Sub(n, new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))))
 	}
 	return n
+}
+
+// timeZone returns the zone that Arrow names, such as Europe/Oslo or +05:30. For one that this machine does not know, it
+// returns UTC: the timestamps then still denote the right instant.
+func timeZone(name string) *time.Location {
+	if t, err := time.Parse("-07:00", name); err == nil {
+		_, offset := t.Zone()
+		return time.FixedZone(name, offset)
+	}
+	if zone, err := time.LoadLocation(name); err == nil {
+		return zone
+	}
+	return time.UTC
 }

@@ -1,4 +1,4 @@
-package tablefile
+package parquetfile
 
 import (
 	"bytes"
