@@ -1,4 +1,4 @@
-package privacy
+package privacy_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/centroids"
+	"caucus/node/privacy"
 	"caucus/node/team"
 )
 
@@ -18,29 +19,29 @@ func TestTheLendingSentenceNamesWhatItCounts(t *testing.T) {
 		"all text categories, even those of a single person (your model has 3)": {nil},
 	} {
 		card := ml.Card{Columns: []ml.Column{ward}}.CountingPersons(persons)
-		if got := InCopy(card, nil, 10); !strings.Contains(got, want) {
+		if got := privacy.InCopy(card, nil, 10); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
 func TestTheReportSuitsItsNode(t *testing.T) {
-	grouped := func(least int) Facts {
-		return Facts{Card: team.Card{Card: ml.Card{Least: least}, Groups: &centroids.Set{}}}
+	grouped := func(least int) privacy.Facts {
+		return privacy.Facts{Card: team.Card{Card: ml.Card{Least: least}, Groups: &centroids.Set{}}}
 	}
 	for _, c := range []struct {
 		name  string
-		facts Facts
+		facts privacy.Facts
 		text  string
 		want  bool
 	}{
 		{"large groups have a cost to stop", grouped(10), "as few as 5 rows, instead of 10", true},
 		{"default groups have none", grouped(5), "has a cost", false},
-		{"labelled rows are passed on", Facts{}, "--labels-from", true},
-		{"local ones are not", Facts{Switches: Switches{Here: true}}, "--labels-from", false},
-		{"a table can train another model", Facts{Server: true, HasTable: true}, "model=auto", true},
-		{"a server alone cannot", Facts{Server: true}, "model=auto", false},
-		{"nor can a notebook", Facts{Server: true, HasTable: true, InNotebook: true}, "model=auto", false},
+		{"labelled rows are passed on", privacy.Facts{}, "--labels-from", true},
+		{"local ones are not", privacy.Facts{Switches: privacy.Switches{Here: true}}, "--labels-from", false},
+		{"a table can train another model", privacy.Facts{Server: true, HasTable: true}, "model=auto", true},
+		{"a server alone cannot", privacy.Facts{Server: true}, "model=auto", false},
+		{"nor can a notebook", privacy.Facts{Server: true, HasTable: true, InNotebook: true}, "model=auto", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.facts.Again = func(setting, value string) string { return setting + "=" + value }
@@ -48,5 +49,17 @@ func TestTheReportSuitsItsNode(t *testing.T) {
 				t.Errorf("want %q to occur: %t, in %s", c.text, c.want, got)
 			}
 		})
+	}
+}
+
+func TestTheSheetHasNoFigureThatWasNotMeasured(t *testing.T) {
+	for want, columns := range map[string][]ml.Column{
+		"values] [name - - ] [town 2 - Ulm]]":           {{Name: "name", Text: true}, {Name: "town", Text: true, Values: []string{"Ulm"}, Hidden: 2}},
+		"values] [a 0 0% no range] [b 0 40% no range]]": {{Name: "a"}, {Name: "b", Tells: 40}},
+	} {
+		facts := privacy.Facts{Card: team.Card{Card: ml.Card{Columns: columns}}, Again: func(_, _ string) string { return "" }}
+		if got := fmt.Sprint(facts.Sheet()); !strings.Contains(got, want) {
+			t.Errorf("the table should end with %s: %s", want, got)
+		}
 	}
 }

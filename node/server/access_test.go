@@ -1,4 +1,4 @@
-package server
+package server_test
 
 import (
 	"net/http"
@@ -6,32 +6,33 @@ import (
 	"testing"
 
 	"github.com/gin-gonic/gin"
+
+	"caucus/node/server"
+	"caucus/node/team"
 )
 
 func TestAccessRules(t *testing.T) {
-	var none Access
+	var none server.Access
 	for name, c := range map[string]struct {
-		access          Access
+		access          server.Access
 		membersOnly     bool
 		stranger, owner int
 	}{
 		"no rule":                  {none, false, 403, 403},
-		"unknown rule":             {LocalOwner + 1, false, 403, 403},
-		"always open":              {AlwaysOpen, true, 200, 200},
-		"public":                   {Public, false, 200, 200},
-		"public, members only":     {Public, true, 401, 200},
-		"monitor":                  {Monitor, true, 401, 200},
-		"owner":                    {Owner, false, 401, 200},
-		"owner on another machine": {LocalOwner, false, 401, 403},
+		"unknown rule":             {server.LocalOwner + 1, false, 403, 403},
+		"always open":              {server.AlwaysOpen, true, 200, 200},
+		"public":                   {server.Public, false, 200, 200},
+		"public, members only":     {server.Public, true, 401, 200},
+		"monitor":                  {server.Monitor, true, 401, 200},
+		"owner":                    {server.Owner, false, 401, 200},
+		"owner on another machine": {server.LocalOwner, false, 401, 403},
 	} {
-		s := &Server{Password: func() string { return "secret" }}
+		s := &server.Server{Team: &team.Team{}, Password: func() string { return "secret" }}
 		s.MembersOnly = c.membersOnly
-		s.Setup.Change = func(Change) error { return nil }
+		s.Setup.Change = func(server.Change) error { return nil }
 		called := false
 		s.Route("GET /new", c.access, func(*gin.Context) (any, error) { called = true; return "ok", nil })
-		handler := gin.New()
-		handler.Use(s.guardMembersOnly)
-		s.mountRoutes(handler)
+		handler := s.Handler()
 		for password, want := range map[string]int{"wrong": c.stranger, "secret": c.owner} {
 			request, reply := httptest.NewRequest(http.MethodGet, "/new", nil), httptest.NewRecorder()
 			request.Header.Set("Authorization", "Bearer "+password)

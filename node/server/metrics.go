@@ -15,81 +15,82 @@ import (
 	"caucus/node/team"
 )
 
-// A metric describes one of the node's own metrics. docs/reference/metrics.md is generated from these.
-type metric struct {
-	name, kind, help string
-	labels           []string
+// A Metric describes one of the node's own metrics. docs/reference/metrics.md is generated from these.
+type Metric struct {
+	Name, Kind, Help string
+	Labels           []string
 }
 
 var (
-	requestsMetric = metric{
+	requestsMetric = Metric{
 		"caucus_http_requests_total", "counter",
 		"HTTP requests, by route pattern and status code. The web UI and unknown paths have the route other.",
 		[]string{"route", "code"},
 	}
-	durationsMetric = metric{
+	durationsMetric = Metric{
 		"caucus_http_request_duration_seconds", "histogram",
 		"Duration of HTTP requests, except /gossip and open-ended streams, such as /events and /monitor.",
 		[]string{"route"},
 	}
-	roundsMetric = metric{
+	roundsMetric = Metric{
 		"caucus_rounds_total", "counter",
 		"Voting rounds for this node's clients, by status: ok, partial, minority, single, tie or unsure. " +
 			"Unlike in a reply, it ignores members that were left out on purpose, as with the option here.",
 		[]string{"status"},
 	}
-	roundSecondsMetric = metric{
+	roundSecondsMetric = Metric{
 		"caucus_round_duration_seconds", "histogram",
 		"Duration of those rounds.", nil,
 	}
-	votesMetric = metric{
+	votesMetric = Metric{
 		"caucus_votes_total", "counter",
 		"Each member's outcome in those rounds: ok, abstain, timeout, offline, error, busy or not asked.",
 		[]string{"member", "outcome"},
 	}
-	membersMetric = metric{
+	membersMetric = Metric{
 		"caucus_members", "gauge",
 		"Members, this node included, by state: online, offline, left (shut down gracefully) or other task.",
 		[]string{"state"},
 	}
-	joinedMetric = metric{
+	joinedMetric = Metric{
 		"caucus_joined", "gauge",
 		"0 while this node fails to join its team, else 1.", nil,
 	}
-	weightMetric = metric{
+	weightMetric = Metric{
 		"caucus_member_weight", "gauge",
 		"Learned weight of a member. The weights add up to 1.",
 		[]string{"member"},
 	}
-	errorMetric = metric{
+	errorMetric = Metric{
 		"caucus_member_error", "gauge",
 		"Mean absolute error of a member on labelled rows. Only in regression.",
 		[]string{"member"},
 	}
-	queueMetric = metric{
+	queueMetric = Metric{
 		"caucus_model_queue_depth", "gauge",
 		"Requests that wait for this node's external model.", nil,
 	}
-	batchMetric = metric{
+	batchMetric = Metric{
 		"caucus_model_batch_rows", "summary",
 		"Rows per call of that model, after merging. The sum divided by the count is the mean batch size.", nil,
 	}
-	shedMetric = metric{
+	shedMetric = Metric{
 		"caucus_model_shed_requests_total", "counter",
 		"Guests' requests that were refused because that model was busy.", nil,
 	}
-	recordsMetric = metric{
+	recordsMetric = Metric{
 		"caucus_gossip_records_total", "counter",
 		"Gossiped rounds received from peers, by result: accepted, duplicate, invalid or rate_limited.",
 		[]string{"result"},
 	}
-	buildMetric = metric{
+	buildMetric = Metric{
 		"caucus_build_info", "gauge",
 		"Always 1. The label has the node's Caucus version.",
 		[]string{"version"},
 	}
 
-	allMetrics = []metric{
+	// Metrics lists the node's own metrics.
+	Metrics = []Metric{
 		requestsMetric, durationsMetric, roundsMetric, roundSecondsMetric, votesMetric,
 		membersMetric, joinedMetric, weightMetric, errorMetric,
 		queueMetric, batchMetric, shedMetric, recordsMetric, buildMetric,
@@ -107,21 +108,21 @@ var (
 	voteOutcomes = []string{api.OK, api.Abstain, api.Timeout, api.Offline, api.Error, api.Busy, api.NotAsked}
 )
 
-func (m metric) counter() *prometheus.CounterVec {
-	return prometheus.NewCounterVec(prometheus.CounterOpts{Name: m.name, Help: m.help}, m.labels)
+func (m Metric) counter() *prometheus.CounterVec {
+	return prometheus.NewCounterVec(prometheus.CounterOpts{Name: m.Name, Help: m.Help}, m.Labels)
 }
 
-func (m metric) histogram() *prometheus.HistogramVec {
-	return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: m.name, Help: m.help}, m.labels)
+func (m Metric) histogram() *prometheus.HistogramVec {
+	return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: m.Name, Help: m.Help}, m.Labels)
 }
 
 // sample returns the current value of a metric that is read at each scrape.
-func (m metric) sample(kind prometheus.ValueType, value float64, labels ...string) prometheus.Metric {
+func (m Metric) sample(kind prometheus.ValueType, value float64, labels ...string) prometheus.Metric {
 	return prometheus.MustNewConstMetric(m.description(), kind, value, labels...)
 }
 
-func (m metric) description() *prometheus.Desc {
-	return prometheus.NewDesc(m.name, m.help, m.labels, nil)
+func (m Metric) description() *prometheus.Desc {
+	return prometheus.NewDesc(m.Name, m.Help, m.Labels, nil)
 }
 
 // metrics collects what GET /metrics serves. No feature values are in it.
@@ -148,7 +149,7 @@ func newMetrics(s *Server) *metrics {
 		m.rounds.WithLabelValues(status)
 	}
 	votes := prometheus.CollectorFunc(func(values chan<- prometheus.Metric) { m.collectVotes(s.Team.Now(), values) })
-	joined := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: joinedMetric.name, Help: joinedMetric.help}, s.joined)
+	joined := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: joinedMetric.Name, Help: joinedMetric.Help}, s.joined)
 	m.registry.MustRegister(m.requests, m.durations, m.rounds, roundSeconds, votes, joined,
 		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters),
 		prometheus.CollectorFunc(s.queueMetrics),

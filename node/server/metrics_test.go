@@ -37,7 +37,7 @@ const metricsFooter = "\nThe node also exports the standard `go_*` and `process_
 func TestMetricsReference(t *testing.T) {
 	const path = "../../docs/reference/metrics.md"
 	page := strings.ReplaceAll(metricsHeader, "~", "`")
-	for _, m := range server.Metrics() {
+	for _, m := range server.Metrics {
 		labels := ""
 		if m.Labels != nil {
 			labels = "`" + strings.Join(m.Labels, "`, `") + "`"
@@ -65,7 +65,7 @@ func testServedMetricsAreDocumented(t *simulation.T) {
 	_, text := ask(t, n, "GET", "/metrics", "", "Authorization: Bearer "+password)
 	served := regexp.MustCompile(`(?m)^# TYPE caucus_.*`).FindAllString(text, -1)
 	var documented []string
-	for _, m := range server.Metrics() {
+	for _, m := range server.Metrics {
 		if m.Name != "caucus_member_error" { // only in regression
 			documented = append(documented, "# TYPE "+m.Name+" "+m.Kind)
 		}
