@@ -12,7 +12,7 @@ import (
 
 func asAdmin(c *cluster.Config) { c.Admin = true }
 
-func TestOnlyTheAdministratorsWholeSignatureCounts(t *testing.T) {
+func TestRemovalNeedsValidAdministratorSignature(t *testing.T) {
 	type removal = map[string]any
 	for name, c := range map[string]struct {
 		change   func(r, own, elsewhere removal) removal
@@ -47,7 +47,7 @@ func TestOnlyTheAdministratorsWholeSignatureCounts(t *testing.T) {
 	}
 }
 
-func TestAMemberListRemovesOnlyWhomTheAdministratorHasSigned(t *testing.T) {
+func TestMemberListAppliesOnlyAdminSignedRemovals(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		ana := start(t, root, "ana", asAdmin)
@@ -66,7 +66,7 @@ func TestAMemberListRemovesOnlyWhomTheAdministratorHasSigned(t *testing.T) {
 	})
 }
 
-func TestARemovalAmongEqualsClaimsNothing(t *testing.T) {
+func TestRemovalCannotClaimAdminRoleInTeamWithoutAdmin(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		ana, bo, cy, eve := start(t, root, "ana"), start(t, root, "bo"), start(t, root, "cy"), start(t, root, "eve")

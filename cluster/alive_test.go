@@ -24,7 +24,7 @@ func startTeam(t *simulation.T, size int) (nodes []*node, hosts []*simulation.Ho
 }
 
 // memberlist tries the members in a random order, and most of these have no session that could fail.
-func TestACutIsNoticedAlsoIfOthersWereJustKilled(t *testing.T) {
+func TestPartitionIsDetectedAfterOtherMembersCrash(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		nodes, hosts := startTeam(t, 12)
 		for _, n := range nodes[2:] {
@@ -41,7 +41,7 @@ func TestACutIsNoticedAlsoIfOthersWereJustKilled(t *testing.T) {
 }
 
 // After a cut, memberlist is slow for a while.
-func TestEachOfManyCutsIsNoticedWithinAMinute(t *testing.T) {
+func TestRepeatedPartitionsAreEachDetectedWithinAMinute(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		nodes, hosts := startTeam(t, 6)
 		for range 8 {

@@ -71,7 +71,7 @@ func (r roster) expectTeam(names string) {
 	}
 }
 
-func TestCatchingUp(t *testing.T) {
+func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 	for name, test := range map[string]func(roster){
 		"a sleeper gets the token after several removals": func(r roster) {
 			r.sleep("bo")

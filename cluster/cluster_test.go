@@ -85,9 +85,11 @@ func testRelay(t *simulation.T) {
 
 // The next day, any two nodes find each other without a link, in any order, also if they were
 // killed and have other ports now.
-func TestNextDay(t *testing.T) { simulation.Run(t, testNextDay) }
+func TestNodesReconnectAfterRestartWithoutLink(t *testing.T) {
+	simulation.Run(t, testNodesReconnectAfterRestartWithoutLink)
+}
 
-func testNextDay(t *simulation.T) {
+func testNodesReconnectAfterRestartWithoutLink(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ana.invite(ben, cy)
@@ -124,9 +126,9 @@ func testOffline(t *simulation.T) {
 }
 
 // A split heals by itself, also after memberlist has given up on the other half.
-func TestSplit(t *testing.T) { simulation.Run(t, testSplit) }
+func TestPartitionHeals(t *testing.T) { simulation.Run(t, testPartitionHeals) }
 
-func testSplit(t *simulation.T) {
+func testPartitionHeals(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -175,9 +177,9 @@ func testRemove(t *simulation.T) {
 
 // Two nodes with copies of one state folder: the second one says what is wrong, and the others
 // go on with the first.
-func TestSameKey(t *testing.T) { simulation.Run(t, testSameKey) }
+func TestDuplicateNodeKeyIsReported(t *testing.T) { simulation.Run(t, testDuplicateNodeKeyIsReported) }
 
-func testSameKey(t *simulation.T) {
+func testDuplicateNodeKeyIsReported(t *simulation.T) {
 	root, copied := t.TempDir(), t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -210,9 +212,11 @@ func (l lines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestTell(t *testing.T) { simulation.Run(t, testTell) }
+func TestMessagesAndModelChangesReachPeer(t *testing.T) {
+	simulation.Run(t, testMessagesAndModelChangesReachPeer)
+}
 
-func testTell(t *simulation.T) {
+func testMessagesAndModelChangesReachPeer(t *simulation.T) {
 	root := t.TempDir()
 	heard := make(chan string, 1)
 	ana := start(t, root, "ana")

@@ -16,9 +16,11 @@ import (
 )
 
 // Cy is away while ben is removed, and dan still is when cy gets the new link.
-func TestNewLink(t *testing.T) { simulation.Run(t, testNewLink) }
+func TestRejoinWithNewLinkForgetsRemovedMember(t *testing.T) {
+	simulation.Run(t, testRejoinWithNewLinkForgetsRemovedMember)
+}
 
-func testNewLink(t *simulation.T) {
+func testRejoinWithNewLinkForgetsRemovedMember(t *simulation.T) {
 	for from, keepsDan := range map[string]bool{"ana": true, "newcomer": true, "stranger": false} {
 		root := t.TempDir()
 		ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
@@ -43,9 +45,11 @@ func testNewLink(t *simulation.T) {
 }
 
 // Ben is away while cy is removed. Then ana and ben refuse each other, and both know who is behind.
-func TestWhoHasTheOldLink(t *testing.T) { simulation.Run(t, testWhoHasTheOldLink) }
+func TestBothPeersKnowWhoseTokenIsOutdated(t *testing.T) {
+	simulation.Run(t, testBothPeersKnowWhoseTokenIsOutdated)
+}
 
-func testWhoHasTheOldLink(t *simulation.T) {
+func testBothPeersKnowWhoseTokenIsOutdated(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ana.invite(ben, cy)
@@ -64,9 +68,11 @@ func testWhoHasTheOldLink(t *simulation.T) {
 }
 
 // Ben leaves while ana is away. That gives her team no new link.
-func TestWhoHasLeftHasNoNewLink(t *testing.T) { simulation.Run(t, testWhoHasLeftHasNoNewLink) }
+func TestDepartedMembersTokenIsNotTakenAsNewer(t *testing.T) {
+	simulation.Run(t, testDepartedMembersTokenIsNotTakenAsNewer)
+}
 
-func testWhoHasLeftHasNoNewLink(t *simulation.T) {
+func testDepartedMembersTokenIsNotTakenAsNewer(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -105,7 +111,7 @@ func testOnChange(t *simulation.T) {
 }
 
 // A node may be killed at any moment after that.
-func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
+func TestRemoveAndLeaveArePersistedImmediately(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		ana, bo, cy := start(t, root, "ana"), start(t, root, "bo"), start(t, root, "cy")
@@ -123,7 +129,7 @@ func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
 }
 
 // Else its card could be deleted first. After a kill, the node would keep a copy of somebody whom it does not list.
-func TestAMemberIsKnownUntilItIsGoneFromTheDisk(t *testing.T) {
+func TestMemberStaysKnownUntilRemovalIsPersisted(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		var beforeWrite atomic.Pointer[func()]
 		disk := t.Local.Machine.Disk
@@ -147,7 +153,7 @@ func TestAMemberIsKnownUntilItIsGoneFromTheDisk(t *testing.T) {
 }
 
 // A teammate may have fetched the rows in between.
-func TestAChangeAndItsUndoAreNews(t *testing.T) {
+func TestUndoneLabelsChangeStillUpdatesDigest(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		ana, bo := start(t, root, "ana"), start(t, root, "bo")

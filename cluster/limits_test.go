@@ -58,9 +58,11 @@ func testTunnel(t *simulation.T) {
 }
 
 // Members that others only talk about change nothing.
-func TestMadeUpMembers(t *testing.T) { simulation.Run(t, testMadeUpMembers) }
+func TestForgedAliveMessagesAddNoMembers(t *testing.T) {
+	simulation.Run(t, testForgedAliveMessagesAddNoMembers)
+}
 
-func testMadeUpMembers(t *simulation.T) {
+func testForgedAliveMessagesAddNoMembers(t *simulation.T) {
 	root := t.TempDir()
 	ana, liar := start(t, root, "ana"), start(t, root, "liar")
 	liar.join(ana)
@@ -96,9 +98,11 @@ func (n *node) sayAlive(id identity.ID, incarnation, version uint32) {
 
 // A member says that another one has a different name and is dead, so that memberlist believes it
 // for good.
-func TestLiesAboutAMember(t *testing.T) { simulation.Run(t, testLiesAboutAMember) }
+func TestForgedDeadMessageLeavesMemberOnline(t *testing.T) {
+	simulation.Run(t, testForgedDeadMessageLeavesMemberOnline)
+}
 
-func testLiesAboutAMember(t *simulation.T) {
+func testForgedDeadMessageLeavesMemberOnline(t *simulation.T) {
 	root := t.TempDir()
 	ana, ben, liar := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "liar")
 	ana.invite(ben, liar)
@@ -187,7 +191,7 @@ func TestGoroutinesEnd(t *testing.T) {
 
 // Strangers hold connections without a proof. A new member gets in all the same, and nodes that start on this
 // machine do not count as strangers.
-func TestStrangersGiveWay(t *testing.T) {
+func TestUnauthenticatedConnectionsDoNotBlockJoin(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")

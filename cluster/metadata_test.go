@@ -10,7 +10,7 @@ import (
 	"caucus/cluster/identity"
 )
 
-func TestLateNewsOfAModelChangeNothing(t *testing.T) {
+func TestStaleModelVersionIsIgnored(t *testing.T) {
 	var k peerState
 	for _, update := range []struct {
 		what          string
@@ -31,7 +31,7 @@ func TestLateNewsOfAModelChangeNothing(t *testing.T) {
 }
 
 // Teammates can still gossip what a member said before its restart. A node that has just started must not believe them.
-func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
+func TestGossipFromBeforeRestartIsIgnored(t *testing.T) {
 	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{"bo": {met: true}}}}
 	gossip := func(version int) func() {
 		meta := fmt.Appendf(nil, `{"version":%d}`, version)
@@ -55,7 +55,7 @@ func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
 	}
 }
 
-func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
+func TestStaleLabelsDigestIsIgnored(t *testing.T) {
 	var k peerState
 	for _, update := range []struct {
 		what          string

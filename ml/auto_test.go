@@ -24,7 +24,7 @@ func byRule(t *testing.T, rows int, rule func(a, b, luck float64) any) *dataset.
 	return read(t, string(file), dataset.Options{Label: "answer"})
 }
 
-func TestAutoChooses(t *testing.T) {
+func TestAutoChoosesLinearModelOnlyForLinearData(t *testing.T) {
 	m := fitted(t, byRule(t, 200, func(a, b, _ float64) any { return 3*a - b }), train.Auto)
 	if off := m.Card().Number.Error; m.MadeOf() != "one linear model" || off > 0.02 {
 		t.Errorf("a line: %s is off by %.3f", m.MadeOf(), off)
@@ -36,7 +36,7 @@ func TestAutoChooses(t *testing.T) {
 }
 
 // Each word is so rare that only bayes learns from it.
-func TestAutoReadsTextsAsBayesDoes(t *testing.T) {
+func TestAutoClassifiesTextWithRareWords(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	messages := func() *dataset.Dataset {
 		file := "kind,message"
@@ -56,7 +56,7 @@ func TestAutoReadsTextsAsBayesDoes(t *testing.T) {
 	}
 }
 
-func TestOddTablesAreLearnt(t *testing.T) {
+func TestAutoTrainsOnDegenerateTables(t *testing.T) {
 	for _, c := range []struct{ name, as, rows string }{
 		{"two rows", "", "1.5,x 2.5,y"},
 		{"two numbers", dataset.AsNumber, "1.5,3 2.5,4"},
@@ -103,7 +103,7 @@ func TestAutoHasNoParameters(t *testing.T) {
 type foreign struct{ ml.Model }
 
 // The best possible accuracy on new rows is 75 %. A forest scores far higher on its training rows.
-func TestUnseenAnswers(t *testing.T) {
+func TestCrossValPredictIsOutOfFoldAndCalibrated(t *testing.T) {
 	rule := func(a, _, luck float64) any { return a > luck }
 	small, large := byRule(t, 300, rule), byRule(t, 25_000, rule)
 	forest := fitted(t, small, "randforest")
@@ -137,7 +137,7 @@ func TestUnseenAnswers(t *testing.T) {
 	}
 }
 
-func TestAModelHasOneAccuracy(t *testing.T) {
+func TestCardAccuracyEqualsOutOfFoldAccuracy(t *testing.T) {
 	table := byRule(t, 200, func(a, _, luck float64) any { return a > luck })
 	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)

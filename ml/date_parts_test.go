@@ -12,7 +12,7 @@ import (
 	"caucus/ml/train"
 )
 
-func TestHourWeekdayAndMonth(t *testing.T) {
+func TestCalendarFeaturesAreAddedOnlyIfPredictive(t *testing.T) {
 	for _, test := range []struct {
 		want string
 		days int

@@ -13,7 +13,7 @@ import (
 	"caucus/ml/table"
 )
 
-func TestUnusualRows(t *testing.T) {
+func TestModelAbstainsOnlyOnUnusableRows(t *testing.T) {
 	m := fitted(t, read(t, passengers(200), dataset.Options{Label: "Survived"}), "knn")
 	for _, test := range []struct {
 		name            string
@@ -40,8 +40,8 @@ func TestUnusualRows(t *testing.T) {
 	}
 }
 
-// TestFarRows has prices, a few of which are much higher than all others.
-func TestFarRows(t *testing.T) {
+// TestModelAbstainsOnValuesFarOutsideTrainingRange has prices, a few of which are much higher than all others.
+func TestModelAbstainsOnValuesFarOutsideTrainingRange(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	prices := func(rows int) *dataset.Dataset {
 		file := "price,weight,label\n"
@@ -73,8 +73,8 @@ func TestFarRows(t *testing.T) {
 	}
 }
 
-// TestPartOfARowIsEnough asks with one of four columns.
-func TestPartOfARowIsEnough(t *testing.T) {
+// TestModelPredictsWithMostFeaturesMissing asks with one of four columns.
+func TestModelPredictsWithMostFeaturesMissing(t *testing.T) {
 	table := dataset.Iris()
 	rows := rowsOf(table)
 	for _, row := range rows {
@@ -93,7 +93,7 @@ func TestPartOfARowIsEnough(t *testing.T) {
 	}
 }
 
-func TestNotesForTheAsker(t *testing.T) {
+func TestInvalidInputValuesGetANote(t *testing.T) {
 	card := fitted(t, read(t, passengers(100), dataset.Options{Label: "Survived"}), "knn").Card()
 	for _, test := range []struct {
 		column string
@@ -118,7 +118,7 @@ func TestNotesForTheAsker(t *testing.T) {
 	}
 }
 
-func TestTextsThatOnlyTheColumnCanRead(t *testing.T) {
+func TestReadTextsParsesWithEachColumnsFormat(t *testing.T) {
 	card := ml.Card{Columns: []ml.Column{{Name: "pay", Form: table.Form{Comma: true}}, {Name: "size"}, {Name: "town", Text: true}, {Name: "old", Date: "2006-1-2"}}}
 	asked := ml.Row{ml.Parse("2.155"), ml.Parse("2.155"), ml.Parse("2.155"), ml.Parse("2.1.2023")}
 	if got := fmt.Sprint(card.ReadTexts([]ml.Row{{ml.Number(1), {}, {}, {}}, asked})); got != "[[1   ] [2155 2.155 2.155 2.1.2023]]" {
@@ -129,8 +129,8 @@ func TestTextsThatOnlyTheColumnCanRead(t *testing.T) {
 	}
 }
 
-// TestManyColumns asks with one strange value among 300, and with many.
-func TestManyColumns(t *testing.T) {
+// TestWideModelToleratesOneOutlierButNotMany asks with one strange value among 300, and with many.
+func TestWideModelToleratesOneOutlierButNotMany(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	file := bytes.NewBufferString("label")
 	for j := range 300 {

@@ -25,7 +25,7 @@ func factsOf(t *testing.T, kind, names string, rows int, line line) *ml.Facts {
 	return card.Facts
 }
 
-func TestColumnsThatGiveTheAnswerAway(t *testing.T) {
+func TestFactsDetectTargetLeakage(t *testing.T) {
 	for name, test := range map[string]struct {
 		want string
 		line func(a, b float64, r *rand.Rand) string // the cells c, d and answer
@@ -77,7 +77,7 @@ func TestColumnsThatGiveTheAnswerAway(t *testing.T) {
 }
 
 // A card names three columns at most, or earlier releases would refuse it.
-func TestALeakOfFourColumns(t *testing.T) {
+func TestFactsDetectLeakageAcrossFourColumns(t *testing.T) {
 	for name, line := range map[string]line{
 		"a sum": func(_ int, r *rand.Rand) string {
 			a, b, c, d := r.IntN(100), r.IntN(100), r.IntN(100), r.IntN(60)
@@ -99,7 +99,7 @@ func TestALeakOfFourColumns(t *testing.T) {
 	}
 }
 
-func TestOneFixedAnswer(t *testing.T) {
+func TestFactsCompareModelWithConstantBaseline(t *testing.T) {
 	for _, effect := range []float64{0, 5} {
 		label := factsOf(t, train.Auto, "x,noise,ill", 200, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf("%.2f,%.2f,%t", effect*float64(i%4/3)+r.NormFloat64(), r.NormFloat64(), i%4 == 3)
@@ -116,7 +116,7 @@ func TestOneFixedAnswer(t *testing.T) {
 	}
 }
 
-func TestRareCases(t *testing.T) {
+func TestFactsReportRecallOfRareClass(t *testing.T) {
 	for effect, want := range map[float64]ml.Rare{0: {}, 0.7: {Ranks: true}, 10: {Found: 30, Ranks: true}} {
 		f := factsOf(t, train.Auto, "x,fell", 600, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf("%.2f,%t", effect*float64(i%20/19)+r.NormFloat64(), i%20 == 19)
@@ -127,7 +127,7 @@ func TestRareCases(t *testing.T) {
 	}
 }
 
-func TestFactsOnCards(t *testing.T) {
+func TestCardFactsAreRedactedAndValidated(t *testing.T) {
 	card := ml.Card{Facts: &ml.Facts{Always: "no", Fixed: 0.9873, Rare: &ml.Rare{Label: "yes", Rows: 8}}}
 	if told := card.Redacted(10).Facts; told.Rare != nil || told.Fixed != 0.99 || card.Redacted(0).Facts.Rare == nil {
 		t.Errorf("others are told %+v", told)
@@ -145,7 +145,7 @@ func TestFactsOnCards(t *testing.T) {
 	}
 }
 
-func TestModelFileOfCounts(t *testing.T) {
+func TestReloadedCountModelIsNonNegativeWithValidIntervals(t *testing.T) {
 	counts := func(_ int, r *rand.Rand) string {
 		a, b := r.Float64(), r.Float64()
 		return fmt.Sprintf("%.2f,%.2f,%.0f", a, b, 300*a*a*b*math.Exp(r.NormFloat64()/3))

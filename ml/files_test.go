@@ -22,8 +22,8 @@ func open(t *testing.T, file string) *dataset.Dataset {
 	return table
 }
 
-// TestFilesAsPeopleHaveThem reads each file, and compares its first row. A forest learns what is in it.
-func TestFilesAsPeopleHaveThem(t *testing.T) {
+// TestRealWorldCellFormatsAreParsed reads each file, and compares its first row. A forest learns what is in it.
+func TestRealWorldCellFormatsAreParsed(t *testing.T) {
 	for _, test := range []struct {
 		file, row string
 		accuracy  float64
@@ -58,7 +58,7 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 	}
 }
 
-func TestSpellingsOfLabels(t *testing.T) {
+func TestClassSpellingsAreMerged(t *testing.T) {
 	for file, want := range map[string]string{
 		"label-in-three-spellings": "[no yes]",
 		"contest-train-from-excel": "[FALSE TRUE]",
@@ -79,8 +79,8 @@ func TestSpellingsOfLabels(t *testing.T) {
 	}
 }
 
-// TestQuestionsAreReadAsTheTableWas types values in the ways of the table, and in others.
-func TestQuestionsAreReadAsTheTableWas(t *testing.T) {
+// TestInputValuesAreParsedLikeTrainingData types values in the ways of the table, and in others.
+func TestInputValuesAreParsedLikeTrainingData(t *testing.T) {
 	for _, test := range []struct{ file, column, values, want string }{
 		{"ages-unknown", "age", "52.5 60", "yes"},
 		{"dates-plain", "when", "2023-03-01 44986 1677628800 1677628800000 19417 2023/3/1 01.03.2023", "early"},
@@ -103,8 +103,8 @@ func TestQuestionsAreReadAsTheTableWas(t *testing.T) {
 	}
 }
 
-// TestOneFileDecidesForItself asks with days first where the table has the year first.
-func TestOneFileDecidesForItself(t *testing.T) {
+// TestInputFileInfersItsOwnDateFormat asks with days first where the table has the year first.
+func TestInputFileInfersItsOwnDateFormat(t *testing.T) {
 	learnt := open(t, "tariff")
 	m := fitted(t, learnt, "randforest")
 	file, err := os.Open("testdata/files/tariff-day-first.csv")

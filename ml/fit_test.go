@@ -41,7 +41,7 @@ func rowsOf(table *dataset.Dataset) []ml.Row {
 	return rows
 }
 
-func TestEveryKindLearnsIris(t *testing.T) {
+func TestEveryModelKindFitsIris(t *testing.T) {
 	table := dataset.Iris()
 	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
@@ -60,7 +60,7 @@ func TestEveryKindLearnsIris(t *testing.T) {
 	}
 }
 
-func TestEveryKindLearnsTexts(t *testing.T) {
+func TestEveryModelKindClassifiesText(t *testing.T) {
 	friends := strings.Fields("home mum lunch later bus sorry love")
 	sellers := strings.Fields("free win prize cash urgent claim now")
 	message := func(words []string, i int) string {
@@ -84,7 +84,7 @@ func TestEveryKindLearnsTexts(t *testing.T) {
 	}
 }
 
-func TestTextsPredictANumberThatIsMostlyTheSame(t *testing.T) {
+func TestTextRegressionWithMostlyConstantTarget(t *testing.T) {
 	for _, usual := range []float64{1, 5} {
 		file := "stars,review\n"
 		for i := range 200 {
@@ -102,7 +102,7 @@ func TestTextsPredictANumberThatIsMostlyTheSame(t *testing.T) {
 	}
 }
 
-func TestRareLabelIsFound(t *testing.T) {
+func TestModelsRecallRareClass(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	made := func(rows int) *dataset.Dataset { // 2 % of the rows are positive
 		file := bytes.NewBufferString("a,b,c,d,e,label\n")
@@ -130,7 +130,7 @@ func TestRareLabelIsFound(t *testing.T) {
 	}
 }
 
-func TestSpellingsOfIris(t *testing.T) {
+func TestIrisVariantsGetCanonicalNames(t *testing.T) {
 	for _, test := range []struct{ header, labels string }{
 		{"sepal length (cm),sepal width (cm),petal length (cm),petal width (cm),target", "0 1 2"},
 		{"Id,SepalLengthCm,SepalWidthCm,PetalLengthCm,PetalWidthCm,Species", "Iris-setosa Iris-versicolor Iris-virginica"},
@@ -152,7 +152,7 @@ func TestSpellingsOfIris(t *testing.T) {
 	}
 }
 
-func TestSavedModelGivesTheSameAnswers(t *testing.T) {
+func TestSaveLoadKeepsPredictionsAndRejectsBadFiles(t *testing.T) {
 	table := read(t, passengers(100), dataset.Options{Label: "Survived"})
 	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
@@ -188,7 +188,7 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 	}
 }
 
-func TestFitStops(t *testing.T) {
+func TestFitFailsOnCancelledContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := train.New(ctx, dataset.Iris(), train.Options{Kind: "knn"}); err == nil {
@@ -220,7 +220,7 @@ func BenchmarkPredict(b *testing.B) {
 	}
 }
 
-func TestNamesFromScikitLearn(t *testing.T) {
+func TestScikitLearnNamesSelectModelKinds(t *testing.T) {
 	for name, want := range map[string]string{
 		"rf": "randforest", "RandomForestClassifier": "randforest", "random_forest": "randforest", "logreg": "linear",
 		"LogisticRegression": "linear", "SVC": "svm", "KNeighborsRegressor": "knn", "GaussianNB": "bayes", "KNN": "knn",
@@ -231,7 +231,7 @@ func TestNamesFromScikitLearn(t *testing.T) {
 	}
 }
 
-func TestDepthOfAForest(t *testing.T) {
+func TestForestRespectsMaxDepth(t *testing.T) {
 	crossed := read(t, madeUp("a,b,same", 200, func(_ int, r *rand.Rand) string {
 		a, b := r.IntN(2), r.IntN(2)
 		return fmt.Sprintf("%d,%d,%t", a, b, a == b)

@@ -21,7 +21,7 @@ func column(write func(n int) string) string {
 	return file
 }
 
-func TestWhatCellsMean(t *testing.T) {
+func TestCellsWithUnitsRangesAndMarkersParseAsNumbers(t *testing.T) {
 	like := func(format string) func(int) string { return func(n int) string { return fmt.Sprintf(format, n) } }
 	inParts := func(format string, size int) func(int) string {
 		return func(n int) string { return fmt.Sprintf(format, n/size, n%size) }
@@ -72,7 +72,7 @@ func TestWhatCellsMean(t *testing.T) {
 	}
 }
 
-func TestWhichColumnsAreTaken(t *testing.T) {
+func TestReadSelectsFeaturesAndTarget(t *testing.T) {
 	levels := "Position,Level,Salary\n"
 	for i := range 10 {
 		levels += fmt.Sprintf("job %c,%d,%d\n", 'a'+i, i+1, 30000+1000*i*i)
@@ -99,14 +99,14 @@ func TestWhichColumnsAreTaken(t *testing.T) {
 	}
 }
 
-func TestABlankOfAWebPage(t *testing.T) {
+func TestNonBreakingSpaceMatchesSpaceInCategories(t *testing.T) {
 	m := fitted(t, read(t, column(func(n int) string { return []string{"Old Mill", "New\u00a0Town"}[n/50] }), dataset.Options{}), "tree")
 	if a := ask(t, m, ml.Row{ml.Text("New Town")}, ml.Row{ml.Text("Old\u00a0Mill")}); a[0].Abstain+a[1].Abstain != "" || a[0].Label != 0 || a[1].Label != 1 {
 		t.Errorf("got %+v", a)
 	}
 }
 
-func TestFewRowsWithManySkewedColumns(t *testing.T) {
+func TestSmallSkewedTableCausesNoAbstentions(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	skewed := func(rows int) *dataset.Dataset {
 		file := strings.Repeat("x,", 80) + "label\n"
@@ -125,7 +125,7 @@ func TestFewRowsWithManySkewedColumns(t *testing.T) {
 	}
 }
 
-func TestWordsStayWordsAmongStrayNumbers(t *testing.T) {
+func TestColumnStaysCategoricalDespiteStrayNumbers(t *testing.T) {
 	file := "size,label\n" + strings.Repeat("small,a\nlarge,b\n", 50)
 	for n := range 12 {
 		file += fmt.Sprintf("%d,a\n", 34+n)
@@ -135,7 +135,7 @@ func TestWordsStayWordsAmongStrayNumbers(t *testing.T) {
 	}
 }
 
-func TestHugeNumbersOpenInFormat3(t *testing.T) {
+func TestModelWithHugeValuesReloadsAndNeedsFormat3(t *testing.T) {
 	file := "far;" + column(func(n int) string { return fmt.Sprintf("%de200;%dh %dm", n, n/10, n%10) })
 	m := reloaded(t, fitted(t, read(t, file, dataset.Options{}), "linear"))
 	if !m.Card().NeedsFormat3() {
@@ -143,7 +143,7 @@ func TestHugeNumbersOpenInFormat3(t *testing.T) {
 	}
 }
 
-func TestCodesAreNoNumbers(t *testing.T) {
+func TestCodeLikeCellsAreNotParsedAsNumbers(t *testing.T) {
 	for _, write := range []func(int) string{
 		func(n int) string { return fmt.Sprintf("%d%c", 1+n%14, "NE"[n/50]) },
 		func(n int) string { return fmt.Sprintf("%d%c", 1+n%6, "DH"[n/50]) },
@@ -156,7 +156,7 @@ func TestCodesAreNoNumbers(t *testing.T) {
 	}
 }
 
-func TestCodesForUnknownGetANote(t *testing.T) {
+func TestMissingValueSentinelsGetANote(t *testing.T) {
 	for _, c := range []struct {
 		code     string
 		from, to int
@@ -186,7 +186,7 @@ func TestCodesForUnknownGetANote(t *testing.T) {
 	}
 }
 
-func TestOddCellsAmongFewDifferentNumbers(t *testing.T) {
+func TestStrayTextInNumericColumnBecomesMissing(t *testing.T) {
 	for rows, odd := range map[int][]string{8: {"about 5.6"}, 36: {"about 5.6"}, 40: {"5.6 or 5.7"}, 60: {"ca. 5", "6?", "lost"}} {
 		file := madeUp("ph,label", rows, func(i int, _ *rand.Rand) string {
 			if i >= 3 && i-3 < len(odd) {
@@ -200,7 +200,7 @@ func TestOddCellsAmongFewDifferentNumbers(t *testing.T) {
 	}
 }
 
-func TestLeftOutCellsWithDigitsAreShown(t *testing.T) {
+func TestUnparsedNumberLikeColumnGetsFormatHint(t *testing.T) {
 	for form, shown := range map[string]bool{"%d yrs %d mos": true, "%dMAR2021:08:%02d:00": true, "%dfa8%df64": false, "%d Oak Road %d": false} {
 		file := madeUp("cell,x,label", 28, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf(form+",%.2f,%d", i+1, i%12, r.Float64(), i%2)
@@ -211,7 +211,7 @@ func TestLeftOutCellsWithDigitsAreShown(t *testing.T) {
 	}
 }
 
-func TestLineBreaksInQuotesBetweenTabs(t *testing.T) {
+func TestTSVHandlesLineBreaksInQuotes(t *testing.T) {
 	rows := strings.Repeat("blue\t2.9\tno\nred\t1.5\tyes\n", 5)
 	for file, want := range map[string]string{
 		"colour\t\"weight\n(in kg)\"\tkept\n" + rows:                                      "colour weight (in kg), 10 rows",

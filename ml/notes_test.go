@@ -36,7 +36,7 @@ func TestTheSameNoteForManyColumnsIsOneNote(t *testing.T) {
 	}
 }
 
-func TestMinusOneOnAScaleIsNoCode(t *testing.T) {
+func TestMinusOneOnAScaleIsNotAMissingValueSentinel(t *testing.T) {
 	for values, isCode := range map[string]bool{
 		"-1 0 0 0 1": false, "-1 0 0 0 0 0 0 1 2": false, "-1 -0.5 0 0 0.5 1": false, "-1 -0.31 0.05 0.2 0.6": false,
 		"-1 0.05 0.1 0.2 0.6": true, "-1 20 30 40 70": true, "-9 0 1": true,
@@ -49,7 +49,7 @@ func TestMinusOneOnAScaleIsNoCode(t *testing.T) {
 	}
 }
 
-func TestTheGuardAgainstFormulasIsNoPartOfACell(t *testing.T) {
+func TestFormulaEscapeApostropheIsStripped(t *testing.T) {
 	plain := "test,x,result\n=a,1,+ve (pcr)\n@b,2,-ve\n=a,3,-ve\n@b,4,'t Hooft\n"
 	guarded := strings.NewReplacer("=", "'=", "@", "'@", "+", "'+", "-", "'-").Replace(plain)
 	a, b := read(t, plain, dataset.Options{}), read(t, guarded, dataset.Options{})

@@ -9,7 +9,7 @@ import (
 	"caucus/ml/dataset"
 )
 
-func TestNumbersAsPeopleReadThem(t *testing.T) {
+func TestNumbersAreRoundedToTheirErrorForDisplay(t *testing.T) {
 	for _, c := range []struct {
 		x, off float64
 		want   string
@@ -31,7 +31,7 @@ func TestNumbersAsPeopleReadThem(t *testing.T) {
 }
 
 // What 0.1.0 took as labels stays so, and what it refused is a number.
-func TestNumberOrLabels(t *testing.T) {
+func TestTaskIsInferredAsRegressionOrClassification(t *testing.T) {
 	column := func(value func(i int) string) string {
 		csv := "a,b,y\n"
 		for i := range 200 {

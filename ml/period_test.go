@@ -11,7 +11,7 @@ import (
 	"caucus/ml/dataset"
 )
 
-func TestAYearWithItsPartIsADate(t *testing.T) {
+func TestYearAndPeriodColumnsFormADate(t *testing.T) {
 	numbers := func(i int) string { return fmt.Sprint(2020+i/12, ",", 1+i%12) }
 	for _, c := range []struct {
 		names string
@@ -58,7 +58,7 @@ func TestLaterMonthsGetAWiderInterval(t *testing.T) {
 	}
 }
 
-func TestAMissingDateIsNoHourOrWeekday(t *testing.T) {
+func TestMissingDatesCreateNoCalendarFeatures(t *testing.T) {
 	table := read(t, madeUp("day,x,label", 200, func(i int, r *rand.Rand) string {
 		if i%10 == 0 {
 			return ",1,lost"

@@ -37,7 +37,7 @@ func visits(column string, name func(person, visit int) string) string {
 
 func code(person, _ int) string { return fmt.Sprint("K", person) }
 
-func TestTwinsAreHeldOutTogether(t *testing.T) {
+func TestDuplicatesAndRowsOfOnePersonShareAFold(t *testing.T) {
 	copies := madeUp("id,age,pulse,sugar,ill", 240, func(i int, _ *rand.Rand) string {
 		r := rand.New(rand.NewPCG(uint64(i%60), 0))
 		return fmt.Sprintf("%d,%d,%d,%.1f,%d", i, 20+r.IntN(60), 50+r.IntN(50), 3+5*r.Float64(), r.IntN(2))
@@ -78,7 +78,7 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 	}
 }
 
-func TestItAdvisesToDropThePersonIfThatKeepsItsRowsTogether(t *testing.T) {
+func TestDropIsAdvisedOnlyIfPersonGroupingSurvives(t *testing.T) {
 	file := visits("Patient (ID)", code)
 	if table := read(t, file, dataset.Options{}); !hasNote(table, "To train without: --drop Patient_ID_") {
 		t.Errorf("no advice: %q", table.Notes)
@@ -91,7 +91,7 @@ func TestItAdvisesToDropThePersonIfThatKeepsItsRowsTogether(t *testing.T) {
 	}
 }
 
-func TestCopiesMakeNoPersonOfAnAge(t *testing.T) {
+func TestDuplicateRowsDoNotMakeAgeAPersonID(t *testing.T) {
 	table := read(t, madeUp("age,pulse,sugar,ill", 96, func(i int, _ *rand.Rand) string {
 		r := rand.New(rand.NewPCG(uint64(i%24), 0))
 		return fmt.Sprintf("%d,%d,%.1f,%d", 20+i%24*2, 50+r.IntN(50), 3+5*r.Float64(), r.IntN(2))
@@ -101,7 +101,7 @@ func TestCopiesMakeNoPersonOfAnAge(t *testing.T) {
 	}
 }
 
-func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
+func TestNaturallyRecurringRowsAreNotGrouped(t *testing.T) {
 	byChance := madeUp("a,b,c,answer", 300, func(_ int, r *rand.Rand) string {
 		a, b := r.IntN(2), r.IntN(2)
 		return fmt.Sprintf("%d,%d,%d,%d", a, b, r.IntN(3), a^b)
@@ -120,7 +120,7 @@ func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
 
 func day(i int) string { return time.Date(2022, 1, 3+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
 
-func TestLaterDates(t *testing.T) {
+func TestTimeBasedSplitDetectsDrift(t *testing.T) {
 	sales := func(rise float64) *dataset.Dataset {
 		return read(t, madeUp("born,day,offer,sales", 200, func(i int, r *rand.Rand) string {
 			offer := r.IntN(2)
@@ -151,7 +151,7 @@ func TestLaterDates(t *testing.T) {
 	}
 }
 
-func TestOnlyLaterDatesAreLater(t *testing.T) {
+func TestIntervalWidensOnlyAfterLastTrainingDate(t *testing.T) {
 	const days = 1103 // until 10 January 2025
 	sales := read(t, madeUp("day,sales", days+1, func(i int, r *rand.Rand) string {
 		return fmt.Sprintf("%s,%.2f", day(i), float64(i)+r.NormFloat64())
@@ -166,7 +166,7 @@ func TestOnlyLaterDatesAreLater(t *testing.T) {
 	}
 }
 
-func TestFewRowsGiveARange(t *testing.T) {
+func TestAccuracyIntervalIsGivenOnlyForFewRows(t *testing.T) {
 	for want, card := range map[string]ml.Card{
 		"[0.76 1.00]": {Accuracy: 1, Tested: 12, Rows: 40},
 		"[0.71 0.87]": {Accuracy: 0.8, Rows: 100}, // a card from release 0.3.0 has no Tested

@@ -14,7 +14,7 @@ func toldColumn(c ml.Column, least int) ml.Column {
 	return ml.Card{Columns: []ml.Column{c}}.Redacted(least).Columns[0]
 }
 
-func TestToldNumbersAreRounded(t *testing.T) {
+func TestRedactionRoundsColumnRanges(t *testing.T) {
 	for _, c := range [][2][3]float64{ // smallest, middle and largest
 		{{17.3, 41.6, 92.8}, {17, 42, 93}},
 		{{4.3, 5.8, 7.9}, {4.3, 5.8, 7.9}},
@@ -36,7 +36,7 @@ func TestToldNumbersAreRounded(t *testing.T) {
 	}
 }
 
-func TestAModelAcceptsAllThatItsToldCardAllows(t *testing.T) {
+func TestModelAcceptsEveryValueInRedactedRange(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 5000 {
 		scale := math.Pow10(random.IntN(16) - 8)
@@ -58,7 +58,7 @@ func TestAModelAcceptsAllThatItsToldCardAllows(t *testing.T) {
 	}
 }
 
-func TestRareWordsAreHidden(t *testing.T) {
+func TestRedactionHidesRareCategories(t *testing.T) {
 	ward := ml.Column{Name: "ward", Text: true, Values: []string{"north", "south 1", "attic"}}
 	ward.Uses = map[string]int{"north": 60, "south 1": 5, "attic": 4}
 	for least, want := range map[int]string{0: "[north south 1] 1", 6: "[north] 2", 61: "[] 3"} {
@@ -77,7 +77,7 @@ func TestRareWordsAreHidden(t *testing.T) {
 	}
 }
 
-func TestNoRangeIsToldOfTooFewCells(t *testing.T) {
+func TestRedactionHidesRangeOfTooFewValues(t *testing.T) {
 	for _, c := range []struct {
 		rows, filled, least int
 		told                bool

@@ -11,7 +11,7 @@ import (
 	"caucus/ml/dataset"
 )
 
-func TestTotalsAreNoRows(t *testing.T) {
+func TestTotalRowsAreSkipped(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	var plain, below, above []string
 	var all [2]int
@@ -45,7 +45,7 @@ func TestTotalsAreNoRows(t *testing.T) {
 	}
 }
 
-func TestSumsByChanceStay(t *testing.T) {
+func TestRowsThatSumByChanceAreKept(t *testing.T) {
 	for seed := range 200 {
 		r, rows := rand.New(rand.NewPCG(uint64(seed), 0)), 20+seed%30
 		file := madeUp("a,b,label", rows, func(int, *rand.Rand) string { return fmt.Sprint(r.IntN(4), ",", r.IntN(3), ",", r.IntN(2)) })
@@ -55,7 +55,7 @@ func TestSumsByChanceStay(t *testing.T) {
 	}
 }
 
-func TestRowNumbersWithGaps(t *testing.T) {
+func TestRowNumbersWithGapsAreNotFeatures(t *testing.T) {
 	sample := rand.New(rand.NewPCG(1, 2)).Perm(4000)[:300]
 	sorted := slices.Sorted(slices.Values(sample))
 	for _, test := range []struct {

@@ -41,7 +41,7 @@ func TestMatchLabel(t *testing.T) {
 	}
 }
 
-func TestAnAnswerIsReadWithTheDecimalCommasOfTheTable(t *testing.T) {
+func TestTargetValueIsParsedWithTablesDecimalComma(t *testing.T) {
 	people := read(t, "age;height\n20;1,5\n30;1,75\n40;2,1\n", dataset.Options{Label: "height", As: dataset.AsNumber})
 	card := ml.Card{Number: people.NumberCard()}
 	for _, answer := range []string{"1,882", "1.882"} { // the second is how a node has stored the first
@@ -51,7 +51,7 @@ func TestAnAnswerIsReadWithTheDecimalCommasOfTheTable(t *testing.T) {
 	}
 }
 
-func TestTheTableSaysWhatTheCommaInAnAnswerMeans(t *testing.T) {
+func TestTargetRangeDisambiguatesCommaInTargetValue(t *testing.T) {
 	for want, table := range map[string]ml.NumberCard{"1.752": {Min: 1.5, Max: 2.1}, "1752": {Min: 0, Max: 3000}} {
 		if got := (ml.Card{Number: &table}).Label("1,752"); got != want {
 			t.Errorf("among %v to %v, it is %s", table.Min, table.Max, got)

@@ -61,7 +61,7 @@ func TestFormat3Opens(t *testing.T) {
 	}
 }
 
-func TestDamagedMixIsRefused(t *testing.T) {
+func TestLoadRejectsCorruptAutoModel(t *testing.T) {
 	z, err := gzip.NewReader(format3(t, "auto-late"))
 	if err != nil {
 		t.Fatal(err)

@@ -44,7 +44,7 @@ func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 
 func names(columns []ml.Column) string { return strings.Join(ml.Names(columns), " ") }
 
-func TestDownloadedTable(t *testing.T) {
+func TestReadSkipsIDAndDroppedColumns(t *testing.T) {
 	table := read(t, passengers(100), dataset.Options{Label: "survived", Drop: []string{"pclass"}})
 	if got := names(table.Columns); got != "Sex Age" || table.Target != "Survived" || table.Len() != 100 {
 		t.Errorf("%d rows with %s predict %s", table.Len(), got, table.Target)
@@ -60,7 +60,7 @@ func TestDownloadedTable(t *testing.T) {
 	}
 }
 
-func TestCells(t *testing.T) {
+func TestReadParsesCellTypes(t *testing.T) {
 	for _, test := range []struct{ name, cells, want string }{
 		{"numbers", "1|-2.5|1e3", "1 -2.5 1000"},
 		{"gaps", "1|NA|n/a|?|null|NaN||2", "1       2"},
@@ -88,7 +88,7 @@ func TestCells(t *testing.T) {
 	}
 }
 
-func TestFormats(t *testing.T) {
+func TestReadHandlesEncodingsSeparatorsAndLineEnds(t *testing.T) {
 	plain := "size,color,label\n" + strings.Repeat("1.5,red,a\n2.5,blue,b\n3.5,red,b\n", 3)
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(plain)
 	if err != nil {
@@ -116,7 +116,7 @@ func TestFormats(t *testing.T) {
 	}
 }
 
-func TestGuessedLabel(t *testing.T) {
+func TestTargetColumnIsGuessed(t *testing.T) {
 	spam, tabs := "", ""
 	for i := range 20 {
 		tabs += fmt.Sprintf("ham\t\"see you at %d, how are you\nspam\twin %d pounds now, call us\n", i, i)
@@ -139,14 +139,14 @@ func TestGuessedLabel(t *testing.T) {
 	}
 }
 
-func TestRareLabels(t *testing.T) {
+func TestRareClassIsKeptAndUnlabelledRowIsSkipped(t *testing.T) {
 	table := read(t, "x,label\n1,a\n2,a\n3,b\n4,b\n5,c\n6,\n", dataset.Options{})
 	if table.Len() != 5 || !slices.Equal(table.Labels, []string{"a", "b", "c"}) {
 		t.Errorf("%d rows, labels %v, notes %q", table.Len(), table.Labels, table.Notes)
 	}
 }
 
-func TestOneLabel(t *testing.T) {
+func TestSingleClassTableTrainsWithANote(t *testing.T) {
 	table := read(t, "place,size,color,flower\nhill,1,red,rose\nhill,2,blue,rose\nhill,4,red,rose\n", dataset.Options{})
 	if c := table.Constant; len(c) != 1 || c[0].Name != "place" || c[0].Values[0] != "hill" {
 		t.Errorf("the columns that are the same in every row are %+v", c)

@@ -55,7 +55,7 @@ func TestOnlyItsOwnerReadsTheErrorOfAnApp(t *testing.T) {
 	})
 }
 
-func TestAFileWaitsOutTheRateLimitOfATeammate(t *testing.T) {
+func TestBatchWaitsOutTeammatesRateLimit(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, _ := startApp(t, "ana")
 		_, status := startFailingApp(t, ana)

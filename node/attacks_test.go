@@ -70,9 +70,11 @@ func testNoWayAroundThePassword(t *simulation.T) {
 }
 
 // A member gives false labels. They teach only who chose that.
-func TestFalseLabels(t *testing.T) { simulation.Run(t, testFalseLabels) }
+func TestUntrustedMembersLabelsDoNotAffectWeights(t *testing.T) {
+	simulation.Run(t, testUntrustedMembersLabelsDoNotAffectWeights)
+}
 
-func testFalseLabels(t *simulation.T) {
+func testUntrustedMembersLabelsDoNotAffectWeights(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	start(t, root, "bo", passengers(1, "Age"), ana)

@@ -21,7 +21,7 @@ func flats(seed uint64, names string, write func(area float64, heating int, rent
 	return csv
 }
 
-func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
+func TestDataMismatchesAreReportedToBothNodes(t *testing.T) {
 	t.Parallel()
 	const names, whole = "built,area,heating,rent", "built=1990&area=70&heating=gas"
 	usual := func(area float64, heating int, rent float64) string {
@@ -78,11 +78,11 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 	}
 }
 
-func TestAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *testing.T) {
-	simulation.Run(t, testAFindingTellsAStrangerNoRareWordAndNoExactNumber)
+func TestMismatchNotesHideRareCategoriesAndExactValues(t *testing.T) {
+	simulation.Run(t, testMismatchNotesHideRareCategoriesAndExactValues)
 }
 
-func testAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *simulation.T) {
+func testMismatchNotesHideRareCategoriesAndExactValues(t *simulation.T) {
 	ana := flats(1, "built,area,heating,rent", func(area float64, heating int, rent float64) string {
 		return fmt.Sprintf("%.0f,%s,%.0f", area, []string{"gas", "oil", "wood"}[heating], rent)
 	}) + "1990,123.456,peat,1300\n"

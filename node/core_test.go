@@ -9,11 +9,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestTheCoreAnswersWithoutAddOns(t *testing.T) {
-	simulation.Run(t, testTheCoreAnswersWithoutAddOns)
+func TestCoreOnlyNodeServesOnlyCoreRoutes(t *testing.T) {
+	simulation.Run(t, testCoreOnlyNodeServesOnlyCoreRoutes)
 }
 
-func testTheCoreAnswersWithoutAddOns(t *simulation.T) {
+func testCoreOnlyNodeServesOnlyCoreRoutes(t *simulation.T) {
 	root := t.TempDir()
 	ana := run(t, root, node.Config{Name: "ana", Model: passengers(0, "Age"), CoreOnly: true})
 	bo := run(t, root, node.Config{Name: "bo", Model: passengers(1, "Age"), CoreOnly: true}, ana)

@@ -87,9 +87,11 @@ func written(root string) (paths []string) {
 
 // Each thing that a node writes on a good day is blocked in turn: a folder has the name of a file, or the other
 // way round. That works for root, too. The node names it, and votes if it has started.
-func TestEachWriteFails(t *testing.T) { simulation.Run(t, testEachWriteFails) }
+func TestEachFailedStateWriteIsReported(t *testing.T) {
+	simulation.Run(t, testEachFailedStateWriteIsReported)
+}
 
-func testEachWriteFails(t *simulation.T) {
+func testEachFailedStateWriteIsReported(t *simulation.T) {
 	good, ben := t.TempDir(), startLender(t, t.TempDir(), "ben", "tree", dataset.Iris())
 	if err := addFlower(t, ben); err != nil {
 		t.Fatal(err)
@@ -123,9 +125,11 @@ func testEachWriteFails(t *simulation.T) {
 }
 
 // What a node knows of its team is written when there is room again, although nothing else has changed.
-func TestTheTeamIsWrittenDownLater(t *testing.T) { simulation.Run(t, testTheTeamIsWrittenDownLater) }
+func TestTeamStateWriteIsRetriedAfterFailure(t *testing.T) {
+	simulation.Run(t, testTeamStateWriteIsRetriedAfterFailure)
+}
 
-func testTheTeamIsWrittenDownLater(t *simulation.T) {
+func testTeamStateWriteIsRetriedAfterFailure(t *simulation.T) {
 	root, out := t.TempDir(), &told{}
 	ana := run(t, root, node.Config{
 		Name: "ana", Model: passengers(0, "Age"), Listen: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(out, nil)),

@@ -106,7 +106,7 @@ func checkPackVotesAlike(t *simulation.T, n *running) {
 	}
 }
 
-func TestAPackKeepsWhatTheOwnerHasOverruled(t *testing.T) {
+func TestPackKeepsTrustAndWeightOverrides(t *testing.T) {
 	for name, overrule := range map[string]func(*node.Config){
 		"--trust":   func(c *node.Config) { c.Trust = []string{"di"} },
 		"--weights": func(c *node.Config) { c.Weights = api.FixedWeights{"di": 5} },
@@ -139,7 +139,7 @@ func TestAMemberStaysMutedWhileTheLabelledRowsAreOffline(t *testing.T) {
 	})
 }
 
-func TestAMemberStaysMutedWhileAnHonestOneSleeps(t *testing.T) {
+func TestMemberStaysMutedWhileHonestMemberIsOffline(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		nodes := runAll(t, t.TempDir(), clinic(t, "ana", 80), clinic(t, "bo", 80), noisyClinic(t, "cy", 1600))
 		settledWeights(t, nodes[0])
@@ -151,7 +151,7 @@ func TestAMemberStaysMutedWhileAnHonestOneSleeps(t *testing.T) {
 	})
 }
 
-func TestCopiesShareOneVote(t *testing.T) {
+func TestDuplicateModelsShareOneVote(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		configs := []node.Config{lending(t, clinic(t, "ana", 80))}
 		for _, name := range []string{"bo1", "bo2", "bo3"} {
@@ -212,7 +212,7 @@ func TestLabelledRowsRefuteTheOwnTableInATeamOfTwo(t *testing.T) {
 	})
 }
 
-func TestHonestCopiesMuteAFaultyMember(t *testing.T) {
+func TestHonestDuplicateModelsMuteFaultyMember(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		configs := []node.Config{clinic(t, "bo1", 80), clinic(t, "bo2", 80), noisyClinic(t, "cy", 1600)}
 		w := settledWeights(t, runAll(t, t.TempDir(), configs...)[0])
@@ -371,7 +371,7 @@ func TestAnAppIsRecheckedDuringUseButNotWhileIdle(t *testing.T) {
 	})
 }
 
-func TestAnAppThatAnswersRandomlyHasABudget(t *testing.T) {
+func TestRechecksOfNondeterministicAppAreLimited(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, app := teamWithApp(t)
 		app.isRandom.Store(true)
@@ -394,7 +394,7 @@ func TestAnAppThatAnswersRandomlyHasABudget(t *testing.T) {
 	})
 }
 
-func TestAPredictionIsNotClearIfItsHeaviestVoterIsInDoubt(t *testing.T) {
+func TestNotConfidentIfHeaviestVoterIsSuspect(t *testing.T) {
 	simulation.RunCase(t, "another unit", func(t *simulation.T) {
 		ana := owner(t, "ana", houseTable(houses(60, 1), 1))
 		ana.For = api.ForAnyone

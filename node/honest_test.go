@@ -42,7 +42,7 @@ func origins(t testing.TB, n *running, members int) (found []string) {
 	return found
 }
 
-func TestTheSameRowsSavedOtherwise(t *testing.T) {
+func TestOutOfFoldVotesAreSharedOnlyForMatchingColumns(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		header string
@@ -68,11 +68,11 @@ func TestTheSameRowsSavedOtherwise(t *testing.T) {
 	}
 }
 
-func TestAMemberKnowsThatItHasLearntFromAFile(t *testing.T) {
-	simulation.Run(t, testAMemberKnowsThatItHasLearntFromAFile)
+func TestMemberDetectsItsTrainingRowsInTestFile(t *testing.T) {
+	simulation.Run(t, testMemberDetectsItsTrainingRowsInTestFile)
 }
 
-func testAMemberKnowsThatItHasLearntFromAFile(t *simulation.T) {
+func testMemberDetectsItsTrainingRowsInTestFile(t *simulation.T) {
 	nodes := runAll(t, t.TempDir(), learner(t, "linear", seeds(300, 1)), learner(t, "knn", seeds(300, 2)))
 	scoreboard(t, nodes[0], 2)
 	narrow := func(_ int, x [4]float64) []any { return []any{x[0], x[1], kind(x)} }
@@ -112,11 +112,11 @@ func testAMemberKnowsThatItHasLearntFromAFile(t *simulation.T) {
 	}
 }
 
-func TestAModelFileOfFewWordsIsMeasured(t *testing.T) {
-	simulation.Run(t, testAModelFileOfFewWordsIsMeasured)
+func TestLowCardinalityModelFileIsScoredOnAllRows(t *testing.T) {
+	simulation.Run(t, testLowCardinalityModelFileIsScoredOnAllRows)
 }
 
-func testAModelFileOfFewWordsIsMeasured(t *simulation.T) {
+func testLowCardinalityModelFileIsScoredOnAllRows(t *simulation.T) {
 	words := func(_ int, x [4]float64) []any {
 		word := func(x float64) string { return []string{"low", "mid", "high"}[int(3*x)] }
 		return []any{word(x[0]), word(x[1]), word(x[2]), kind(x)}
@@ -189,11 +189,11 @@ func testATeammateCannotTellWhichRowsAreLabelled(t *simulation.T) {
 	}
 }
 
-func TestAPoorOutsiderDoesNotSilenceAGoodTeammate(t *testing.T) {
-	simulation.Run(t, testAPoorOutsiderDoesNotSilenceAGoodTeammate)
+func TestSelfWeightDoesNotSuppressTeammateWithSameTable(t *testing.T) {
+	simulation.Run(t, testSelfWeightDoesNotSuppressTeammateWithSameTable)
 }
 
-func testAPoorOutsiderDoesNotSilenceAGoodTeammate(t *simulation.T) {
+func testSelfWeightDoesNotSuppressTeammateWithSameTable(t *simulation.T) {
 	csv := seeds(400, 1)
 	contrary := cells(400, 2, "mass,depth,width,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[1], x[2], kind([4]float64{x[1], 0, 0, 0.5})} })
 	asker := learner(t, "knn", csv)
@@ -205,11 +205,11 @@ func testAPoorOutsiderDoesNotSilenceAGoodTeammate(t *simulation.T) {
 	}
 }
 
-func TestHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *testing.T) {
-	simulation.Run(t, testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn)
+func TestWeightDropsWhenInputLacksKeyFeature(t *testing.T) {
+	simulation.Run(t, testWeightDropsWhenInputLacksKeyFeature)
 }
 
-func testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *simulation.T) {
+func testWeightDropsWhenInputLacksKeyFeature(t *simulation.T) {
 	csv := cells(400, 1, "mass,bill,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[0] - x[3], kind(x)} })
 	n := runAll(t, t.TempDir(), learner(t, "boost", csv), learner(t, "linear", csv, "bill"))[0]
 	eventually(t, "[held_out held_out]", func() string { return fmt.Sprint(origins(t, n, 2)) })
@@ -221,11 +221,11 @@ func testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *simulation.T) {
 	}
 }
 
-func TestNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *testing.T) {
-	simulation.Run(t, testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks)
+func TestOutOfFoldVotesDoNotLeakColumnsRequesterLacks(t *testing.T) {
+	simulation.Run(t, testOutOfFoldVotesDoNotLeakColumnsRequesterLacks)
 }
 
-func testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *simulation.T) {
+func testOutOfFoldVotesDoNotLeakColumnsRequesterLacks(t *simulation.T) {
 	measured := func(hivOfFirst float64) string {
 		csv := cells(300, 1, "mass,hiv,kind", func(row int, x [4]float64) []any {
 			return []any{x[0], map[bool]float64{true: hivOfFirst, false: x[1]}[row == 0], kind(x)}

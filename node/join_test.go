@@ -41,7 +41,7 @@ func inOneTeam(a, b *running) bool {
 	return strings.HasSuffix(b.JoinLink(), token)
 }
 
-func TestALinkLeadsToAMemberOnThisMachine(t *testing.T) {
+func TestJoinLinkFallsBackToLocalMember(t *testing.T) {
 	for _, successor := range []string{"nobody", "a stranger", "an old teammate", "the newcomer"} {
 		t.Run(successor+" has the address of the sender", func(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {
@@ -84,7 +84,7 @@ func TestAnOldLinkDoesNotLeadToARemovedMember(t *testing.T) {
 	})
 }
 
-func TestAnswersSayThatTheJoinHasFailed(t *testing.T) {
+func TestRepliesWarnOfFailedJoin(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root, model := t.TempDir(), passengers(1, "Age")
 		says := func(n *running, text string) func() string {

@@ -39,9 +39,11 @@ func fruits(kind string, weight int) string {
 }
 
 // Each knows one kind of fruit only. Alone they know nothing, and together they tell all three apart.
-func TestEachKnowsAPart(t *testing.T) { simulation.Run(t, testEachKnowsAPart) }
+func TestSingleClassMembersCombineBySimilarity(t *testing.T) {
+	simulation.Run(t, testSingleClassMembersCombineBySimilarity)
+}
 
-func testEachKnowsAPart(t *simulation.T) {
+func testSingleClassMembersCombineBySimilarity(t *simulation.T) {
 	root := t.TempDir()
 	ana := startWith(t, root, "ana", fruits("plum", 30))
 	bo := startWith(t, root, "bo", fruits("pear", 150), ana)
@@ -59,11 +61,11 @@ func testEachKnowsAPart(t *simulation.T) {
 }
 
 // A column that is the same in each file says whose rows these are. So it is not unknown.
-func TestAColumnThatIsTheSameInEachFile(t *testing.T) {
-	simulation.Run(t, testAColumnThatIsTheSameInEachFile)
+func TestPerMemberConstantColumnSelectsMember(t *testing.T) {
+	simulation.Run(t, testPerMemberConstantColumnSelectsMember)
 }
 
-func testAColumnThatIsTheSameInEachFile(t *simulation.T) {
+func testPerMemberConstantColumnSelectsMember(t *simulation.T) {
 	root := t.TempDir()
 	var nodes []*running
 	for _, class := range []string{"1", "3"} {

@@ -14,11 +14,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestTheIntervalForALaterDateHoldsARisingNumber(t *testing.T) {
-	simulation.Run(t, testTheIntervalForALaterDateHoldsARisingNumber)
+func TestIntervalCoversTrendAtFutureDates(t *testing.T) {
+	simulation.Run(t, testIntervalCoversTrendAtFutureDates)
 }
 
-func testTheIntervalForALaterDateHoldsARisingNumber(t *simulation.T) {
+func testIntervalCoversTrendAtFutureDates(t *simulation.T) {
 	week := func(i int) string { return time.Date(2022, 1, 3+7*i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
 	file := "week,sales\n"
 	for i := range 70 {

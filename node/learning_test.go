@@ -8,9 +8,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestOneVoteCanCountMost(t *testing.T) { simulation.Run(t, testOneVoteCanCountMost) }
+func TestLearnedWeightsLetBestMemberOutvoteMajority(t *testing.T) {
+	simulation.Run(t, testLearnedWeightsLetBestMemberOutvoteMajority)
+}
 
-func testOneVoteCanCountMost(t *simulation.T) {
+func testLearnedWeightsLetBestMemberOutvoteMajority(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	bo := start(t, root, "bo", passengers(0, "Age"), ana)

@@ -81,11 +81,11 @@ func flowers(t testing.TB, first int) *dataset.Dataset {
 	return table
 }
 
-func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
-	simulation.Run(t, testTheTeamAnswersWhileOthersSleep)
+func TestLentModelsVoteWhileOwnersAreOffline(t *testing.T) {
+	simulation.Run(t, testLentModelsVoteWhileOwnersAreOffline)
 }
 
-func testTheTeamAnswersWhileOthersSleep(t *simulation.T) {
+func testLentModelsVoteWhileOwnersAreOffline(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", flowers(t, 0))
 	bo := startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -125,9 +125,11 @@ func (m counted) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	return m.Model.Predict(ctx, rows)
 }
 
-func TestTheQuestionStaysHere(t *testing.T) { simulation.Run(t, testTheQuestionStaysHere) }
+func TestLocalInferenceSendsNoInputRow(t *testing.T) {
+	simulation.Run(t, testLocalInferenceSendsNoInputRow)
+}
 
-func testTheQuestionStaysHere(t *simulation.T) {
+func testLocalInferenceSendsNoInputRow(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -154,11 +156,11 @@ func testTheQuestionStaysHere(t *simulation.T) {
 }
 
 // Two people know which berries are good. A third one has mixed up the words, and votes for poison.
-func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
-	simulation.Run(t, testATeammateWhoMixedUpTheLabels)
+func TestMemberWithSwappedClassesIsMuted(t *testing.T) {
+	simulation.Run(t, testMemberWithSwappedClassesIsMuted)
 }
 
-func testATeammateWhoMixedUpTheLabels(t *simulation.T) {
+func testMemberWithSwappedClassesIsMuted(t *simulation.T) {
 	root := t.TempDir()
 	berries := func(seed int, good, bad string) *dataset.Dataset {
 		var csv strings.Builder
@@ -192,9 +194,11 @@ func testATeammateWhoMixedUpTheLabels(t *simulation.T) {
 }
 
 // The copy of who lends no more, or is not in the team any more, is deleted. Who has the same table is not measured.
-func TestACopyIsDeleted(t *testing.T) { simulation.Run(t, testACopyIsDeleted) }
+func TestLentModelIsDeletedOnRemovalOrWhenLendingStops(t *testing.T) {
+	simulation.Run(t, testLentModelIsDeletedOnRemovalOrWhenLendingStops)
+}
 
-func testACopyIsDeleted(t *simulation.T) {
+func testLentModelIsDeletedOnRemovalOrWhenLendingStops(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	bo := startLender(t, root, "bo", "svm", dataset.Iris(), ana)
@@ -223,11 +227,11 @@ func (l lines) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestWhoseCopyIsDamagedIsAskedItself(t *testing.T) {
-	simulation.Run(t, testWhoseCopyIsDamagedIsAskedItself)
+func TestCorruptLentModelFallsBackToLiveMember(t *testing.T) {
+	simulation.Run(t, testCorruptLentModelFallsBackToLiveMember)
 }
 
-func testWhoseCopyIsDamagedIsAskedItself(t *simulation.T) {
+func testCorruptLentModelFallsBackToLiveMember(t *simulation.T) {
 	root, log := t.TempDir(), make(lines, 100)
 	table := flowers(t, 0)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
@@ -247,9 +251,11 @@ func testWhoseCopyIsDamagedIsAskedItself(t *simulation.T) {
 }
 
 // On most days there is no rain. So nothing can be said about the unit, and the cards must stay whole.
-func TestNumbersThatAreMostlyZero(t *testing.T) { simulation.Run(t, testNumbersThatAreMostlyZero) }
+func TestLentModelsAreScoredWithMostlyZeroTarget(t *testing.T) {
+	simulation.Run(t, testLentModelsAreScoredWithMostlyZeroTarget)
+}
 
-func testNumbersThatAreMostlyZero(t *simulation.T) {
+func testLentModelsAreScoredWithMostlyZeroTarget(t *simulation.T) {
 	days := func(seed int) *dataset.Dataset {
 		csv := "humidity,wind,rain\n"
 		for i := range 200 {

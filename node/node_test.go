@@ -143,11 +143,11 @@ func get(n *running, path string, password ...string) string {
 	return string(body)
 }
 
-func TestEverybodyKeepsTheirOwnColumns(t *testing.T) {
-	simulation.Run(t, testEverybodyKeepsTheirOwnColumns)
+func TestMembersWithDifferentFeaturesAndClassesVote(t *testing.T) {
+	simulation.Run(t, testMembersWithDifferentFeaturesAndClassesVote)
 }
 
-func testEverybodyKeepsTheirOwnColumns(t *simulation.T) {
+func testMembersWithDifferentFeaturesAndClassesVote(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age", "Sex"))
 	start(t, root, "bo", passengers(1, "Age", "FamilySize"), ana)
@@ -179,9 +179,11 @@ func testEverybodyKeepsTheirOwnColumns(t *simulation.T) {
 	}
 }
 
-func TestTheNextDay(t *testing.T) { simulation.Run(t, testTheNextDay) }
+func TestMembersReconnectAfterRestartWithoutLink(t *testing.T) {
+	simulation.Run(t, testMembersReconnectAfterRestartWithoutLink)
+}
 
-func testTheNextDay(t *simulation.T) {
+func testMembersReconnectAfterRestartWithoutLink(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	bo := start(t, root, "bo", passengers(1, "Age"), ana)
@@ -207,11 +209,11 @@ func testAFailedStartSaysWhy(t *simulation.T) {
 	}
 }
 
-func TestOnlyQuestionsAreOpenToEverybody(t *testing.T) {
-	simulation.Run(t, testOnlyQuestionsAreOpenToEverybody)
+func TestOnlyPublicRoutesWorkWithoutPassword(t *testing.T) {
+	simulation.Run(t, testOnlyPublicRoutesWorkWithoutPassword)
 }
 
-func testOnlyQuestionsAreOpenToEverybody(t *simulation.T) {
+func testOnlyPublicRoutesWorkWithoutPassword(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	for _, c := range []struct {
 		method, path string
@@ -257,9 +259,11 @@ func testOnlyQuestionsAreOpenToEverybody(t *simulation.T) {
 	}
 }
 
-func TestQuestionsInAllForms(t *testing.T) { simulation.Run(t, testQuestionsInAllForms) }
+func TestPredictionRoutesHandleAllRequestFormats(t *testing.T) {
+	simulation.Run(t, testPredictionRoutesHandleAllRequestFormats)
+}
 
-func testQuestionsInAllForms(t *simulation.T) {
+func testPredictionRoutesHandleAllRequestFormats(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age", "Fare"))
 	for _, c := range []struct{ path, body, want string }{
 		{"/predict?feature0=1&feature1=2", "", `{"prediction":1,"label":"yes","probabilities":{"no":0,"yes":1},"model":"test","name":"ana"}`},
@@ -303,11 +307,11 @@ func testQuestionsInAllForms(t *simulation.T) {
 	}
 }
 
-func TestStrangersCannotFillTheMemory(t *testing.T) {
-	simulation.Run(t, testStrangersCannotFillTheMemory)
+func TestLargeRequestsNeedPassword(t *testing.T) {
+	simulation.Run(t, testLargeRequestsNeedPassword)
 }
 
-func testStrangersCannotFillTheMemory(t *simulation.T) {
+func testLargeRequestsNeedPassword(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	ask := func(rows int, password string) int {
 		body := []byte(`{"instances":[` + strings.TrimSuffix(strings.Repeat("[1],", rows), ",") + `]}`)

@@ -94,7 +94,7 @@ func TestABatchWaitsForTheWeightsOrSaysThatTheyAreNotReady(t *testing.T) {
 	})
 }
 
-func TestWhatHeldOutVotesShowStaysOnTheCard(t *testing.T) {
+func TestOutOfFoldRareClassRecallStaysOnCard(t *testing.T) {
 	for name, c := range map[string]struct {
 		target string
 		least  int

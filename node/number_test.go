@@ -82,11 +82,11 @@ func evaluate(t testing.TB, n *running) api.Evaluation {
 	return e
 }
 
-func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
-	simulation.Run(t, testWhoeverKnowsSuchHousesCountsMore)
+func TestRegressionEnsembleBeatsMembersWithValidIntervals(t *testing.T) {
+	simulation.Run(t, testRegressionEnsembleBeatsMembersWithValidIntervals)
 }
 
-func testWhoeverKnowsSuchHousesCountsMore(t *simulation.T) {
+func testRegressionEnsembleBeatsMembersWithValidIntervals(t *simulation.T) {
 	nodes := sellers(t, -1, 1)
 	e := evaluate(t, nodes[0])
 	if e.Joint.Number.R2 < 0.9 || !strings.Contains(e.Verdict, "The ensemble beats every member") {
@@ -122,9 +122,11 @@ func testWhoeverKnowsSuchHousesCountsMore(t *simulation.T) {
 	}
 }
 
-func TestPricesInThousands(t *testing.T) { simulation.Run(t, testPricesInThousands) }
+func TestTargetInOtherUnitIsExcludedOrFlagged(t *testing.T) {
+	simulation.Run(t, testTargetInOtherUnitIsExcludedOrFlagged)
+}
 
-func testPricesInThousands(t *simulation.T) {
+func testTargetInOtherUnitIsExcludedOrFlagged(t *simulation.T) {
 	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 0.001))[0]
 	if m := n.Members(t.Context()).Members[1]; m.State != api.OtherTask || !strings.Contains(m.Reason, "price is from") {
 		t.Errorf("bo has the same kind of houses: %+v", m)
@@ -138,9 +140,11 @@ func testPricesInThousands(t *simulation.T) {
 	}
 }
 
-func TestNumbersInAllForms(t *testing.T) { simulation.Run(t, testNumbersInAllForms) }
+func TestRegressionWorksOnBatchAndInferenceRoutes(t *testing.T) {
+	simulation.Run(t, testRegressionWorksOnBatchAndInferenceRoutes)
+}
 
-func testNumbersInAllForms(t *simulation.T) {
+func testRegressionWorksOnBatchAndInferenceRoutes(t *simulation.T) {
 	n := sellers(t, -1, 1)[0]
 	for _, c := range []struct{ path, body, want string }{
 		{"/consensus", `{"instances":[{"area":60},{"area":200}]}`, `"classes":[]`},
@@ -173,7 +177,7 @@ func (meanPrice) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, err
 	return slices.Repeat([]ml.Prediction{{Number: 185_000}}, len(rows)), nil
 }
 
-func TestAPoorModelDoesNotGetTheIntervalOfItsStandIn(t *testing.T) {
+func TestPoorModelDoesNotGetSurrogatesInterval(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		c := town(t, "ana", 1)
 		card := ml.Card{Kind: "onnx", Target: "price", Columns: c.Table.Columns, Number: c.Table.NumberCard()}

@@ -209,7 +209,7 @@ func TestWeightsAndTrustFollowAMembersKey(t *testing.T) {
 	})
 }
 
-func TestAWeightCoversNamesakesAndARefOnlyOne(t *testing.T) {
+func TestWeightByNameCoversNamesakesAndByRefOnlyOne(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		own := node.Config{Name: "ana", Model: passengers(1, "Age"), Weights: api.FixedWeights{"bo": 0}}
@@ -235,7 +235,7 @@ func TestAWeightCoversNamesakesAndARefOnlyOne(t *testing.T) {
 	})
 }
 
-func TestTheCopyOfARenamedMemberKeepsItsWeightInAPack(t *testing.T) {
+func TestRenamedMembersLentModelKeepsWeightInPack(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		own, other := clinic(t, "ana", 80), lending(t, clinic(t, "bo", 80))
@@ -256,7 +256,7 @@ func TestTheCopyOfARenamedMemberKeepsItsWeightInAPack(t *testing.T) {
 	})
 }
 
-func TestAdviceKeepsTheListAndIsOnlyForTheOwner(t *testing.T) {
+func TestAdviceKeepsExistingEntriesAndIsOwnerOnly(t *testing.T) {
 	simulation.RunCase(t, "trust", func(t *simulation.T) {
 		own, friend := clinic(t, "ana", 80), clinic(t, "bo", 80)
 		friend.DisplayName = "bo 2"

@@ -16,11 +16,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestAPackedTeamAnswersLikeTheLiveOne(t *testing.T) {
-	simulation.Run(t, testAPackedTeamAnswersLikeTheLiveOne)
+func TestPackPredictsLikeLiveTeam(t *testing.T) {
+	simulation.Run(t, testPackPredictsLikeLiveTeam)
 }
 
-func testAPackedTeamAnswersLikeTheLiveOne(t *simulation.T) {
+func testPackPredictsLikeLiveTeam(t *simulation.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "auto", flowers(t, 0))
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -86,11 +86,11 @@ func allPrinted(t testing.TB, n *running, o api.Options) string {
 }
 
 // Who packs is not in the file, and the others have one of its columns each.
-func TestAPackedTeamTakesTheColumnsOfWhoPackedIt(t *testing.T) {
-	simulation.Run(t, testAPackedTeamTakesTheColumnsOfWhoPackedIt)
+func TestPackUsesFeatureOrderOfItsCreator(t *testing.T) {
+	simulation.Run(t, testPackUsesFeatureOrderOfItsCreator)
 }
 
-func testAPackedTeamTakesTheColumnsOfWhoPackedIt(t *simulation.T) {
+func testPackUsesFeatureOrderOfItsCreator(t *simulation.T) {
 	ana, years, areas := town(t, "ana", 1), "year,price\n", "area,price\n"
 	ana.Model = struct{ ml.Model }{ana.Model}
 	for _, h := range houses(100, 1) {

@@ -37,11 +37,11 @@ const stump = `{"learner":{"objective":{"name":"binary:logistic"},"learner_model
 	"gradient_booster":{"name":"gbtree","model":{"tree_info":[0],"trees":[{"left_children":[1,-1,-1],"right_children":[2,-1,-1],
 	"split_indices":[%d,0,0],"split_conditions":[90,5,-5],"default_left":[0,0,0]}]}}}}`
 
-func TestAFileWithItsColumnsInAnotherOrderDoesNotVote(t *testing.T) {
-	simulation.Run(t, testAFileWithItsColumnsInAnotherOrderDoesNotVote)
+func TestModelFileWithOtherFeatureOrderDoesNotVote(t *testing.T) {
+	simulation.Run(t, testModelFileWithOtherFeatureOrderDoesNotVote)
 }
 
-func testAFileWithItsColumnsInAnotherOrderDoesNotVote(t *simulation.T) {
+func testModelFileWithOtherFeatureOrderDoesNotVote(t *simulation.T) {
 	root := t.TempDir()
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	ana := startWith(t, root, "ana", fruits("plum", 30)+pears)
@@ -67,11 +67,11 @@ func shows(t testing.TB, n *running, path, words string) {
 	})
 }
 
-func TestQuestionsOfRequestsAndAzureML(t *testing.T) {
-	simulation.Run(t, testQuestionsOfRequestsAndAzureML)
+func TestDoubleEncodedAndAzureMLBodiesAreAccepted(t *testing.T) {
+	simulation.Run(t, testDoubleEncodedAndAzureMLBodiesAreAccepted)
 }
 
-func testQuestionsOfRequestsAndAzureML(t *simulation.T) {
+func testDoubleEncodedAndAzureMLBodiesAreAccepted(t *simulation.T) {
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	ana := startWith(t, t.TempDir(), "ana", fruits("plum", 30)+pears)
 	for _, body := range []string{`"{\"weight\": 31, \"width\": 4}"`, `{"data": [{"weight": 31, "width": 4}]}`, `{"data": [[31, 4]]}`} {

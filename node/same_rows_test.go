@@ -8,6 +8,6 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestMembersWithTheSameRowsEvaluateThemselves(t *testing.T) {
-	simulation.Run(t, testMembersWithTheSameRowsEvaluateThemselves)
+func TestMembersWithSameTableAreScoredOutOfFold(t *testing.T) {
+	simulation.Run(t, testMembersWithSameTableAreScoredOutOfFold)
 }

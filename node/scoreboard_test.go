@@ -77,7 +77,7 @@ func sent(t testing.TB, n *running) map[string]int {
 	return counts
 }
 
-func testMembersWithTheSameRowsEvaluateThemselves(t *simulation.T) {
+func testMembersWithSameTableAreScoredOutOfFold(t *simulation.T) {
 	for _, rows := range []int{400, 9000} { // only some rows of the second table are held out
 		csv := patients(rows, 1, "0", "1")
 		nodes := runAll(t, t.TempDir(), learner(t, "linear", csv), learner(t, "knn", csv, "sugar"), student(t, "tree", csv))
@@ -114,11 +114,11 @@ func passengerTable(rows int, seed uint64) string {
 	return csv
 }
 
-func TestTheOwnTableIsAsGoodAsNewRows(t *testing.T) {
-	simulation.Run(t, testTheOwnTableIsAsGoodAsNewRows)
+func TestOutOfFoldAccuracyMatchesAccuracyOnNewRows(t *testing.T) {
+	simulation.Run(t, testOutOfFoldAccuracyMatchesAccuracyOnNewRows)
 }
 
-func testTheOwnTableIsAsGoodAsNewRows(t *simulation.T) {
+func testOutOfFoldAccuracyMatchesAccuracyOnNewRows(t *simulation.T) {
 	csv := passengerTable(1000, 1)
 	n := run(t, t.TempDir(), student(t, "randforest", csv))
 	own, asFile, fresh := scoreboard(t, n, 1).Joint, onFile(t, n, csv).Joint, onFile(t, n, passengerTable(5000, 2)).Joint
@@ -127,11 +127,11 @@ func testTheOwnTableIsAsGoodAsNewRows(t *simulation.T) {
 	}
 }
 
-func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
-	simulation.Run(t, testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows)
+func TestTeammatesWithOtherTablesAreScoredIfPossible(t *testing.T) {
+	simulation.Run(t, testTeammatesWithOtherTablesAreScoredIfPossible)
 }
 
-func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *simulation.T) {
+func testTeammatesWithOtherTablesAreScoredIfPossible(t *simulation.T) {
 	mine := patients(200, 1, "0", "1")
 	half := strings.Join(strings.Split(mine, "\n")[:101], "\n")
 	ana, untestable := student(t, "linear", mine), student(t, "boost", mine)
@@ -163,11 +163,11 @@ func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *simulation.T) {
 	})
 }
 
-func TestWhoOnlyClaimsToHaveTheTableGetsNothing(t *testing.T) {
-	simulation.Run(t, testWhoOnlyClaimsToHaveTheTableGetsNothing)
+func TestClaimedTableDigestGetsNoOutOfFoldVotes(t *testing.T) {
+	simulation.Run(t, testClaimedTableDigestGetsNoOutOfFoldVotes)
 }
 
-func testWhoOnlyClaimsToHaveTheTableGetsNothing(t *simulation.T) {
+func testClaimedTableDigestGetsNoOutOfFoldVotes(t *simulation.T) {
 	root := t.TempDir()
 	n := run(t, root, town(t, "ana", 1))
 	reader, _ := spyOn(t, root, n, town(t, "bo", 1), team.Card{})
@@ -193,11 +193,11 @@ func testWhoOnlyClaimsToHaveTheTableGetsNothing(t *simulation.T) {
 
 var heldOutTopic = cluster.Topic{Name: "held-out"}
 
-func TestAVerdictEndsWithTheOnlyTeammate(t *testing.T) {
-	simulation.Run(t, testAVerdictEndsWithTheOnlyTeammate)
+func TestTeamComparisonResetsWhenLastTeammateIsRemoved(t *testing.T) {
+	simulation.Run(t, testTeamComparisonResetsWhenLastTeammateIsRemoved)
 }
 
-func testAVerdictEndsWithTheOnlyTeammate(t *simulation.T) {
+func testTeamComparisonResetsWhenLastTeammateIsRemoved(t *simulation.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
 	saysWorth(t, nodes[0], "The ensemble is worse")
@@ -225,11 +225,11 @@ func testARowOnWhichAMemberAbstainsIsSentOnce(t *simulation.T) {
 	}
 }
 
-func TestMoreRightLabelsNeverRaiseAReversedMember(t *testing.T) {
-	simulation.Run(t, testMoreRightLabelsNeverRaiseAReversedMember)
+func TestCorrectLabelsNeverRaiseWeightOfSwappedMember(t *testing.T) {
+	simulation.Run(t, testCorrectLabelsNeverRaiseWeightOfSwappedMember)
 }
 
-func testMoreRightLabelsNeverRaiseAReversedMember(t *simulation.T) {
+func testCorrectLabelsNeverRaiseWeightOfSwappedMember(t *simulation.T) {
 	n := runAll(t, t.TempDir(), owner(t, "ana", patients(300, 1, "0", "1")), owner(t, "bo", patients(300, 2, "1", "0")))[0]
 	for draw := range uint64(10) {
 		if _, err := clientOf(n).ClearLabels(t.Context()); err != nil {
@@ -244,11 +244,11 @@ func testMoreRightLabelsNeverRaiseAReversedMember(t *simulation.T) {
 	}
 }
 
-func TestThreePatientsDontOutvoteFourHundred(t *testing.T) {
-	simulation.Run(t, testThreePatientsDontOutvoteFourHundred)
+func TestMemberWithThreeRowsDoesNotOutvoteFourHundred(t *testing.T) {
+	simulation.Run(t, testMemberWithThreeRowsDoesNotOutvoteFourHundred)
 }
 
-func testThreePatientsDontOutvoteFourHundred(t *simulation.T) {
+func testMemberWithThreeRowsDoesNotOutvoteFourHundred(t *simulation.T) {
 	few := owner(t, "bo", "age,sugar,state\n30,4.1,1\n50,4.5,1\n70,8.5,1\n")
 	n := runAll(t, t.TempDir(), owner(t, "ana", patients(413, 1, "0", "1")), few)[0]
 	c := reply(t, n, "age=50&sugar=5&for=anyone")
@@ -257,11 +257,11 @@ func testThreePatientsDontOutvoteFourHundred(t *simulation.T) {
 	}
 }
 
-func TestAKioskKeepsItsAnswerBesideAMarket(t *testing.T) {
-	simulation.Run(t, testAKioskKeepsItsAnswerBesideAMarket)
+func TestSmallScaleRowIsNotSkewedByLargeScaleMember(t *testing.T) {
+	simulation.Run(t, testSmallScaleRowIsNotSkewedByLargeScaleMember)
 }
 
-func testAKioskKeepsItsAnswerBesideAMarket(t *simulation.T) {
+func testSmallScaleRowIsNotSkewedByLargeScaleMember(t *simulation.T) {
 	shop := func(name string, size float64) node.Config {
 		random, csv := rand.New(rand.NewPCG(1, 1)), "visitors,sales\n"
 		for range 200 {
@@ -278,11 +278,11 @@ func testAKioskKeepsItsAnswerBesideAMarket(t *simulation.T) {
 	}
 }
 
-func TestATeamDoesNotUnderstateARareRisk(t *testing.T) {
-	simulation.Run(t, testATeamDoesNotUnderstateARareRisk)
+func TestEnsembleDoesNotUnderstateRareClassProbability(t *testing.T) {
+	simulation.Run(t, testEnsembleDoesNotUnderstateRareClassProbability)
 }
 
-func testATeamDoesNotUnderstateARareRisk(t *simulation.T) {
+func testEnsembleDoesNotUnderstateRareClassProbability(t *simulation.T) {
 	loans := func(rows int, seed uint64) string { // 6 % are bad
 		random, csv := rand.New(rand.NewPCG(seed, 1)), "debt,state\n"
 		for range rows {

@@ -179,7 +179,7 @@ func TestLongIDsOfLabelledRowsStayApart(t *testing.T) {
 	})
 }
 
-func TestOnlyAScarceFeatureCapsAMembersTrust(t *testing.T) {
+func TestOnlyMostlyMissingFeatureCapsMembersWeight(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		csv := patients(200, 1, "0", "1")
 		own := withOptions(t, "ana", csv, dataset.Options{Ignore: []string{"sugar"}})

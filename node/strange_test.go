@@ -17,9 +17,11 @@ import (
 )
 
 // A card with numbers that mean nothing must not break the answers of others.
-func TestStrangeCards(t *testing.T) { simulation.Run(t, testStrangeCards) }
+func TestInvalidCardsDoNotBreakEnsemble(t *testing.T) {
+	simulation.Run(t, testInvalidCardsDoNotBreakEnsemble)
+}
 
-func testStrangeCards(t *simulation.T) {
+func testInvalidCardsDoNotBreakEnsemble(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	wide, both := passengers(0, "Age"), passengers(0, "Age")
@@ -30,9 +32,11 @@ func testStrangeCards(t *simulation.T) {
 	eventually(t, "yes minority 1/3: 1 of 3 predicts yes; both failed, wide failed", consensus(ana, "Age=30"))
 }
 
-func TestLabelsThatAreNoNumbers(t *testing.T) { simulation.Run(t, testLabelsThatAreNoNumbers) }
+func TestRegressionRejectsNonNumericLabels(t *testing.T) {
+	simulation.Run(t, testRegressionRejectsNonNumericLabels)
+}
 
-func testLabelsThatAreNoNumbers(t *simulation.T) {
+func testRegressionRejectsNonNumericLabels(t *simulation.T) {
 	table, err := dataset.Read(strings.NewReader(houseTable(houses(100, 1), 1)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -52,11 +56,11 @@ func testLabelsThatAreNoNumbers(t *simulation.T) {
 }
 
 // Who answers few rows is not asked again for the reasons. What it says must not look like one.
-func TestReasonsWithoutWhoAnswersFewRows(t *testing.T) {
-	simulation.Run(t, testReasonsWithoutWhoAnswersFewRows)
+func TestExplanationIgnoresRowLimitedMembers(t *testing.T) {
+	simulation.Run(t, testExplanationIgnoresRowLimitedMembers)
 }
 
-func testReasonsWithoutWhoAnswersFewRows(t *simulation.T) {
+func testExplanationIgnoresRowLimitedMembers(t *simulation.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age", "Sex"))
 	slow := passengers(0, "Age", "Sex")
@@ -83,9 +87,11 @@ func (m once) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 	return m.always.Predict(ctx, rows)
 }
 
-func TestWhoMissedAPartOfAFile(t *testing.T) { simulation.Run(t, testWhoMissedAPartOfAFile) }
+func TestBatchReportsMemberThatFailedPartway(t *testing.T) {
+	simulation.Run(t, testBatchReportsMemberThatFailedPartway)
+}
 
-func testWhoMissedAPartOfAFile(t *simulation.T) {
+func testBatchReportsMemberThatFailedPartway(t *simulation.T) {
 	ana := start(t, t.TempDir(), "ana", once{passengers(1, "Age"), new(int)})
 	table, err := clientOf(ana).PredictTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
 	if err != nil {

@@ -67,11 +67,11 @@ func TestRowsThatAreLabelledTwiceAreReported(t *testing.T) {
 	})
 }
 
-func TestLabelsCountAgainstACopyWhoseOwnerIsAway(t *testing.T) {
-	simulation.Run(t, testLabelsCountAgainstACopyWhoseOwnerIsAway)
+func TestLabelsDownweightLentModelOfOfflineMember(t *testing.T) {
+	simulation.Run(t, testLabelsDownweightLentModelOfOfflineMember)
 }
 
-func testLabelsCountAgainstACopyWhoseOwnerIsAway(t *simulation.T) {
+func testLabelsDownweightLentModelOfOfflineMember(t *simulation.T) {
 	root, ana := t.TempDir(), owner(t, "ana", patients(40, 1, "0", "1"))
 	ana.Table, ana.For = nil, api.ForAnyone
 	nodes := runAll(t, root, ana, lending(t, owner(t, "bo", patients(400, 2, "1", "0"))))
@@ -84,11 +84,11 @@ func testLabelsCountAgainstACopyWhoseOwnerIsAway(t *simulation.T) {
 	}
 }
 
-func TestWhoKnowsTheColdIsNotThrownOut(t *testing.T) {
-	simulation.Run(t, testWhoKnowsTheColdIsNotThrownOut)
+func TestSingleClassMemberIsKeptForItsOwnRegion(t *testing.T) {
+	simulation.Run(t, testSingleClassMemberIsKeptForItsOwnRegion)
 }
 
-func testWhoKnowsTheColdIsNotThrownOut(t *simulation.T) {
+func testSingleClassMemberIsKeptForItsOwnRegion(t *simulation.T) {
 	days := func(name string, from int, weather string) node.Config {
 		csv := "temperature,weather\n"
 		for i := range 180 {
@@ -100,11 +100,11 @@ func testWhoKnowsTheColdIsNotThrownOut(t *simulation.T) {
 	eventually(t, "cold ok 3/3: 1 of 3 predicts cold, and cy was trained on the most similar rows", consensus(n, "temperature=-5"))
 }
 
-func TestTheLabelsOfARemovedMemberTeachNoMore(t *testing.T) {
-	simulation.Run(t, testTheLabelsOfARemovedMemberTeachNoMore)
+func TestRemovedMembersLabelsAreNoLongerUsed(t *testing.T) {
+	simulation.Run(t, testRemovedMembersLabelsAreNoLongerUsed)
 }
 
-func testTheLabelsOfARemovedMemberTeachNoMore(t *simulation.T) {
+func testRemovedMembersLabelsAreNoLongerUsed(t *simulation.T) {
 	root := t.TempDir()
 	bo := start(t, root, "bo", passengers(0, "Age"))
 	teach(t, start(t, root, "ana", passengers(1, "Age"), bo), "Age,Survived\n1,yes\n2,yes\n")
@@ -119,7 +119,7 @@ func testTheLabelsOfARemovedMemberTeachNoMore(t *simulation.T) {
 	eventually(t, "0", labelled)
 }
 
-func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
+func TestEnsembleFollowsQueriedNodesClassEncoding(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ well, ill, note string }{
 		"sound":       {"0", "1", ""},
@@ -164,11 +164,11 @@ func testMembersWithTheSameRowsAreNoWorseThanTheirMean(t *simulation.T) {
 }
 
 // Five people have 30 houses each, dealt out by chance.
-func TestWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *testing.T) {
-	simulation.Run(t, testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer)
+func TestEnsembleOnIIDDataIsNoWorseAndMatchesWeights(t *testing.T) {
+	simulation.Run(t, testEnsembleOnIIDDataIsNoWorseAndMatchesWeights)
 }
 
-func testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *simulation.T) {
+func testEnsembleOnIIDDataIsNoWorseAndMatchesWeights(t *simulation.T) {
 	var configs []node.Config
 	for i := range 5 {
 		configs = append(configs, owner(t, fmt.Sprint("seller-", i), houseTable(houses(30, uint64(10+i)), 1)))
@@ -191,11 +191,11 @@ func testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *simulati
 }
 
 // A model with one column has seen nearly each new row, but only by chance.
-func TestRowsThatAreEqualByChanceCount(t *testing.T) {
-	simulation.Run(t, testRowsThatAreEqualByChanceCount)
+func TestRowsEqualByChanceAreNotTreatedAsTrainingRows(t *testing.T) {
+	simulation.Run(t, testRowsEqualByChanceAreNotTreatedAsTrainingRows)
 }
 
-func testRowsThatAreEqualByChanceCount(t *simulation.T) {
+func testRowsEqualByChanceAreNotTreatedAsTrainingRows(t *simulation.T) {
 	ages := "age,state\n"
 	for i := range 600 {
 		ages += fmt.Sprintf("%d,%d\n", 20+i%60, i/7%2)
@@ -211,11 +211,11 @@ func testRowsThatAreEqualByChanceCount(t *simulation.T) {
 }
 
 // ana has only small children, and her model decides. It cannot know how much a tall one weighs.
-func TestARowOutsideTheRowsOfWhoDecides(t *testing.T) {
-	simulation.Run(t, testARowOutsideTheRowsOfWhoDecides)
+func TestRowOutsideDominantMembersRangeIsNotConfident(t *testing.T) {
+	simulation.Run(t, testRowOutsideDominantMembersRangeIsNotConfident)
 }
 
-func testARowOutsideTheRowsOfWhoDecides(t *simulation.T) {
+func testRowOutsideDominantMembersRangeIsNotConfident(t *simulation.T) {
 	children := func(tallest int, more float64) string {
 		csv := "height,weight\n"
 		for i := range 120 {

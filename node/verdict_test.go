@@ -20,7 +20,7 @@ func retrained(t testing.TB, c node.Config, kind string) node.Config {
 	return c
 }
 
-func TestAVerdictBelongsToAMembersKeyWhileTheMajorityIsOffline(t *testing.T) {
+func TestMutingFollowsMemberKeyWhileMajorityIsOffline(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		own, faulty := clinic(t, "ana", 80), noisyClinic(t, "cy", 400)
@@ -66,7 +66,7 @@ func withOptions(t testing.TB, name, csv string, options dataset.Options) node.C
 	return retrained(t, node.Config{Name: name, Table: table}, "linear")
 }
 
-func TestAVerdictEndsWithAColumnThatItWasMeasuredOn(t *testing.T) {
+func TestMutingEndsWhenItsFeatureIsDropped(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		root := t.TempDir()
 		nodes := runAll(t, root, clinic(t, "ana", 80), clinic(t, "bo", 80), noisyClinic(t, "cy", 400))

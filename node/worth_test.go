@@ -72,7 +72,7 @@ func saysWorth(t testing.TB, n *running, want string) {
 	})
 }
 
-func TestNobodyLosesByJoining(t *testing.T) {
+func TestSelfWeightKeepsEnsembleAsGoodAsOwnModel(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(ana, bo, cy *node.Config){
 		"by means":             func(_, _, _ *node.Config) {},
@@ -121,7 +121,7 @@ func (m fewRows) Card() ml.Card {
 	return card
 }
 
-func TestWhatANodeSaysOfItsTeam(t *testing.T) {
+func TestWorthExplainsEnsembleVersusOwnModel(t *testing.T) {
 	t.Parallel()
 	berries := func(name, small, large string) node.Config {
 		csv := "size,kind\n"
@@ -150,11 +150,11 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	}
 }
 
-func TestLabelledRowsAreMeasuredAndTheWorthIsKept(t *testing.T) {
-	simulation.Run(t, testLabelledRowsAreMeasuredAndTheWorthIsKept)
+func TestTeamComparisonUsesLabelsAndSurvivesRestart(t *testing.T) {
+	simulation.Run(t, testTeamComparisonUsesLabelsAndSurvivesRestart)
 }
 
-func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *simulation.T) {
+func testTeamComparisonUsesLabelsAndSurvivesRestart(t *simulation.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
 	if _, err := clientOf(nodes[0]).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
@@ -204,11 +204,11 @@ func TestAnAppHasNoIntervalUntilRowsAreLabelled(t *testing.T) {
 }
 
 // The errors of dear houses are larger, and so are their intervals.
-func TestTheIntervalGrowsWithThePrice(t *testing.T) {
-	simulation.Run(t, testTheIntervalGrowsWithThePrice)
+func TestIntervalCoverageHoldsForLowAndHighTargets(t *testing.T) {
+	simulation.Run(t, testIntervalCoverageHoldsForLowAndHighTargets)
 }
 
-func testTheIntervalGrowsWithThePrice(t *simulation.T) {
+func testIntervalCoverageHoldsForLowAndHighTargets(t *simulation.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	price := func(area int) float64 { return 1000 * float64(area) * (1 + 0.15*random.NormFloat64()) }
 	csv := "area,price\n"
@@ -234,9 +234,11 @@ func testTheIntervalGrowsWithThePrice(t *simulation.T) {
 }
 
 // A member that notes all that it is sent gets nothing from measuring but what the card has told it.
-func TestMeasuringSendsNoRow(t *testing.T) { simulation.Run(t, testMeasuringSendsNoRow) }
+func TestValidationSendsOnlyCentroids(t *testing.T) {
+	simulation.Run(t, testValidationSendsOnlyCentroids)
+}
 
-func testMeasuringSendsNoRow(t *simulation.T) {
+func testValidationSendsOnlyCentroids(t *simulation.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	n := run(t, root, town(t, "ana", 1))
 	spy, heard := spyOn(t, root, n, bo, team.Card{Groups: bo.Groups})
@@ -294,11 +296,11 @@ func (m noting) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	return m.Model.Predict(ctx, rows)
 }
 
-func TestATeammateWhoIsDownCostsNoOwnPart(t *testing.T) {
-	simulation.Run(t, testATeammateWhoIsDownCostsNoOwnPart)
+func TestTeamComparisonSurvivesTeammateOutage(t *testing.T) {
+	simulation.Run(t, testTeamComparisonSurvivesTeammateOutage)
 }
 
-func testATeammateWhoIsDownCostsNoOwnPart(t *simulation.T) {
+func testTeamComparisonSurvivesTeammateOutage(t *simulation.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	nodes := runAll(t, root, town(t, "ana", 1), bo)
 	saysWorth(t, nodes[0], "The ensemble is worse")
@@ -315,9 +317,11 @@ func (down) Predict(context.Context, []ml.Row) ([]ml.Prediction, error) {
 }
 
 // Who has sold only small houses still gets the team's price for a large one.
-func TestRowsBeyondMineAreTheTeams(t *testing.T) { simulation.Run(t, testRowsBeyondMineAreTheTeams) }
+func TestSelfWeightDoesNotApplyOutsideOwnRange(t *testing.T) {
+	simulation.Run(t, testSelfWeightDoesNotApplyOutsideOwnRange)
+}
 
-func testRowsBeyondMineAreTheTeams(t *simulation.T) {
+func testSelfWeightDoesNotApplyOutsideOwnRange(t *simulation.T) {
 	sold := houses(400, 1)
 	slices.SortFunc(sold, func(a, b house) int { return cmp.Compare(a.area, b.area) })
 	n := runAll(t, t.TempDir(), owner(t, "ana", houseTable(sold[:100], 1)), owner(t, "bo", houseTable(sold[50:], 4)))[0]

@@ -43,7 +43,7 @@ func output(t *testing.T, name string, args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-func TestOnlyAPublicAddressIsKept(t *testing.T) {
+func TestOnlyPublicGitOriginIsKeptWithoutCredentials(t *testing.T) {
 	needs(t, "python3")
 	wants := map[string]string{
 		"https://forge.example/ana/caucus":                   "https://forge.example/ana/caucus",

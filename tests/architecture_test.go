@@ -7,7 +7,7 @@ import (
 )
 
 // Files are renamed more often than the pages for developers are read.
-func TestPathsThatThePagesForDevelopersNameExist(t *testing.T) {
+func TestPathsInDeveloperDocsExist(t *testing.T) {
 	// A path is a Go file, or relative with a slash. That leaves out routes such as /docs, and commands.
 	quotedPath := regexp.MustCompile("`(\\w+\\.go|[\\w.-]+/[\\w./-]*)`")
 	pages := readFiles(`^(CONTRIBUTING|docs/development/.*)\.md$`)

@@ -46,7 +46,7 @@ func leadsSomewhere(file, fragment string) bool {
 	return slices.Contains(anchors(string(page)), fragment)
 }
 
-func TestLinksLeadSomewhere(t *testing.T) {
+func TestDocLinksResolve(t *testing.T) {
 	link := regexp.MustCompile(`(?:\]\(|src=")([^\s:#)"]*)(?:#([^\s)"]+))?[)"]`)
 	for name, page := range readFiles(`^(\w+|(docs|examples)/.*)\.md$`) {
 		for _, found := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1) {
@@ -57,7 +57,7 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	}
 }
 
-func TestPagesThatTheCodeNamesExist(t *testing.T) {
+func TestDocPagesNamedInCodeExist(t *testing.T) {
 	sources := readFiles(`^(Makefile|\.ci/.*|(bench|cluster|cmd|configs|internal|ml|node|python|tests)/.*\.(go|py|js|yaml|conf|service|in))$`)
 	sources["a message of an earlier release"] = "docs/operations.md docs/contest.md"
 	for name, source := range sources {

@@ -47,7 +47,7 @@ func stepsOf(pkg string, n ast.Node) (steps []string) {
 	return steps
 }
 
-func TestNoCopyBypassesTheExportPolicy(t *testing.T) {
+func TestNoModelExportBypassesExportPolicy(t *testing.T) {
 	t.Parallel()
 	callers := map[string][]string{}
 	visit := func(path string, _ fs.DirEntry, err error) error {

@@ -58,7 +58,7 @@ func targetOf(data *dataset.Dataset, length float64) any {
 	return sizeOf(length)
 }
 
-func TestAppsConform(t *testing.T) {
+func TestUpstreamHTTPModelsConform(t *testing.T) {
 	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
 		app := http.NewServeMux()
@@ -113,8 +113,8 @@ func TestLanguageModelsConform(t *testing.T) {
 	})
 }
 
-// TestTheBridgeConforms needs no Python. TestSharedPythonModelsConform has the real other side.
-func TestTheBridgeConforms(t *testing.T) {
+// TestPythonBridgeConforms needs no Python. TestSharedPythonModelsConform has the real other side.
+func TestPythonBridgeConforms(t *testing.T) {
 	t.Parallel()
 	python := http.NewServeMux()
 	python.HandleFunc("GET /card", func(w http.ResponseWriter, _ *http.Request) {

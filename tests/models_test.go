@@ -153,7 +153,7 @@ func TestLentPredictionsConform(t *testing.T) {
 	})
 }
 
-func TestACardGrantsNoProperty(t *testing.T) {
+func TestModelPropertiesAreNotInferredFromModelCard(t *testing.T) {
 	t.Parallel()
 	undeclared := struct{ ml.Model }{must(train.New(t.Context(), dataset.Iris(), train.Options{Kind: "tree"}))}
 	if got := ml.PropertiesOf(undeclared); got != (ml.Properties{}) || ml.IsBuiltIn(undeclared) {

@@ -89,7 +89,7 @@ func (r release) features() (row api.Features) {
 	return must(row, err)
 }
 
-func TestWhatReleasesHaveStored(t *testing.T) {
+func TestFilesOfEarlierReleasesStillWork(t *testing.T) {
 	for _, r := range releases {
 		t.Run(r.version+" models", r.checkModels)
 		t.Run(r.version+" replies", r.checkReplies)
@@ -210,7 +210,7 @@ func TestEveryReleaseHasStoredFiles(t *testing.T) {
 }
 
 // A pack of 0.3.0 does not say which words are rare, so only its owner sees them.
-func TestStoredPackWithUncountedWords(t *testing.T) {
+func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	team := must(pack.Read(must(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
 	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
@@ -226,7 +226,7 @@ func TestStoredPackWithUncountedWords(t *testing.T) {
 	}
 }
 
-func TestStoredPictures(t *testing.T) {
+func TestStoredImageModel(t *testing.T) {
 	r := release{version: "0.5.0"}
 	cy := startWith(t, r.path("cups.caucus"), node.Config{Name: "cy", StateRoot: r.copyState(t, "2026-12-26", nil)})
 	dark := api.Features{List: ml.Row{ml.Text(images.Inline(must(os.ReadFile(r.path("dark.png")))))}}
@@ -236,7 +236,7 @@ func TestStoredPictures(t *testing.T) {
 	awaitRight(t, cy, "cy", 2, 2)
 }
 
-func TestAStoredModelStillSeesAFineGrain(t *testing.T) {
+func TestStoredImageModelStillDetectsFineTexture(t *testing.T) {
 	n := startWith(t, release{version: "0.5.0"}.path("grain.caucus"), node.Config{StateRoot: t.TempDir()})
 	stripes := image.NewGray(image.Rect(0, 0, 1536, 1536))
 	for i := range stripes.Pix {
@@ -255,7 +255,7 @@ func TestAStoredModelStillSeesAFineGrain(t *testing.T) {
 }
 
 // For this node, years have passed, or its clock is wrong.
-func TestALentCopyOutlastsAnyTime(t *testing.T) {
+func TestLentModelNeverExpires(t *testing.T) {
 	r := releases[len(releases)-1]
 	root := r.copyState(t, "2019-01-01", map[string]string{"cy": "2020-06-30", "di": "2020-06-10", "eve": "2020-05-01"})
 	for _, start := range []string{"first start", "second start"} {

@@ -33,7 +33,7 @@ var mayWrite = map[string]string{
 	"node/addon/uploads/uploads.go":    "state",
 }
 
-func TestOnlyPackageOutputWritesFilesOfUsers(t *testing.T) {
+func TestUserFilesAreWrittenOnlyByOutputPackage(t *testing.T) {
 	t.Parallel()
 	visit := func(file string, _ fs.DirEntry, err error) error {
 		pattern := directWrites[path.Ext(file)]

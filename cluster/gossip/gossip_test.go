@@ -18,7 +18,7 @@ import (
 
 // A member can send messages that unpack to a thousand times their size. They do not reach
 // memberlist.
-func TestDangerousMessages(t *testing.T) {
+func TestCompressedAndOversizedMessagesAreDropped(t *testing.T) {
 	peer := identity.Generate().ID()
 	transport := gossip.New(peer, line{})
 	defer transport.Shutdown()

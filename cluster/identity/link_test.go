@@ -6,7 +6,7 @@ import (
 	"caucus/cluster/identity"
 )
 
-func TestWhatIsWrongWithAToken(t *testing.T) {
+func TestParseTokenErrors(t *testing.T) {
 	token := identity.NewToken().String()
 	for text, want := range map[string]string{
 		token[:20]:       "the token in the link has 20 characters, not 43. Copy the whole link again, once",

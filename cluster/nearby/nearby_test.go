@@ -47,7 +47,7 @@ func TestRecords(t *testing.T) {
 
 func historyOf(ids ...string) func() []string { return func() []string { return ids } }
 
-func TestOneTokenInCommonIsEnough(t *testing.T) {
+func TestDiscoveryMatchesAnySharedTokenInHistory(t *testing.T) {
 	fields := New(1, identity.NewToken, historyOf("first", "second", "third")).historyTags(0)
 	for id, want := range map[string]bool{"first": true, "second": true, "other": false} {
 		t.Run(id, func(t *testing.T) {

@@ -61,7 +61,7 @@ func TestAnAgentOnAnotherPortIsFound(t *testing.T) {
 	}
 }
 
-func TestATunnelIsFollowedFromAgentToAgent(t *testing.T) {
+func TestPublicURLFollowsTunnelAcrossNgrokAgents(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		var holder atomic.Int64
 		for port := int64(4040); port <= 4042; port++ {

@@ -61,7 +61,7 @@ func TestLocalURL(t *testing.T) {
 	}
 }
 
-func TestClientRefusesWhatIsNoNode(t *testing.T) {
+func TestClientRefusesMetadataAndNonUnicastAddresses(t *testing.T) {
 	node := httptest.NewServer(http.NotFoundHandler())
 	client := newClient(machine.This())
 	resp, err := client.Get(node.URL)

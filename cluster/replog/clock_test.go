@@ -52,7 +52,7 @@ func settle() {
 	synctest.Wait()
 }
 
-func TestANewcomersRecordsFollowThoseOfAClockThatIsAhead(t *testing.T) {
+func TestNewMembersRecordsSortLastDespiteClockSkew(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		noRelay []int
@@ -116,7 +116,7 @@ func TestPushPullWithANewcomerSendsNoMessage(t *testing.T) {
 	})
 }
 
-func TestAnImpossibleStampLeavesTheClockAlone(t *testing.T) {
+func TestInvalidTimestampDoesNotAdvanceClock(t *testing.T) {
 	encode := func(stamp uint64) []byte { return binary.BigEndian.AppendUint64(nil, stamp) }
 	for name, body := range map[string][]byte{
 		"the highest": encode(math.MaxInt64),

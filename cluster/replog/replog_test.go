@@ -165,7 +165,7 @@ func TestAnAnnouncedRecordIsFetchedOnceAndPassedOn(t *testing.T) {
 	})
 }
 
-func TestSweepsReachAllWithoutGossipAndThenFallSilent(t *testing.T) {
+func TestAntiEntropyConvergesWithoutGossipThenIdles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		team := newTeam(t, 12, 3, 4, 5, 9)
 		team[0].append("a")
@@ -203,7 +203,7 @@ func TestPushPullRepairsBothSides(t *testing.T) {
 	})
 }
 
-func TestThreePeersAndMeteredMembersAreToldDirectly(t *testing.T) {
+func TestRecordIsPushedToThreePeersAndMeteredMembers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		team := newTeam(t, 8)
 		team[1].metered = true
@@ -238,7 +238,7 @@ func TestALaterMemberCannotFetchEarlierRecords(t *testing.T) {
 	})
 }
 
-func TestAllKeepTheSameNewestRecords(t *testing.T) {
+func TestFullReplicasKeepTheSameNewestRecords(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		team := newTeam(t, 3)
 		team[2].setOffline(true)
@@ -304,7 +304,7 @@ func TestInvalidRecordsAreDroppedAndCounted(t *testing.T) {
 	})
 }
 
-func TestAWrongClockKeepsCauseBeforeEffect(t *testing.T) {
+func TestCausalOrderSurvivesClockSkew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		team := newTeam(t, 2)
 		both := slices.Concat(hashed(team[0]), hashed(team[1]))
@@ -329,7 +329,7 @@ func TestAFloodIsLimitedEvenWithNewKeys(t *testing.T) {
 	})
 }
 
-func TestASnapshotKeepsWhatIsUndamaged(t *testing.T) {
+func TestRestoreSkipsCorruptRecords(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		team := newTeam(t, 2)
 		team[1].setOffline(true)

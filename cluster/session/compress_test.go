@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestACompressedMessageMustHaveItsLength(t *testing.T) {
+func TestCompressedMessageMustMatchDeclaredLength(t *testing.T) {
 	body := bytes.Repeat([]byte("vote"), 20_000)
 	packed := deflate("", body)
 	for name, c := range map[string]struct {

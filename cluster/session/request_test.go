@@ -12,7 +12,7 @@ import (
 )
 
 // A member that reads nothing, like a laptop that sleeps, holds up nobody and fills no memory.
-func TestTheOtherSideDoesNotRead(t *testing.T) {
+func TestSendBufferIsBoundedWhenPeerStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := net.Pipe()
 		s := &session{unsent: semaphore.NewWeighted(maxMemory)}

@@ -18,7 +18,7 @@ import (
 
 // A node of a far later release has no protocol in common with this one. Each still hears the other's
 // version, so this one can say who must update.
-func TestNothingInCommon(t *testing.T) {
+func TestProtocolMismatchSaysWhoMustUpdate(t *testing.T) {
 	folder, err := state.OpenFolder(t.TempDir(), "ben")
 	if err != nil {
 		t.Fatal(err)
@@ -110,9 +110,11 @@ func TestCheckEndsOnlyASilentSession(t *testing.T) {
 	}
 }
 
-func TestOneBeyondTheLimitIsToldWhy(t *testing.T) { simulation.Run(t, testOneBeyondTheLimitIsToldWhy) }
+func TestJoinBeyondSessionLimitReturnsErrFull(t *testing.T) {
+	simulation.Run(t, testJoinBeyondSessionLimitReturnsErrFull)
+}
 
-func testOneBeyondTheLimitIsToldWhy(t *simulation.T) {
+func testJoinBeyondSessionLimitReturnsErrFull(t *simulation.T) {
 	token := identity.NewToken()
 	startHub(t, t.Local, token)
 	var last *session.Manager

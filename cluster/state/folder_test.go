@@ -67,7 +67,7 @@ func TestRenameWhileInUse(t *testing.T) {
 	}
 }
 
-func TestAFormatCountsOnlyOnceItIsSaved(t *testing.T) {
+func TestFormatUpgradeKeepsFailingOnFullDisk(t *testing.T) {
 	var isFull atomic.Bool
 	folder, err := state.Disk(func(path string, data []byte) error {
 		if isFull.Load() {

@@ -10,7 +10,7 @@ import (
 	"caucus/cluster/state"
 )
 
-func TestWhatAKillLeavesIsRemoved(t *testing.T) {
+func TestOpenFolderRemovesLeftoverTempFiles(t *testing.T) {
 	root := t.TempDir()
 	stays := map[string]bool{
 		"labels.jsonl.71.tmp":     false,
@@ -47,7 +47,7 @@ func TestAFailedWriteNamesTheFile(t *testing.T) {
 	}
 }
 
-func TestWhatIsKeptIsWrittenWhenItCanBe(t *testing.T) {
+func TestWriteOrRetryEventuallyWritesLatestContent(t *testing.T) {
 	folder, err := state.OpenFolder(t.TempDir(), "ana")
 	if err != nil {
 		t.Fatal(err)

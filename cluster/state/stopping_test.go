@@ -8,7 +8,7 @@ import (
 	"caucus/cluster/state"
 )
 
-func TestANodeWaitsOnlyForANamesakeThatStops(t *testing.T) {
+func TestOpenFolderWaitsOnlyForStoppingLockHolder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		root := t.TempDir()
 		open := func(want string) *state.Folder {

@@ -11,7 +11,7 @@ import (
 )
 
 // The test starts itself as a node, which starts it as the program. Both hold a pipe, which ends with them.
-func TestTheProgramEndsWithAKilledNode(t *testing.T) {
+func TestTunnelProcessExitsWhenNodeIsKilled(t *testing.T) {
 	self := func(role string) *exec.Cmd {
 		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), "ROLE="+role)

@@ -21,7 +21,7 @@ const (
 	stays      = "\nexec /bin/sleep 600"
 )
 
-func TestPrograms(t *testing.T) {
+func TestNgrokAndCloudflaredSubprocesses(t *testing.T) {
 	arguments := map[string]string{
 		"ngrok":       "http %s --inspect=false --log stdout --log-format json",
 		"cloudflared": "tunnel --url http://%s --config /dev/null --protocol http2 --no-autoupdate",
@@ -66,7 +66,7 @@ func standIn(t *testing.T, script string) (file string) {
 	return file
 }
 
-func TestADeadTunnelIsNotOpenAndStartsAgain(t *testing.T) {
+func TestDeadTunnelIsReportedAndRestarted(t *testing.T) {
 	const refused = "echo 'ERR Register tunnel error from server side error=\"Unauthorized\"' >&2\n"
 	const mended = `if [ -e "$0.mended" ]; then
 echo 'https://new.trycloudflare.com'
@@ -88,7 +88,7 @@ echo 'https://new.trycloudflare.com'
 }
 
 // The test starts itself as a node, and kills that. The stand-in holds a pipe, which ends with it.
-func TestTheProgramEndsWithAKilledNode(t *testing.T) {
+func TestTunnelProcessExitsWhenNodeIsKilled(t *testing.T) {
 	if os.Getenv("AS_NODE") != "" {
 		says(t, open(t, config(t, "cloudflared")), "open at")
 		fmt.Println("open")

@@ -78,7 +78,7 @@ func visit(t *testing.T, opened *tunnel.Tunnel) string {
 	return url
 }
 
-func TestAddressLasts(t *testing.T) {
+func TestTunnelURLIsStableAcrossRestarts(t *testing.T) {
 	t.Parallel()
 	server := &tunneltest.Server{Address: "127.0.0.1:0"}
 	server.Start(t)
@@ -116,7 +116,7 @@ func TestServerWithAnotherKey(t *testing.T) {
 	visit(t, open(t, c))
 }
 
-func TestWhatServersPrint(t *testing.T) {
+func TestTunnelURLIsParsedFromServerOutput(t *testing.T) {
 	t.Parallel()
 	const greeting = "Manage domains at https://admin.tunnel.test/\nhttps://tunnel.test/docs/\n * Help: https://help.test\n"
 	for _, c := range []struct{ prints, want string }{

@@ -32,9 +32,11 @@ func joining(teammate *person, name string) string {
 	return string(body)
 }
 
-func TestALessonNeedsOnlyThePage(t *testing.T) { simulation.Run(t, testALessonNeedsOnlyThePage) }
+func TestLessonCanBeSetUpEntirelyInWebUI(t *testing.T) {
+	simulation.Run(t, testLessonCanBeSetUpEntirelyInWebUI)
+}
 
-func testALessonNeedsOnlyThePage(t *simulation.T) {
+func testLessonCanBeSetUpEntirelyInWebUI(t *simulation.T) {
 	teacher, ana := newPerson(t, "teacher").doubleClick(), newPerson(t, "pat").start()
 	teacher.want(200, `"flowers":true`, "GET /settings", "")
 	teacher.want(200, `"name":"ship.csv"`, "PUT /files/ship.csv", ship(200))
@@ -88,11 +90,11 @@ func testALessonNeedsOnlyThePage(t *simulation.T) {
 	ana.want(200, `"flowers":true`, "PATCH /settings?confirm=true", joining(other, ""))
 }
 
-func TestAPastedLineBringsTheProtectionsOfItsTeam(t *testing.T) {
-	simulation.Run(t, testAPastedLineBringsTheProtectionsOfItsTeam)
+func TestPastedInvitationAppliesTeamPrivacySettings(t *testing.T) {
+	simulation.Run(t, testPastedInvitationAppliesTeamPrivacySettings)
 }
 
-func testAPastedLineBringsTheProtectionsOfItsTeam(t *simulation.T) {
+func testPastedInvitationAppliesTeamPrivacySettings(t *simulation.T) {
 	ana, bo := newPerson(t, "pat"), newPerson(t, "pat")
 	for _, l := range []*person{ana, bo} {
 		l.check(os.WriteFile(filepath.Join(l.Home, "ship.csv"), []byte(strings.Replace(ship(100), "Secret", "A Secret", 1)), 0o600))
@@ -106,11 +108,11 @@ func testAPastedLineBringsTheProtectionsOfItsTeam(t *simulation.T) {
 	newPerson(t, "pat").start().want(200, "so will your node: A Secret", "PATCH /settings", joining(ana, "cy"))
 }
 
-func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {
-	simulation.Run(t, testLabelledRowsAreNotLeftWithoutAWord)
+func TestTableChangeWithLabelledRowsNeedsConfirmation(t *testing.T) {
+	simulation.Run(t, testTableChangeWithLabelledRowsNeedsConfirmation)
 }
 
-func testLabelledRowsAreNotLeftWithoutAWord(t *simulation.T) {
+func testTableChangeWithLabelledRowsNeedsConfirmation(t *simulation.T) {
 	l := newPerson(t, "pat").start()
 	l.want(200, "", "POST /labels", `[{"features":[5.1,3.5,1.4,0.2],"label":"setosa"}]`)
 	l.want(200, "", "PUT /files/ship.csv", ship(50))
@@ -118,9 +120,11 @@ func testLabelledRowsAreNotLeftWithoutAWord(t *simulation.T) {
 	l.want(200, `"model":"svm"`, "PATCH /settings", `{"model":"svm"}`)
 }
 
-func TestAFailedChangeLeavesAll(t *testing.T) { simulation.Run(t, testAFailedChangeLeavesAll) }
+func TestFailedSettingsChangeHasNoEffect(t *testing.T) {
+	simulation.Run(t, testFailedSettingsChangeHasNoEffect)
+}
 
-func testAFailedChangeLeavesAll(t *simulation.T) {
+func testFailedSettingsChangeHasNoEffect(t *simulation.T) {
 	l, dead := newPerson(t, "pat").start("--name", "ana"), "http://127.0.0.1:1"
 	l.want(400, "Is that node running?", "PATCH /settings", `{"join":"`+dead+`","name":"bo"}`)
 	l.want(200, `"name":"ana"`, "GET /members", "")
@@ -138,14 +142,14 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 	token, stranger := "/#join="+strings.Repeat("A", 43), newPerson(t, "pat").start()
 	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
 	for body, words := range map[string]string{
-		`{"label":"Nothing"}`:                                       `"error":"ship.csv: `,
-		`{"model":"magic"}`:                                         "unknown model type",
-		`{"params":{"max_depth":"deep"}}`:                           "must be a number",
-		`{"test":"other.csv"}`:                                      "the test set cannot be used",
-		`{"hand-out":true,"here":true}`:                             `"advice":[{"code":"hand_out_or_here"`,
-		`{"name":"../bo"}`:                                          "cannot be the name",
-		`{"join":" "}`:                                              "link is missing",
-		`{"join":"` + dead + `","name":"../x"}`:                     "cannot be the name",
+		`{"label":"Nothing"}`:                   `"error":"ship.csv: `,
+		`{"model":"magic"}`:                     "unknown model type",
+		`{"params":{"max_depth":"deep"}}`:       "must be a number",
+		`{"test":"other.csv"}`:                  "the test set cannot be used",
+		`{"hand-out":true,"here":true}`:         `"advice":[{"code":"hand_out_or_here"`,
+		`{"name":"../bo"}`:                      "cannot be the name",
+		`{"join":" "}`:                          "link is missing",
+		`{"join":"` + dead + `","name":"../x"}`: "cannot be the name",
 		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Is that node running?",
 		`{"join":"` + stranger.address() + token + `"}`:             "no longer valid",
 		`{"data":` + string(path) + `}`:                             "not a valid file name",
@@ -166,11 +170,11 @@ func testAFailedChangeLeavesAll(t *simulation.T) {
 	}
 }
 
-func TestOtherDataEndsHandingOutInATerminal(t *testing.T) {
-	simulation.Run(t, testOtherDataEndsHandingOutInATerminal)
+func TestRestartWithOtherTableClearsHandOutAndTest(t *testing.T) {
+	simulation.Run(t, testRestartWithOtherTableClearsHandOutAndTest)
 }
 
-func testOtherDataEndsHandingOutInATerminal(t *simulation.T) {
+func testRestartWithOtherTableClearsHandOutAndTest(t *simulation.T) {
 	l := newPerson(t, "pat")
 	for name, rows := range map[string]int{"a.csv": 100, "b.csv": 120, "test.csv": 20} {
 		l.check(os.WriteFile(filepath.Join(l.Home, name), []byte(ship(rows)), 0o600))
@@ -184,9 +188,11 @@ func testOtherDataEndsHandingOutInATerminal(t *simulation.T) {
 	l.shows(`"test" was for another table`)
 }
 
-func TestWhatThePageEndsStaysEnded(t *testing.T) { simulation.Run(t, testWhatThePageEndsStaysEnded) }
+func TestSettingsClearedInWebUIStayClearedAfterRestart(t *testing.T) {
+	simulation.Run(t, testSettingsClearedInWebUIStayClearedAfterRestart)
+}
 
-func testWhatThePageEndsStaysEnded(t *simulation.T) {
+func testSettingsClearedInWebUIStayClearedAfterRestart(t *simulation.T) {
 	l := newPerson(t, "pat")
 	l.check(os.WriteFile(filepath.Join(l.Home, "ship.csv"), []byte(ship(100)), 0o600))
 	l.check(os.WriteFile(filepath.Join(l.Home, "my.yaml"), []byte("data: ship.csv\ntest: ship.csv\ndrop: Secret\nmodel: tree\nparams: max_depth=1\n"), 0o600))
@@ -200,11 +206,11 @@ func testWhatThePageEndsStaysEnded(t *simulation.T) {
 	l.want(400, "is not a join link", "PATCH /settings", `{"join":"hello"}`)
 }
 
-func TestATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *testing.T) {
-	simulation.Run(t, testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne)
+func TestHandOutRefusesTrainingTableAsTestSet(t *testing.T) {
+	simulation.Run(t, testHandOutRefusesTrainingTableAsTestSet)
 }
 
-func testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *simulation.T) {
+func testHandOutRefusesTrainingTableAsTestSet(t *simulation.T) {
 	teacher, ana := newPerson(t, "pat").start(), newPerson(t, "pat").start()
 	for _, l := range []*person{teacher, ana} {
 		l.want(200, "", "PUT /files/ship.csv", ship(200))
@@ -217,7 +223,7 @@ func testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *simulation.T) {
 	ana.want(200, `"taken":"pat-knn"`, "PATCH /settings", `{"data":""}`) // she leaves nobody behind
 }
 
-func TestTheOldTeamGetsNothingThatIsMeantForTheNewOne(t *testing.T) {
+func TestJoinWithLendSendsModelOnlyToNewTeam(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		bo, cy := newPerson(t, "bo").serve(), newPerson(t, "cy").serve()
 		ana := newPerson(t, "ana").serve("--model", "tree", "--join", bo.link().String())
@@ -253,7 +259,7 @@ func TestTheOldLinkDownloadsNoTableWhileAJoinIsPending(t *testing.T) {
 	})
 }
 
-func TestACopiedFolderCannotJoinByThePage(t *testing.T) {
+func TestWebUIJoinRefusesDuplicateNodeKey(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, twin, bo := newPerson(t, "ana").serve(), newPerson(t, "ana"), newPerson(t, "bo").serve()
 		ana.Stop()
@@ -264,7 +270,7 @@ func TestACopiedFolderCannotJoinByThePage(t *testing.T) {
 	})
 }
 
-func TestThePageTakesThePersonColumnOfAnInvitation(t *testing.T) {
+func TestWebUIJoinAdoptsInvitationsPersonColumn(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
 		ana.serve(ana.garden(1), "--model=tree", "--person=height")
@@ -282,7 +288,7 @@ func TestThePageTakesThePersonColumnOfAnInvitation(t *testing.T) {
 	})
 }
 
-func TestAnOrganiserReadsThatLaterPersonsMayBeSplit(t *testing.T) {
+func TestPersonFlagAfterHandOutWarnsOfSplitGroups(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.garden(1), "--model=tree", "--hand-out")

@@ -44,7 +44,7 @@ func putFile(t *testing.T, path, text string) string {
 }
 
 // The command line wins over the environment, that over the file, and that over the default.
-func TestOrder(t *testing.T) {
+func TestConfigPrecedence(t *testing.T) {
 	t.Setenv("CAUCUS_NAME", "from-environment")
 	t.Setenv("CAUCUS_LISTEN", "from-environment:1")
 	t.Setenv("CAUCUS_DATA", "") // Compose sets it so if it is not given
@@ -81,13 +81,13 @@ func TestPublicURL(t *testing.T) {
 	}
 }
 
-func TestPortAlone(t *testing.T) {
+func TestListenAcceptsBarePort(t *testing.T) {
 	if _, c, err := load(t, "--listen", "8080"); err != nil || c.Listen != ":8080" {
 		t.Errorf("%s, %v", c.Listen, err)
 	}
 }
 
-func TestMistakes(t *testing.T) {
+func TestConfigFileErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"model: knn\nmodle: svm":   `a.yaml:2: unknown setting "modle"`,
 		"model: knn\nname: [a":     "a.yaml:2: ",

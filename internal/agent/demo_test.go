@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestPortsOfUp(t *testing.T) {
+func TestUpSkipsPortsSavedByOtherNodes(t *testing.T) {
 	nodes := filepath.Join(t.TempDir(), "Ana [work]")
 	for name, port := range map[string]string{"ana": "5001", "ben": "5003"} {
 		if err := os.MkdirAll(filepath.Join(nodes, name), 0o700); err != nil {

@@ -19,7 +19,7 @@ func replaced(lines []string, pattern, with string) []string {
 	return []string{regexp.MustCompile("(?m)"+pattern).ReplaceAllString(strings.Join(lines, "\n"), with)}
 }
 
-func TestAnUnchangedModelKeepsItsMark(t *testing.T) {
+func TestUnchangedModelKeepsScoreAfterTableEdit(t *testing.T) {
 	const height = `(grower \d+,\d+)`
 	for name, edit := range map[string]struct{ label, pattern, with string }{
 		"a column's name":  {"blooms", "height", "size"},
@@ -29,13 +29,13 @@ func TestAnUnchangedModelKeepsItsMark(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {
-				testAnUnchangedModelKeepsItsMark(t, edit.label, replaced(plants(1), edit.pattern, edit.with))
+				testUnchangedModelKeepsScoreAfterTableEdit(t, edit.label, replaced(plants(1), edit.pattern, edit.with))
 			})
 		})
 	}
 }
 
-func testAnUnchangedModelKeepsItsMark(t *simulation.T, label string, edited []string) {
+func testUnchangedModelKeepsScoreAfterTableEdit(t *simulation.T, label string, edited []string) {
 	teacher := newPerson(t, "teacher")
 	handOut := func(lines []string) api.Board {
 		teacher.serve("--data", teacher.write("plants.csv", lines), "--label", label, "--model", "tree", "--hand-out")
@@ -65,7 +65,7 @@ func testAnUnchangedModelKeepsItsMark(t *simulation.T, label string, edited []st
 	}
 }
 
-func TestSmallCorrectionsAreMarkedAgain(t *testing.T) {
+func TestCorrectedHiddenRowsAreRescored(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, lines := newPerson(t, "teacher"), plants(1)
 		handOut := func(lines []string) {
@@ -91,7 +91,7 @@ func TestSmallCorrectionsAreMarkedAgain(t *testing.T) {
 	})
 }
 
-func TestWhoMissesACorrectionOfHiddenCellsHasANote(t *testing.T) {
+func TestOfflineMembersScoreNotesHiddenFeatureEdit(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.Stop()
@@ -202,7 +202,7 @@ func TestAnOnlineModelIsScoredAgainAfterASmallCorrection(t *testing.T) {
 	})
 }
 
-func TestSortingMakesNoNewTable(t *testing.T) {
+func TestSortingRowsKeepsHandedOutTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		first, lines := teacher.handsOut(), plants(1)
@@ -216,7 +216,7 @@ func TestSortingMakesNoNewTable(t *testing.T) {
 	})
 }
 
-func TestATestThatIsPartOfALaterOneGetsItsOwnBoardBack(t *testing.T) {
+func TestSubsetOfLaterTestSetResumesItsOwnLeaderboard(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, week1, week2 := newPerson(t, "teacher"), plants(500)[:61], plants(500)
 		for i, test := range [][]string{week1, week2, week1, week2, week1[:60], week2[:100]} {
@@ -238,7 +238,7 @@ func (f fetchAfterYes) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-func TestATableThatLeavesDuringAChangeCounts(t *testing.T) {
+func TestRowsDownloadedDuringChangeCannotBecomeTestSet(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
 		teacher.Prepare = func(_ *simulation.Process, h *agent.Host) {
@@ -252,7 +252,7 @@ func TestATableThatLeavesDuringAChangeCounts(t *testing.T) {
 	})
 }
 
-func TestTheBoardHasTheFilesThatVote(t *testing.T) {
+func TestLeaderboardListsVotingModelFiles(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
 		teacher.serve(teacher.garden(1), "--model=tree", "--test", teacher.write("test.csv", plants(1)))
@@ -266,7 +266,7 @@ func TestTheBoardHasTheFilesThatVote(t *testing.T) {
 	})
 }
 
-func TestAnAbsentLenderKeepsItsVotesOnTheTest(t *testing.T) {
+func TestOfflineLenderKeepsItsTestSetPredictions(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
 		teacher.serve(teacher.garden(1), "--model=tree", "--test", teacher.write("test.csv", plants(1)))
@@ -280,7 +280,7 @@ func TestAnAbsentLenderKeepsItsVotesOnTheTest(t *testing.T) {
 	})
 }
 
-func TestTheBoardNamesAColumnThatTheTestLacks(t *testing.T) {
+func TestLeaderboardNamesFeatureMissingFromTestSet(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		bo := newPerson(t, "bo")
@@ -289,7 +289,7 @@ func TestTheBoardNamesAColumnThatTheTestLacks(t *testing.T) {
 	})
 }
 
-func TestAStudentKeepsHerTableWhileTheTeacherPauses(t *testing.T) {
+func TestStudentKeepsTableWhileHandOutIsOff(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		first, di := teacher.handsOut(), newPerson(t, "di")
@@ -356,7 +356,7 @@ func TestAScoreOnOldFeaturesIsFlaggedEverywhere(t *testing.T) {
 	})
 }
 
-func TestTeacherAndStudentsSeeWhatHasChanged(t *testing.T) {
+func TestTableEditsAreSummarisedForTeacherAndStudents(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "bayes")

@@ -6,7 +6,7 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestOnlyAStoredCopyIsAcknowledged(t *testing.T) {
+func TestLentModelIsAcknowledgedOnlyOnceStored(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
 		ana.serve(ana.garden(1), "--model=bayes")

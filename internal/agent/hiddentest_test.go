@@ -65,11 +65,11 @@ func lesson(t *simulation.T) (teacher, ana *person) {
 	return teacher, ana
 }
 
-func TestAMarkFollowsTheEditsOfTheTable(t *testing.T) {
-	simulation.Run(t, testAMarkFollowsTheEditsOfTheTable)
+func TestScoreIsRecomputedAfterTableEdits(t *testing.T) {
+	simulation.Run(t, testScoreIsRecomputedAfterTableEdits)
 }
 
-func testAMarkFollowsTheEditsOfTheTable(t *simulation.T) {
+func testScoreIsRecomputedAfterTableEdits(t *simulation.T) {
 	teacher, ana := lesson(t)
 	ana.has(ana.send("POST /leave", ""), "^200")
 	teacher.eventually("GET /board", `"name":"ana"[^}]*"away":true`)
@@ -111,11 +111,11 @@ func testAMarkFollowsTheEditsOfTheTable(t *simulation.T) {
 	}
 }
 
-func TestANewContestNeedsAYesAndKeepsTheMarks(t *testing.T) {
-	simulation.Run(t, testANewContestNeedsAYesAndKeepsTheMarks)
+func TestNewCompetitionNeedsConsentAndKeepsOldScores(t *testing.T) {
+	simulation.Run(t, testNewCompetitionNeedsConsentAndKeepsOldScores)
 }
 
-func testANewContestNeedsAYesAndKeepsTheMarks(t *simulation.T) {
+func testNewCompetitionNeedsConsentAndKeepsOldScores(t *simulation.T) {
 	teacher, ana := lesson(t)
 	ana.Stop()
 	marks := teacher.send("GET /marks/1.csv", "")
@@ -136,11 +136,11 @@ func testANewContestNeedsAYesAndKeepsTheMarks(t *simulation.T) {
 	teacher.has(teacher.send("GET /marks/2.html", ""), "may have been trained on")
 }
 
-func TestARemovalTakesOnlyOneMarkOffTheBoard(t *testing.T) {
-	simulation.Run(t, testARemovalTakesOnlyOneMarkOffTheBoard)
+func TestRemovalDropsOnlyThatMemberFromLeaderboard(t *testing.T) {
+	simulation.Run(t, testRemovalDropsOnlyThatMemberFromLeaderboard)
 }
 
-func testARemovalTakesOnlyOneMarkOffTheBoard(t *simulation.T) {
+func testRemovalDropsOnlyThatMemberFromLeaderboard(t *simulation.T) {
 	teacher, ana := lesson(t)
 	ana.has(ana.send("POST /leave", ""), "^200")
 	bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "bayes")
@@ -155,11 +155,11 @@ func testARemovalTakesOnlyOneMarkOffTheBoard(t *simulation.T) {
 	teacher.has(teacher.send("GET /marks/1.csv", ""), `\n,bo,bayes,,1,it was removed from the team; .*had the column water`)
 }
 
-func TestThePageLetsNothingOutUnread(t *testing.T) {
-	simulation.Run(t, testThePageLetsNothingOutUnread)
+func TestFailedOrUnconfirmedChangeHandsOutNoNewData(t *testing.T) {
+	simulation.Run(t, testFailedOrUnconfirmedChangeHandsOutNoNewData)
 }
 
-func testThePageLetsNothingOutUnread(t *simulation.T) {
+func testFailedOrUnconfirmedChangeHandsOutNoNewData(t *simulation.T) {
 	teacher, ana := lesson(t)
 	out := teacher.handsOut()
 	teacher.has(teacher.send("PUT /files/more.csv", strings.Join(append(plants(1), plants(101)[1:]...), "\n")), "^200")
@@ -203,11 +203,11 @@ func testThePageLetsNothingOutUnread(t *simulation.T) {
 	teacher.has(teacher.handsOut(), "^id,grower,")
 }
 
-func TestACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *testing.T) {
-	simulation.Run(t, testACopyWaitsUntilItsRowsAreMarkedAsLearnt)
+func TestLendingWaitsUntilTrainingRowsAreRecorded(t *testing.T) {
+	simulation.Run(t, testLendingWaitsUntilTrainingRowsAreRecorded)
 }
 
-func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *simulation.T) {
+func testLendingWaitsUntilTrainingRowsAreRecorded(t *simulation.T) {
 	teacher, ana := lesson(t)
 	copies := func() int {
 		files, _ := os.ReadDir(filepath.Join(ana.folder(), "lent")) // a missing folder means no copies
@@ -228,11 +228,11 @@ func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *simulation.T) {
 	}
 }
 
-func TestAKillAtAnyWriteLeavesANodeThatStarts(t *testing.T) {
-	simulation.Run(t, testAKillAtAnyWriteLeavesANodeThatStarts)
+func TestNodeRestartsAfterCrashAtEachSettingsWrite(t *testing.T) {
+	simulation.Run(t, testNodeRestartsAfterCrashAtEachSettingsWrite)
 }
 
-func testAKillAtAnyWriteLeavesANodeThatStarts(t *simulation.T) {
+func testNodeRestartsAfterCrashAtEachSettingsWrite(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	var mu sync.Mutex
 	var copies []string // snapshots of the state folder after each write
@@ -276,7 +276,7 @@ func resumeStoredTest(t *simulation.T, release string) (teacher *person, lines [
 	return teacher, lines, read("marks.csv")
 }
 
-func TestAStoredContestGoesOn(t *testing.T) {
+func TestCompetitionOfEarlierReleaseResumes(t *testing.T) {
 	for _, release := range []string{"0.7.0", "0.8.0", "0.9.0"} {
 		simulation.RunCase(t, release, func(t *simulation.T) {
 			teacher, lines, scores := resumeStoredTest(t, release)
@@ -288,9 +288,11 @@ func TestAStoredContestGoesOn(t *testing.T) {
 	}
 }
 
-func TestAContestOf060GoesOn(t *testing.T) { simulation.Run(t, testAContestOf060GoesOn) }
+func TestCompetitionOfRelease060Resumes(t *testing.T) {
+	simulation.Run(t, testCompetitionOfRelease060Resumes)
+}
 
-func testAContestOf060GoesOn(t *simulation.T) {
+func testCompetitionOfRelease060Resumes(t *simulation.T) {
 	teacher, lines, scores := resumeStoredTest(t, "0.6.0")
 	teacher.has(teacher.send("GET /marks/1.csv", "")+teacher.send("GET /marks/2.csv", ""), `ana,bayes,0\.722222`)
 	teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")
@@ -302,7 +304,7 @@ func testAContestOf060GoesOn(t *simulation.T) {
 	teacher.has(teacher.serve().send("GET /report.csv", ""), `ben,bayes,0\.791667,1,"outdated score`)
 }
 
-func TestSavedMarksHaveTheLastTry(t *testing.T) {
+func TestScoresCSVIncludesLatestSubmission(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		t.Delay(teacher.Host, ana.Host, 200*time.Millisecond)
@@ -312,11 +314,11 @@ func TestSavedMarksHaveTheLastTry(t *testing.T) {
 	})
 }
 
-func TestABoardFileWithNullIsAnEmptyBoard(t *testing.T) {
-	simulation.Run(t, testABoardFileWithNullIsAnEmptyBoard)
+func TestNullLeaderboardFileIsTreatedAsEmpty(t *testing.T) {
+	simulation.Run(t, testNullLeaderboardFileIsTreatedAsEmpty)
 }
 
-func testABoardFileWithNullIsAnEmptyBoard(t *simulation.T) {
+func testNullLeaderboardFileIsTreatedAsEmpty(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out").markOf(1, "teacher")
 	teacher.Stop()
@@ -325,11 +327,11 @@ func testABoardFileWithNullIsAnEmptyBoard(t *simulation.T) {
 	teacher.serve().markOf(1, "teacher")
 }
 
-func TestATestFileKeepsItsBoardAndItsRows(t *testing.T) {
-	simulation.Run(t, testATestFileKeepsItsBoardAndItsRows)
+func TestEditedTestFileKeepsLeaderboardAndStaysWithheld(t *testing.T) {
+	simulation.Run(t, testEditedTestFileKeepsLeaderboardAndStaysWithheld)
 }
 
-func testATestFileKeepsItsBoardAndItsRows(t *simulation.T) {
+func testEditedTestFileKeepsLeaderboardAndStaysWithheld(t *simulation.T) {
 	teacher, test := newPerson(t, "teacher"), plants(500)
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--test", teacher.write("test.csv", test))
 	first := teacher.markOf(1, "teacher")
@@ -345,11 +347,11 @@ func testATestFileKeepsItsBoardAndItsRows(t *simulation.T) {
 	teacher.has(fmt.Sprint(teacher.try("--hand-out", "--test", teacher.write("next.csv", plants(900)))), "100 rows withheld for an earlier test")
 }
 
-func TestTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *testing.T) {
-	simulation.Run(t, testTheNewestRowsAreHiddenOnlyIfTheyAreHarder)
+func TestHiddenTestIsSplitByTimeOnlyIfTargetDrifts(t *testing.T) {
+	simulation.Run(t, testHiddenTestIsSplitByTimeOnlyIfTargetDrifts)
 }
 
-func testTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *simulation.T) {
+func testHiddenTestIsSplitByTimeOnlyIfTargetDrifts(t *simulation.T) {
 	for trend, want := range map[int]bool{0: false, 1: true} {
 		lines, random := []string{"day,wait,loaves"}, rand.New(rand.NewPCG(1, 2))
 		for day := range 200 {
@@ -364,7 +366,7 @@ func testTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *simulation.T) {
 	}
 }
 
-func TestRespeltAndEditedRowsWaitForConsent(t *testing.T) {
+func TestHandingOutUnrecognisedRowsNeedsConsent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		first := teacher.handsOut()

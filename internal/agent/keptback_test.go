@@ -12,7 +12,7 @@ import (
 // lastWord returns the code at the end of a question.
 func lastWord(question string) string { return question[strings.LastIndex(question, " ")+1:] }
 
-func TestTheAnswersOfATestFileWaitForAYes(t *testing.T) {
+func TestFormerTestTargetAsFeatureNeedsConsent(t *testing.T) {
 	for _, handOut := range []string{"--hand-out", "--hand-out=false"} {
 		t.Run(handOut, func(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {
@@ -31,7 +31,7 @@ func TestTheAnswersOfATestFileWaitForAYes(t *testing.T) {
 	}
 }
 
-func TestTheOldAnswersWaitForAYesAfterTheFileHasLackedThem(t *testing.T) {
+func TestRestoredFormerTargetColumnNeedsConsent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, short := newPerson(t, "teacher"), plants(1)
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--hand-out")
@@ -45,7 +45,7 @@ func TestTheOldAnswersWaitForAYesAfterTheFileHasLackedThem(t *testing.T) {
 	})
 }
 
-func TestTheRowsOfAnEarlierTestWaitForAYesAfterAnEditOfAColumn(t *testing.T) {
+func TestEarlierTestRowsNeedConsentAfterColumnEdit(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--test", teacher.write("a.csv", plants(101)), "--hand-out")
@@ -59,7 +59,7 @@ func TestTheRowsOfAnEarlierTestWaitForAYesAfterAnEditOfAColumn(t *testing.T) {
 	})
 }
 
-func TestRowsThatNobodyHasTakenStayBackOnceTheyWereATest(t *testing.T) {
+func TestUndownloadedRowsUsedAsTestSetAreNotHandedOut(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, test := newPerson(t, "teacher"), plants(1)[:41]
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--hand-out")
@@ -71,7 +71,7 @@ func TestRowsThatNobodyHasTakenStayBackOnceTheyWereATest(t *testing.T) {
 	})
 }
 
-func TestTheBoardStaysWhenThePredictedColumnIsRenamed(t *testing.T) {
+func TestLeaderboardSurvivesTargetRename(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.Stop()
@@ -89,7 +89,7 @@ func TestTheBoardStaysWhenThePredictedColumnIsRenamed(t *testing.T) {
 	})
 }
 
-func TestATestFileAfterHandingOutStartsAndKeepsTheHiddenRows(t *testing.T) {
+func TestAddingTestFileKeepsHiddenRowsUntilConsent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
 		first := teacher.handsOut()

@@ -58,7 +58,7 @@ func (p *person) hasFormat(format int) bool {
 	return strings.Contains(string(secret), fmt.Sprintf(`"format":%d`, format))
 }
 
-func TestRowsLabelledUnderHereLeaveOnlyWithConsent(t *testing.T) {
+func TestRowsLabelledWithHereFlagAreSentOnlyWithConsent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := fruitTeam(t, "--here")
 		ana.labelFruit("planted")
@@ -88,7 +88,7 @@ func TestRowsLabelledUnderHereLeaveOnlyWithConsent(t *testing.T) {
 	})
 }
 
-func TestRowsOfEarlierReleasesFollowTheSavedSetting(t *testing.T) {
+func TestOldLabelledRowsFollowSavedHereFlag(t *testing.T) {
 	for _, c := range []struct {
 		name, saved, upgraded string
 		leaves                bool
@@ -117,7 +117,7 @@ func TestRowsOfEarlierReleasesFollowTheSavedSetting(t *testing.T) {
 	}
 }
 
-func TestHereStaysOnUntilOldRowsAreMarked(t *testing.T) {
+func TestHereFlagStaysOnUntilOldRowsAreSavedAsLocal(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, _ := fruitTeam(t, "--here")
 		ana.Stop()

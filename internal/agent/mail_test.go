@@ -39,7 +39,7 @@ func (p *person) askTall() (answer api.Consensus, voters string) {
 	return answer, voters
 }
 
-func TestSwappedLabelsAreFoundInLentAnswers(t *testing.T) {
+func TestSwappedClassesAreDetectedInLentPredictions(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo, cy := newPerson(t, "ana"), newPerson(t, "bo"), newPerson(t, "cy")
 		args := []string{"--model=knn", "--drop=grower", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"})}
@@ -56,7 +56,7 @@ func TestSwappedLabelsAreFoundInLentAnswers(t *testing.T) {
 	})
 }
 
-func TestOfTwoFilesOfAnOwnerTheNewerVotes(t *testing.T) {
+func TestOnlyNewestModelFileOfAnOwnerVotes(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		older, newer := cy.export("1.caucus", cy.garden(2), "--model=tree"), cy.export("2.caucus", cy.garden(3), "--model=bayes")
@@ -71,7 +71,7 @@ func TestOfTwoFilesOfAnOwnerTheNewerVotes(t *testing.T) {
 	})
 }
 
-func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
+func TestNewerModelFileOverridesLentModelAndSurvivesRemoval(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		ana.serve(ana.garden(1), "--model=linear")
@@ -94,7 +94,7 @@ func TestANewerFileWinsOverALentCopyAndOutlastsARemoval(t *testing.T) {
 	})
 }
 
-func TestAFileThatDoesNotVoteHasATrueReason(t *testing.T) {
+func TestReplyExplainsWhyModelFileDoesNotVote(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		answersTo := func(row string) string {
@@ -112,7 +112,7 @@ func TestAFileThatDoesNotVoteHasATrueReason(t *testing.T) {
 	})
 }
 
-func TestALenderWhoJoinsAnotherTeamReadsThatHerCopyStays(t *testing.T) {
+func TestSwitchingTeamsWarnsThatLentModelStays(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		const stays = "keeps voting there until a member removes you"
 		bo, cy, di := newPerson(t, "bo").serve(), newPerson(t, "cy"), newPerson(t, "di")
@@ -129,7 +129,7 @@ func TestALenderWhoJoinsAnotherTeamReadsThatHerCopyStays(t *testing.T) {
 	})
 }
 
-func TestSwappedLabelsAreFoundInLentAnswersFromTheSameRows(t *testing.T) {
+func TestSwappedLentPredictionsFromSameTableGetNoWeight(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
 		asked := cy.write("asked.csv", []string{"height,water", "8000,5"})
@@ -141,7 +141,7 @@ func TestSwappedLabelsAreFoundInLentAnswersFromTheSameRows(t *testing.T) {
 	})
 }
 
-func TestLentAnswersEndWithTheirTask(t *testing.T) {
+func TestLentPredictionsSettingIsClearedForNewTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.garden(1), "--model=tree", "--lend", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"}))
@@ -150,7 +150,7 @@ func TestLentAnswersEndWithTheirTask(t *testing.T) {
 	})
 }
 
-func TestASubmissionNamesWhoHasOtherRows(t *testing.T) {
+func TestBatchReplyNamesMembersWithDifferentTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo, cy := newPerson(t, "ana"), newPerson(t, "bo"), newPerson(t, "cy")
 		args := []string{"--model=knn", "--drop=grower", "--answers", ana.write("asked.csv", []string{"height,water", "8000,5"})}
@@ -160,7 +160,7 @@ func TestASubmissionNamesWhoHasOtherRows(t *testing.T) {
 	})
 }
 
-func TestALenderWhoLeavesUnheardIsTold(t *testing.T) {
+func TestLenderIsWarnedIfLeaveReachesNoPeer(t *testing.T) {
 	for name, isHeard := range map[string]bool{"heard": true, "unheard": false} {
 		t.Run(name, func(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {

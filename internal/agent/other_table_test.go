@@ -48,7 +48,7 @@ func TestAStudentFollowsToAnotherTableAndBack(t *testing.T) {
 	})
 }
 
-func TestAnotherTablesTestLeavesAStudentsScoresAlone(t *testing.T) {
+func TestStudentScoresSurviveTestOnAnotherTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		best := ana.markedTry()
@@ -65,7 +65,7 @@ func TestAnotherTablesTestLeavesAStudentsScoresAlone(t *testing.T) {
 	})
 }
 
-func TestReleasingAColumnOfAnotherTableDoesNotReleaseItsNamesake(t *testing.T) {
+func TestConsentToUndropColumnIsPerTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
 		lines := plants(1)
@@ -84,7 +84,7 @@ func TestReleasingAColumnOfAnotherTableDoesNotReleaseItsNamesake(t *testing.T) {
 	})
 }
 
-func TestTheUndoLineRestatesWhatAnotherTableEnds(t *testing.T) {
+func TestUndoCommandListsFlagsClearedByTableChange(t *testing.T) {
 	for name, c := range map[string]struct{ first, second, want string }{
 		"handing out":      {"--hand-out", "--hand-out", "--hand-out"},
 		"lending":          {"--lend", "--lend", "--lend"},

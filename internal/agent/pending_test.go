@@ -45,7 +45,7 @@ func (p *person) startInBackground(args ...string) (probes string, started <-cha
 	return probes, done
 }
 
-func TestAFrozenInviterBlocksNobody(t *testing.T) {
+func TestUnresponsiveInviterDoesNotBlockStartup(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana").serve()
 		link := ana.link().String()

@@ -11,7 +11,7 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestAHiddenRowTakesNoWayOut(t *testing.T) {
+func TestHiddenRowsLeakThroughNoExportPath(t *testing.T) {
 	forEachSource(t, func(t *simulation.T, p *person, args []string, isUpload, isControl bool) {
 		if isUpload {
 			p.want(200, "", "PATCH /settings", `{"data":"t.csv","model":"tree","lend":true,"hand-out":true}`)

@@ -128,7 +128,7 @@ func forEachSource(t *testing.T, test func(t *simulation.T, p *person, args []st
 	}
 }
 
-func TestADroppedColumnTakesNoWayOut(t *testing.T) {
+func TestDroppedColumnLeaksThroughNoExportPath(t *testing.T) {
 	forEachSource(t, func(t *simulation.T, p *person, args []string, isUpload, isControl bool) {
 		drop := "doctor"
 		if isControl {
@@ -167,7 +167,7 @@ func TestASecondNodeStartsButLendsNoHiddenRows(t *testing.T) {
 
 const unchecked = "could not be checked against the hidden test of your node"
 
-func TestAnExportSaysThatItCouldNotBeChecked(t *testing.T) {
+func TestExportWarnsIfLeakageCannotBeChecked(t *testing.T) {
 	for name, c := range map[string]struct {
 		args     func(p *person, handedOut string) []string
 		isWarned bool
@@ -207,7 +207,7 @@ func TestAnExportSaysThatItCouldNotBeChecked(t *testing.T) {
 	}
 }
 
-func TestEveryWayOutWarnsOfATestThatBeganLater(t *testing.T) {
+func TestExportPackAndLendWarnOfLaterHiddenTest(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		other := newPerson(t, "other")
 		teacher := newPerson(t, "teacher")
@@ -224,7 +224,7 @@ func TestEveryWayOutWarnsOfATestThatBeganLater(t *testing.T) {
 	})
 }
 
-func TestAModelThatWasLentBeforeTheTestBeganStaysHome(t *testing.T) {
+func TestModelLentBeforeHiddenTestIsNotPassedOn(t *testing.T) {
 	for name, rows := range map[string]int{"the whole table": 101, "a part": 61, "a deleted file": 101} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			full, teacher := newPerson(t, "full"), newPerson(t, "teacher")
@@ -265,7 +265,7 @@ func TestAnExportStopsWhenAnotherNodeBeginsToShareItsTest(t *testing.T) {
 	})
 }
 
-func TestTheRowsOfATestFileLeaveOnlyAfterAYes(t *testing.T) {
+func TestExportTrainedOnTestRowsNeedsConsent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, lines := newPerson(t, "ana"), plants(1)
 		all, test := ana.write("all.csv", lines), ana.write("q.csv", lines[:31])
@@ -327,7 +327,7 @@ func TestAModelFileKeepsItsDroppedColumnWithoutItsTable(t *testing.T) {
 	})
 }
 
-func TestACopyWarnsOfAMisspelledDrop(t *testing.T) {
+func TestLendingWarnsOfMisspelledDropColumn(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.trainFile(ana.write("t.csv", markedPlants())), "--lend", "--drop=docter").shows("no feature docter")
@@ -345,7 +345,7 @@ func TestAnExportGetsThePrivacySettingsOfAnUpload(t *testing.T) {
 	})
 }
 
-func TestACopyWarnsOfAConstantColumnThatAnotherNodeDrops(t *testing.T) {
+func TestLendingWarnsOfConstantColumnDroppedByOtherNode(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		month := func(name string, firstID int) string {
@@ -356,7 +356,7 @@ func TestACopyWarnsOfAConstantColumnThatAnotherNodeDrops(t *testing.T) {
 	})
 }
 
-func TestAPackLacksAStudentsCopyWithAColumnDroppedSince(t *testing.T) {
+func TestPackOmitsLentModelUsingDroppedColumn(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.serve("--lend").eventually("GET /lending", "teacher")

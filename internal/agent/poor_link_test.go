@@ -10,7 +10,7 @@ import (
 	"caucus/tests/simulation/laptop"
 )
 
-func TestAFileOverAPoorLink(t *testing.T) {
+func TestBatchIsCompressedAndStopsWaitingForOfflinePeer(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
 		if err := ana.Serve("--model", "tree"); err != nil {

@@ -10,7 +10,7 @@ import (
 	"caucus/internal/settings"
 )
 
-func TestWasHereWithoutASavedFlag(t *testing.T) {
+func TestHereFlagIsInferredFromOldStateFolder(t *testing.T) {
 	type files = map[string]string
 	served := files{"serve.yaml": "model: tree", "found.json": `{"spare":{}}`}
 	edited := files{"serve.yaml": "config: CONFIG", "c.yaml": "here: false", "found.json": `{"spare":{"here":"true"}}`}

@@ -7,7 +7,7 @@ import (
 	"caucus/node/api"
 )
 
-func TestTheScreenSaysAFindingOnce(t *testing.T) {
+func TestConsolePrintsEachDataDifferenceOnce(t *testing.T) {
 	s := screen{notes: map[string]bool{}}
 	for _, c := range []struct {
 		kind, members, text string
@@ -26,7 +26,7 @@ func TestTheScreenSaysAFindingOnce(t *testing.T) {
 	}
 }
 
-func TestWorthIsShownOnce(t *testing.T) {
+func TestConsolePrintsEnsembleVerdictOnce(t *testing.T) {
 	var s screen
 	for _, c := range []struct {
 		now  api.Worth

@@ -80,7 +80,7 @@ func TestAModelFileKeepsDropAndPerson(t *testing.T) {
 	})
 }
 
-func TestNoCentroidsLeaveUntilThePersonsAreFound(t *testing.T) {
+func TestCentroidsAreWithheldWhilePersonColumnIsMissing(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
 		lines := visits()
@@ -97,7 +97,7 @@ func TestNoCentroidsLeaveUntilThePersonsAreFound(t *testing.T) {
 	})
 }
 
-func TestAnInvitedDropWaitsForTheTable(t *testing.T) {
+func TestDropFromInvitationAppliesToLaterUpload(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
 		ana.serve(ana.write("t.csv", visits()), "--model=tree", "--drop=illness")
@@ -110,7 +110,7 @@ func TestAnInvitedDropWaitsForTheTable(t *testing.T) {
 	})
 }
 
-func TestAScriptIsWarnedBeforeADroppedColumnLeaves(t *testing.T) {
+func TestUndroppedColumnWarningPrecedesJoin(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
 		ana.serve(ana.write("a.csv", visits()), "--model=tree", "--drop=illness")
@@ -183,7 +183,7 @@ func TestSetNeverReplacesAModelFileByIris(t *testing.T) {
 	})
 }
 
-func TestYesterdaysLineSaysThatItUndoesSet(t *testing.T) {
+func TestRepeatedFlagWarnsThatItOverridesSetCommand(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana").serve("--groups=10")
 		ana.want(200, "", "PATCH /settings?lasting=true", `{"groups":0}`)
@@ -191,7 +191,7 @@ func TestYesterdaysLineSaysThatItUndoesSet(t *testing.T) {
 	})
 }
 
-func TestSetSaysWhenAValueLetsMoreLeave(t *testing.T) {
+func TestSetCommandWarnsWhenPrivacyIsLoosened(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		const set = "PATCH /settings?lasting=true"
 		ana := newPerson(t, "ana")
@@ -221,7 +221,7 @@ func TestAChangeOnANearlyFullDiskLeavesTheNodeRunning(t *testing.T) {
 	})
 }
 
-func TestAScriptIsToldThatDropEndsAlsoIfTheTableLacksTheColumn(t *testing.T) {
+func TestClearedDropIsReportedEvenIfNewTableLacksColumn(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.write("a.csv", visits()), "--model=tree", "--drop=illness")
@@ -229,7 +229,7 @@ func TestAScriptIsToldThatDropEndsAlsoIfTheTableLacksTheColumn(t *testing.T) {
 	})
 }
 
-func TestADefaultNameBringsItsRestrictions(t *testing.T) {
+func TestStartByDefaultNameKeepsPrivacySettings(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana").start("--model=tree", "--here")
 		name := ana.members().Members[0].Name

@@ -39,7 +39,7 @@ func resumeStored(t *simulation.T, release, name, table string) (p *person, line
 	return p.serve(), lines
 }
 
-func TestAnAdministratorOf090KeepsHerDecisions(t *testing.T) {
+func TestAdministratorStateOfRelease090SurvivesUpgrade(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		dana, _ := resumeStored(t, "0.9.0", "dana", "visits.csv")
 		var want api.Consensus

@@ -36,7 +36,7 @@ func (p *person) train(settings string) api.Try {
 	return p.markedTry()
 }
 
-func TestOnlyAStudentAtHerLaptopSeesHerRows(t *testing.T) {
+func TestHandedOutTableIsServedOnlyToLocalStudent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		given, shown := teacher.handsOut(), replyOf[api.TakenTable](ana, "GET /table", "")
@@ -58,7 +58,7 @@ func TestOnlyAStudentAtHerLaptopSeesHerRows(t *testing.T) {
 	})
 }
 
-func TestIgnoredColumnsStayInTheTableOfTheClass(t *testing.T) {
+func TestIgnoringColumnsKeepsHandedOutTableCompatible(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "tree", "--ignore", "water,gone")
@@ -77,7 +77,7 @@ func TestIgnoredColumnsStayInTheTableOfTheClass(t *testing.T) {
 	})
 }
 
-func TestGoingBackRestoresAMarkAndIsNoTry(t *testing.T) {
+func TestRevertedModelRestoresScoreWithoutNewSubmission(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		first, exact := ana.train(`{"model": "auto"}`), teacher.markOf(1, "ana").Figure
@@ -104,7 +104,7 @@ func TestGoingBackRestoresAMarkAndIsNoTry(t *testing.T) {
 	})
 }
 
-func TestAFullListOfTriesKeepsTheBest(t *testing.T) {
+func TestFullSubmissionHistoryKeepsBest(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		_, ana := lesson(t)
 		ana.markedTry()
@@ -122,7 +122,7 @@ func TestAFullListOfTriesKeepsTheBest(t *testing.T) {
 	})
 }
 
-func TestRoundedTiesAreAllTheBest(t *testing.T) {
+func TestSubmissionsTiedAfterRoundingAreAllBest(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		_, ana := lesson(t)
 		ana.markedTry()
@@ -144,7 +144,7 @@ func TestRoundedTiesAreAllTheBest(t *testing.T) {
 	})
 }
 
-func TestTriesSayWhatTheBoardHas(t *testing.T) {
+func TestSubmissionsShowWhichIsOnLeaderboard(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		ana.markedTry()
@@ -164,7 +164,7 @@ func TestTriesSayWhatTheBoardHas(t *testing.T) {
 	})
 }
 
-func TestAStudentsFirstAnswerHasLearntWeights(t *testing.T) {
+func TestStudentsFirstPredictionUsesLearnedWeights(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "tree", "--ignore", "height")
@@ -182,7 +182,7 @@ func TestAStudentsFirstAnswerHasLearntWeights(t *testing.T) {
 	})
 }
 
-func TestTheTerminalLeadsToTheTableOfTheClass(t *testing.T) {
+func TestConsoleSuggestsCommandToUseHandedOutTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, bo := newPerson(t, "teacher"), newPerson(t, "bo")
 		leaky := []string{"water,petals,blooms"}
@@ -198,7 +198,7 @@ func TestTheTerminalLeadsToTheTableOfTheClass(t *testing.T) {
 	})
 }
 
-func TestAStudentWhoWasOffStartsWithTheNewTable(t *testing.T) {
+func TestRestartedStudentFetchesUpdatedTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		time.Sleep(10 * time.Second)
@@ -208,7 +208,7 @@ func TestAStudentWhoWasOffStartsWithTheNewTable(t *testing.T) {
 	})
 }
 
-func TestTheNumberOfAClassLeavesAnotherTargetAlone(t *testing.T) {
+func TestRegressionHandOutDoesNotOverrideOwnTarget(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := newPerson(t, "teacher"), newPerson(t, "ana")
 		teacher.serve(teacher.garden(1), "--label=height", "--model=linear", "--hand-out")

@@ -23,15 +23,15 @@ func (p *person) exactBoard(test int) *api.Board {
 	return replyOf[[]api.Marks](p, "GET /marks", "")[test-1].Board
 }
 
-func TestTogetherOutlastsTheClass(t *testing.T) {
+func TestEnsembleScorePersistsAfterStudentsGoOffline(t *testing.T) {
 	for _, label := range []string{"blooms", "height"} {
 		t.Run(label, func(t *testing.T) {
-			simulation.Run(t, func(t *simulation.T) { testTogetherOutlastsTheClass(t, label) })
+			simulation.Run(t, func(t *simulation.T) { testEnsembleScorePersistsAfterStudentsGoOffline(t, label) })
 		})
 	}
 }
 
-func testTogetherOutlastsTheClass(t *simulation.T, label string) {
+func testEnsembleScorePersistsAfterStudentsGoOffline(t *simulation.T, label string) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", label, "--model", "linear", "--hand-out")
 	if alone := teacher.exactBoard(1); alone.Together != nil || alone.Always == nil {
@@ -60,7 +60,7 @@ func testTogetherOutlastsTheClass(t *simulation.T, label string) {
 	}
 }
 
-func TestTheTeacherReadsOneJointFigure(t *testing.T) {
+func TestEnsembleScoreMatchesInLeaderboardAndEvaluate(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, withCopies := newPerson(t, "teacher"), append(plants(1), plants(1)[1:40]...)
 		teacher.serve("--data", teacher.write("plants.csv", withCopies), "--label", "height", "--drop", "id,grower", "--model", "linear", "--hand-out")
@@ -75,11 +75,11 @@ func TestTheTeacherReadsOneJointFigure(t *testing.T) {
 }
 
 // Each member has seen mostly one label. Only weights by who knows such rows get all three right.
-func TestTogetherWeighsAsTheTeamDoes(t *testing.T) {
-	simulation.Run(t, testTogetherWeighsAsTheTeamDoes)
+func TestLeaderboardEnsembleWeightsBySimilarity(t *testing.T) {
+	simulation.Run(t, testLeaderboardEnsembleWeightsBySimilarity)
 }
 
-func testTogetherWeighsAsTheTeamDoes(t *simulation.T) {
+func testLeaderboardEnsembleWeightsBySimilarity(t *simulation.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	rows := func(counts ...int) []string {
 		lines := []string{"size,kind"}
@@ -113,11 +113,11 @@ func testTogetherWeighsAsTheTeamDoes(t *simulation.T) {
 	check("without bo", 0.58, 0.18)
 }
 
-func TestOnlyTriesBuyNewJointFigures(t *testing.T) {
-	simulation.Run(t, testOnlyTriesBuyNewJointFigures)
+func TestNewEnsembleScoresAreLimitedBySubmissions(t *testing.T) {
+	simulation.Run(t, testNewEnsembleScoresAreLimitedBySubmissions)
 }
 
-func testOnlyTriesBuyNewJointFigures(t *simulation.T) {
+func testNewEnsembleScoresAreLimitedBySubmissions(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", "height", "--model", "linear", "--hand-out")
 	ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
@@ -165,7 +165,7 @@ func testTheTeacherChangesHerName(t *simulation.T) {
 	}
 }
 
-func TestNamesOnTheBoard(t *testing.T) {
+func TestLeaderboardKeepsUnicodeAndMarksReservedNames(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, ana := lesson(t)
 		for name, shown := range map[string]string{"D’Arcy": `"`, "प्रिया": `"`, "Together": ` \(`, "always no": ` \(`} {
@@ -177,7 +177,7 @@ func TestNamesOnTheBoard(t *testing.T) {
 	})
 }
 
-func TestAlwaysIsTheMedianOfTheHandedOutRows(t *testing.T) {
+func TestRegressionBaselineIsTrainingMedian(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, lines := newPerson(t, "teacher"), []string{"size,rating"}
 		for i := range 100 {
@@ -189,7 +189,7 @@ func TestAlwaysIsTheMedianOfTheHandedOutRows(t *testing.T) {
 }
 
 // 0.6.0 stored figures, but no votes. So a student counts for "together" only when her node has answered again.
-func TestTogetherGetsWhoComesBackAfterAnUpdate(t *testing.T) {
+func TestEnsembleScoreAddsReturningMembersAfterUpgrade(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
 		teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", "blooms", "--model", "linear", "--hand-out")

@@ -88,7 +88,7 @@ func strangerGets(t *testing.T, url string) string {
 	return string(body)
 }
 
-func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
+func TestCommandsSuggestedByPrivacyReportWork(t *testing.T) {
 	t.Parallel()
 	o, table := typist{t, t.TempDir()}, "doctor,ward,age,sick\n"
 	for i := range 60 {

@@ -147,7 +147,7 @@ func ship(rows int) string {
 	return string(text)
 }
 
-func TestTheOldModelVotesMeanwhile(t *testing.T) {
+func TestOldModelServesWhileNewOneTrains(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	l.want(200, "", "PUT /files/ship.csv", ship(5000))
@@ -160,7 +160,7 @@ func TestTheOldModelVotesMeanwhile(t *testing.T) {
 	l.start("caucus", "serve").want(200, `"flowers":true`, "GET /settings", "")
 }
 
-func TestOnlyThisMachineChangesANode(t *testing.T) {
+func TestOnlyLocalRequestsCanChangeSettings(t *testing.T) {
 	t.Parallel()
 	standIn := tunneltest.Server{Address: "127.0.0.1:0"}
 	standIn.Start(t)
@@ -202,7 +202,7 @@ func TestOnlyThisMachineChangesANode(t *testing.T) {
 	}
 }
 
-func TestSomeNodesCannotBeChanged(t *testing.T) {
+func TestDemoAndTokenFileNodesRefuseSettingsChanges(t *testing.T) {
 	t.Parallel()
 	for words, command := range map[string][]string{"caucus up": {"caucus", "up", "--no-browser"}, "compose.yaml": {"caucus", "serve", "--token-file", "token"}} {
 		l := newLaptop(t).start(command...)
@@ -228,7 +228,7 @@ func folderForm(paths ...string) (body string, header []string) {
 	return text.String(), []string{"Content-Type", form.FormDataContentType()}
 }
 
-func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
+func TestUploadsAreAtomicAndRejectPathTraversal(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	for _, name := range []string{"..", ".unfinished", "..%5Cx.csv", "C:x.csv", "ship.csv.", "a%00"} {
@@ -285,7 +285,7 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 	l.want(403, "only from this node's machine", "POST /table/pets", pets, append(header, "Via", "1.1 a")...)
 }
 
-func TestADoubleClickOpensThePage(t *testing.T) {
+func TestDoubleClickOpensWebUI(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t).start("clicked")
 	link := "Browser: " + l.url + "/#password=" + l.password
@@ -315,7 +315,7 @@ func TestADoubleClickOpensThePage(t *testing.T) {
 	}
 }
 
-func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
+func TestWebUIReadsParquetLocallyAndCSVRemotely(t *testing.T) {
 	t.Parallel()
 	type flower struct {
 		Length  float64 `parquet:"petal_length"`

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestADroppedTableStartsOneNode(t *testing.T) {
+func TestDragAndDropOfTableReusesItsNode(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t)
 	wantFromClick := func(words string, dropped ...string) {

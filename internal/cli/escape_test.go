@@ -100,7 +100,7 @@ func startPhotoNode(t *testing.T, more ...string) {
 	startNode(t, "ana", must(dataset.Open("photos", dataset.Options{})))
 }
 
-func TestNoEscapeCodeInTheNameOfAPictureIsPrinted(t *testing.T) {
+func TestEscapeCodesInImageFileNameAreNotPrinted(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("no file can have such a name")
 	}

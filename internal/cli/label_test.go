@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestLabelSaysThatPicturesLeave(t *testing.T) {
+func TestLabelCommandWarnsThatImagesAreSent(t *testing.T) {
 	startPhotoNode(t)
 	out, err := exec.Command("caucus", "label", "photos", "--node", "ana").CombinedOutput()
 	if err != nil || !bytes.Contains(out, []byte("apps get the pixels")) {

@@ -72,7 +72,7 @@ func TestParquetOutputResumes(t *testing.T) {
 	}
 }
 
-func TestResumeOfWhat090ReadFromParts(t *testing.T) {
+func TestResumeOfRelease090OutputForPartitionedParquet(t *testing.T) {
 	const header, votes = "x,probability_no,probability_yes,prediction,agreement,ana\n", ",0.25,0.75,yes,1,yes\n"
 	const whole = header + "0.5" + votes + "1.5" + votes
 	caucus := playNode(t, "", sayYes)
@@ -104,7 +104,7 @@ func TestASubmissionWithoutIDsResumesOnlyInAKnownOrder(t *testing.T) {
 	}
 }
 
-func TestSavingAmongThePartsGivesANote(t *testing.T) {
+func TestSavingIntoPartitionedInputFolderWarns(t *testing.T) {
 	for save, spoils := range map[string]bool{"parts/out.parquet": true, "parts/_out.parquet": false, "parts.csv": false} {
 		t.Run(save, func(t *testing.T) {
 			caucus := playNode(t, "", sayYes)

@@ -43,7 +43,7 @@ var waysToSave = []wayToSave{
 	{`aggregate "$(caucus invite --page --node ana | cut -d "#" -f 1)" in.csv --label kind --save $OUT`, ".csv", "", "in.csv"},
 }
 
-func TestEveryWayToSaveIsListed(t *testing.T) {
+func TestEveryCommandWithSaveFlagIsInWaysToSave(t *testing.T) {
 	for _, cmd := range newRoot().Commands() {
 		isListed := slices.ContainsFunc(waysToSave, func(w wayToSave) bool { return strings.HasPrefix(w.command, cmd.Name()+" ") })
 		if cmd.Flags().Lookup("save") != nil && !isListed {

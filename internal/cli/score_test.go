@@ -93,7 +93,7 @@ func TestNodesThatAreTooOld(t *testing.T) {
 	}
 }
 
-func TestRowsToCheck(t *testing.T) {
+func TestCheckFlagSavesLowConfidenceRows(t *testing.T) {
 	const header, all, four, three = "x,prediction,agreement,a,b,c,d,e\n", "1,y,0.98,y,y,y,y,n\n", "2,y,0.8,y,y,y,y,n\n", "3,y,0.6,y,y,y,n,n\n"
 	for want, doubts := range map[string][]api.Doubt{
 		three + four: nil, // an older node
@@ -110,7 +110,7 @@ func TestRowsToCheck(t *testing.T) {
 	}
 }
 
-func TestASampleOfZerosGetsProbabilitiesIfTheyAreAskedFor(t *testing.T) {
+func TestAllZeroSampleSubmissionHonoursProbabilitiesFlag(t *testing.T) {
 	caucus := playNode(t, "", sayYes)
 	putFile(t, "new.csv", "id,x\n7,1\n")
 	for _, c := range []struct{ second, flag, want string }{
@@ -125,7 +125,7 @@ func TestASampleOfZerosGetsProbabilitiesIfTheyAreAskedFor(t *testing.T) {
 	}
 }
 
-func TestResumeLikeASample(t *testing.T) {
+func TestResumeWithSampleSubmission(t *testing.T) {
 	var broken atomic.Bool
 	var asked atomic.Int64
 	caucus := playNode(t, "", func(q api.Table) any {
@@ -166,7 +166,7 @@ func TestResumeLikeASample(t *testing.T) {
 }
 
 // All votes agree, so only the node knows which rows are to check.
-func TestResumeKeepsTheRowsToCheck(t *testing.T) {
+func TestResumeKeepsLowConfidenceRows(t *testing.T) {
 	var broken atomic.Bool
 	caucus := playNode(t, "", func(q api.Table) any {
 		if strings.Contains(q.CSV, "\n5009,") && broken.Swap(false) {
@@ -268,7 +268,7 @@ func TestCellsOfAWorkbook(t *testing.T) {
 	}
 }
 
-func TestBothAnswersAreShown(t *testing.T) {
+func TestPersonalisedAndGeneralPredictionsAreShown(t *testing.T) {
 	anyone, votes := &api.Anyone{Text: "For anyone's, 0."}, []api.Vote{{Name: "bo", Outcome: api.OK, Label: "1", Weight: 0.9}}
 	for _, c := range []struct {
 		command, want string
@@ -311,7 +311,7 @@ Each of bo, di: abstained (` + reason + ")\ncy: voted without age\n"
 	}
 }
 
-func TestAFolderOfPartsIsOneTable(t *testing.T) {
+func TestPartitionedParquetFolderIsOneTable(t *testing.T) {
 	caucus := playNode(t, "", sayYes)
 	type row struct {
 		X   int

@@ -16,7 +16,7 @@ import (
 	"caucus/node/api"
 )
 
-func TestFiftyChangesLeaveNothingBehind(t *testing.T) {
+func TestFiftySettingsChangesLeakNoResources(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	teammate := newLaptop(t).start("caucus", "serve", "--join", l.members().JoinLink)

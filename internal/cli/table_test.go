@@ -8,7 +8,7 @@ import (
 	"caucus/node/addon/hiddentest"
 )
 
-func TestASavedTableHasTheMarkOnlyForExcel(t *testing.T) {
+func TestSavedTableHasBOMOnlyForExcel(t *testing.T) {
 	for _, c := range []struct {
 		csv   string
 		plain bool

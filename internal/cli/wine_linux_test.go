@@ -12,7 +12,7 @@ import (
 	"caucus/cluster/state"
 )
 
-func TestTheWindowsProgramUnderWine(t *testing.T) {
+func TestWindowsBinaryUnderWine(t *testing.T) {
 	t.Parallel()
 	w := newWindows(t)
 	if reported := w.run("wine", "caucus.exe"); !strings.Contains(reported, "Usage:") {

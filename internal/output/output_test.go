@@ -76,7 +76,7 @@ func TestReportsOfEarlierReleasesKeepTheirKind(t *testing.T) {
 	}
 }
 
-func TestAWriteThatBreaksOffChangesNothing(t *testing.T) {
+func TestFailedWriteLeavesFileUnchanged(t *testing.T) {
 	t.Chdir(t.TempDir())
 	out := output.File{Path: strings.Repeat("long", 30), Kind: output.Scores}
 	check(t, out.SaveBytes([]byte(scores)))
@@ -90,7 +90,7 @@ func TestAWriteThatBreaksOffChangesNothing(t *testing.T) {
 	wantContent(t, out.Path, scores)
 }
 
-func TestWhatIsNeverReplaced(t *testing.T) {
+func TestSaveRefusesInputsReadOnlyFilesAndDirectories(t *testing.T) {
 	t.Chdir(t.TempDir())
 	check(t, os.WriteFile("input", []byte(scores), 0o600), os.WriteFile("read-only", []byte(scores), 0o400), os.Link("input", "hard-link"))
 	for _, path := range []string{"./input", "hard-link", "read-only", "."} {
@@ -102,7 +102,7 @@ func TestWhatIsNeverReplaced(t *testing.T) {
 	}
 }
 
-func TestACopyReplacesNoEarlierCopy(t *testing.T) {
+func TestBackupNeverOverwritesEarlierBackup(t *testing.T) {
 	out := output.File{Path: filepath.Join(t.TempDir(), "s.csv"), Kind: output.Scores}
 	for _, c := range []struct{ content, suffix string }{{"a", ".old"}, {"b", ".old2"}, {"a", ".old"}, {"c", ".old3"}} {
 		check(t, os.WriteFile(out.Path, []byte(c.content), 0o600))

@@ -12,7 +12,7 @@ import (
 	"caucus/internal/settings"
 )
 
-func TestArgumentsMeanTheSameBesideALink(t *testing.T) {
+func TestPositionalArgumentsParseAlongsideJoinLink(t *testing.T) {
 	t.Chdir(t.TempDir())
 	putFile(t, "adult.test", "a,b\n")
 	putFile(t, "team", "a,b\n")

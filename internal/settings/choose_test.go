@@ -36,7 +36,7 @@ func taskOf(s settings.Settings, _ []string) settings.Task {
 	return task
 }
 
-func TestWhichNodeStarts(t *testing.T) {
+func TestChooseSelectsSavedOrNewNode(t *testing.T) {
 	const aNewOne = -1
 	token := identity.NewToken()
 	for _, c := range []struct {

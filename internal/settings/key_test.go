@@ -46,7 +46,7 @@ func TestParseInvitation(t *testing.T) {
 	}
 }
 
-func TestWeightingAloneIsMeantForTheRunningNodeOnlyInATerminal(t *testing.T) {
+func TestWeightFlagsAdjustRunningNodeOnlyFromTerminal(t *testing.T) {
 	typed := Settings{Trust: []string{"bo"}}.Stating(FromFlag, "trust")
 	for frontEnd, want := range map[FrontEnd]bool{Terminal: true, Shell: false} {
 		if got := (Change{FrontEnd: frontEnd, Typed: typed}).OnlyAdjusts(); got != want {

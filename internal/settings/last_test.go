@@ -63,7 +63,7 @@ func start(t *testing.T, root, line string) (all string, notes []string) {
 	return strings.TrimSpace(all), append(last.Notes, result.Notes...)
 }
 
-func TestTheNextDay(t *testing.T) {
+func TestSavedSettingsMergeWithFlagsOnRestart(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
 	for name, text := range map[string]string{
@@ -139,7 +139,7 @@ func TestTheNextDay(t *testing.T) {
 	}
 }
 
-func TestAPastedLineLetsNoMoreOut(t *testing.T) {
+func TestInvitationDoesNotLoosenGroupsSetting(t *testing.T) {
 	t.Chdir(t.TempDir())
 	putFile(t, "lab.yaml", "groups: 50\n")
 	for _, c := range []struct{ monday, tuesday, want string }{
@@ -165,7 +165,7 @@ func TestAPastedLineLetsNoMoreOut(t *testing.T) {
 	}
 }
 
-func TestASettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
+func TestEditedConfigFileSettingAppliesAgain(t *testing.T) {
 	t.Chdir(t.TempDir())
 	folder := t.TempDir()
 	for _, day := range []struct{ file, command, want string }{
@@ -189,7 +189,7 @@ func TestASettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
 	}
 }
 
-func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
+func TestConfigFileEditNeverDropsTarget(t *testing.T) {
 	t.Chdir(t.TempDir())
 	folder := t.TempDir()
 	for _, day := range []struct{ file, command, want string }{
@@ -209,7 +209,7 @@ func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
 	}
 }
 
-func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
+func TestEveryConfigFileSettingSurvivesRestarts(t *testing.T) {
 	t.Chdir(t.TempDir())
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 	new(flags.Set).Declare(fs, settings.All()...)
@@ -256,7 +256,7 @@ func TestSettingsOfOtherVersions(t *testing.T) {
 	}
 }
 
-func TestKindThatNobodyNames(t *testing.T) {
+func TestDefaultModelKind(t *testing.T) {
 	for _, c := range []struct{ stored, days, want string }{
 		{"", "", "knn"},
 		{"", "--data a.csv;", "auto"},
@@ -281,7 +281,7 @@ func TestKindThatNobodyNames(t *testing.T) {
 	}
 }
 
-func TestAStudentGetsBackToTheTableThatWasHandedOut(t *testing.T) {
+func TestUndoFlagsRestoreHandedOutTable(t *testing.T) {
 	credit := settings.Task{Target: "Status", Columns: []string{"Income"}}
 	started := func(line string, task settings.Task) *settings.Last {
 		folder, err := state.OpenFolder(t.TempDir(), "ana")

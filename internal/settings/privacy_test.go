@@ -7,7 +7,7 @@ import (
 	"caucus/internal/settings"
 )
 
-func TestSwitchesOutliveDamagedSettings(t *testing.T) {
+func TestPrivacyFlagsSurviveCorruptSettingsFile(t *testing.T) {
 	const (
 		monday = "--data a.csv --drop name --groups 50 --here --members-only"
 		asWas  = "data=a.csv drop=name groups=50 here=true members-only=true"
@@ -42,7 +42,7 @@ func TestSwitchesOutliveDamagedSettings(t *testing.T) {
 	}
 }
 
-func TestATypedRestrictionOutlastsAnEqualVariable(t *testing.T) {
+func TestPrivacyFlagIsSavedDespiteEqualEnvVar(t *testing.T) {
 	root := t.TempDir()
 	t.Setenv("CAUCUS_HERE", "true")
 	start(t, root, "--here --join http://a:1")
@@ -52,7 +52,7 @@ func TestATypedRestrictionOutlastsAnEqualVariable(t *testing.T) {
 	}
 }
 
-func TestAVariableOverridesASavedRestrictionForOneStart(t *testing.T) {
+func TestEnvVarOverridesSavedRestrictionForOneStart(t *testing.T) {
 	for value, wantNotes := range map[string]int{"10": 1, "20": 0, "30": 0} {
 		root := t.TempDir()
 		start(t, root, "--groups 20")
@@ -65,7 +65,7 @@ func TestAVariableOverridesASavedRestrictionForOneStart(t *testing.T) {
 	}
 }
 
-func TestAFileThatLiftsAnInvitedRestrictionGetsANote(t *testing.T) {
+func TestConfigFileLiftingInvitationRestrictionWarns(t *testing.T) {
 	root := t.TempDir()
 	t.Chdir(root)
 	putFile(t, "open.yaml", "members-only: false")
@@ -75,7 +75,7 @@ func TestAFileThatLiftsAnInvitedRestrictionGetsANote(t *testing.T) {
 	}
 }
 
-func TestASavedDropInAnotherSpellingNeedNotBeInTheNextTable(t *testing.T) {
+func TestSavedDropIsOptionalInNextTableIgnoringCase(t *testing.T) {
 	first := settings.Apply(settings.Stored{}, command(t, "--data a.csv --drop TOWN"))
 	next := settings.Apply(first.Stored, command(t, "--data b.csv --drop town,age"))
 	if got := strings.Join(next.Optional, ","); got != "town" {

@@ -34,7 +34,7 @@ func messages(rows int, seed uint64) algorithms.Data {
 	return d
 }
 
-func TestSpam(t *testing.T) {
+func TestNaiveBayesClassifiesSpam(t *testing.T) {
 	m, test := fit(t, "bayes", messages(600, 1)), messages(600, 2)
 	if ham, spam := found(m, test, 0), found(m, test, 1); ham < 0.85 || spam < 0.75 {
 		t.Errorf("it finds %.2f of the spam, and %.2f of the rest", spam, ham)

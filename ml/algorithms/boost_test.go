@@ -8,9 +8,9 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// TestSmallBesideLarge checks that a small signal survives next to large noise. Half of the targets are randomly 1000 or
+// TestBoostingFitsSmallTargetsBesideLargeNoise checks that a small signal survives next to large noise. Half of the targets are randomly 1000 or
 // -1000. The rest are 0.04, with enough rows to learn that value.
-func TestSmallBesideLarge(t *testing.T) {
+func TestBoostingFitsSmallTargetsBesideLargeNoise(t *testing.T) {
 	d := algorithms.Data{Categories: []int{0}}
 	for i := range 200_000 {
 		d.X = append(d.X, []float64{float64(i % 2)})

@@ -13,9 +13,9 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// TestNearest compares knn with a search through all rows, one by one. Some rows are equally near, some are very
+// TestKNNMatchesBruteForceSearch compares knn with a search through all rows, one by one. Some rows are equally near, some are very
 // far away, and some have missing values.
-func TestNearest(t *testing.T) {
+func TestKNNMatchesBruteForceSearch(t *testing.T) {
 	const neighbors = 5
 	for _, columns := range []int{1, 6, 30, 400} {
 		random := rand.New(rand.NewPCG(1, 1))

@@ -9,7 +9,7 @@ import (
 	"caucus/ml/algorithms"
 )
 
-func TestLinearStaysInItsRange(t *testing.T) {
+func TestLinearClampsInputsAndPredictionsToTrainingRange(t *testing.T) {
 	d := algorithms.Data{Categories: []int{0, 0}}
 	for a := range 11 {
 		for b := range 11 - a {
@@ -29,7 +29,7 @@ func TestLinearStaysInItsRange(t *testing.T) {
 	}
 }
 
-func TestLinearBends(t *testing.T) {
+func TestLinearFitsNonlinearTargetWithKnots(t *testing.T) {
 	d := algorithms.Data{Categories: []int{0}}
 	for x := -50.0; x <= 50; x++ {
 		d.X, d.Numbers = append(d.X, []float64{x}), append(d.Numbers, math.Abs(x))
@@ -45,7 +45,7 @@ func TestLinearBends(t *testing.T) {
 	}
 }
 
-func TestLinearCountsItsInputsBeforeItReadsThem(t *testing.T) {
+func TestLinearLoadRejectsTooManyInputs(t *testing.T) {
 	file := `{"inputs":[` + strings.Repeat("{},", 2_000_001) + `{}]}`
 	if _, err := algorithms.Load("linear", []byte(file)); !errors.Is(err, algorithms.ErrTooLarge) {
 		t.Errorf("got %v", err)

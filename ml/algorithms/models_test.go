@@ -62,7 +62,7 @@ func found(m algorithms.Classifier, d algorithms.Data, label int) float64 {
 	return right / all
 }
 
-func TestEveryKind(t *testing.T) {
+func TestEveryClassifierFitsReloadsAndIsDeterministic(t *testing.T) {
 	d := made(800, 0.5)
 	train, test := d, d
 	train.X, train.Y, train.Words = d.X[:600], d.Y[:600], d.Words[:600]
@@ -112,7 +112,7 @@ func sameWhenLoaded(t *testing.T, kind string, m algorithms.Classifier, d algori
 	return answers
 }
 
-func TestRareLabelsAreFound(t *testing.T) {
+func TestTreeEnsemblesRecallRareClass(t *testing.T) {
 	for _, kind := range []string{"randforest", "boost"} {
 		if share := found(fit(t, kind, made(3000, 0.02)), made(6000, 0.02), 1); share < 0.75 {
 			t.Errorf("%s finds only %.2f of them", kind, share)
@@ -120,7 +120,7 @@ func TestRareLabelsAreFound(t *testing.T) {
 	}
 }
 
-func TestFitSaysWhatIsWrong(t *testing.T) {
+func TestFitErrorsNameTheCause(t *testing.T) {
 	stopped, stop := context.WithCancel(t.Context())
 	stop()
 	infinite := made(10, 0.5)
@@ -146,9 +146,9 @@ func TestFitSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// TestEveryDamage changes one number of a file after the other. Load must refuse the file, or return
+// TestCorruptModelIsRejectedOrStillPredicts changes one number of a file after the other. Load must refuse the file, or return
 // a model that answers.
-func TestEveryDamage(t *testing.T) {
+func TestCorruptModelIsRejectedOrStillPredicts(t *testing.T) {
 	for kind, small := range map[string]map[string]float64{
 		"svm": nil, "tree": nil, "bayes": nil, "knn": nil, "randforest": {"n_estimators": 2}, "boost": {"max_iter": 2},
 		"linear": {"n_knots": 2},
@@ -215,7 +215,7 @@ func damage(v *any, random *rand.Rand, try func()) {
 	}
 }
 
-func TestTooLargeForAFile(t *testing.T) {
+func TestOnlyKNNAndForestExceedModelSizeLimit(t *testing.T) {
 	for _, kind := range algorithms.Kinds() {
 		_, err := algorithms.Fit(t.Context(), kind, made(2000, 0.5), algorithms.Options{MaxNumbers: 5000})
 		if grows := kind == "knn" || kind == "randforest"; errors.Is(err, algorithms.ErrTooLarge) != grows {
@@ -225,7 +225,7 @@ func TestTooLargeForAFile(t *testing.T) {
 }
 
 // A forest gets larger leaves to fit into a file, unless somebody chose them.
-func TestForestFitsIntoAFile(t *testing.T) {
+func TestForestGrowsLeafSizeToMeetSizeLimit(t *testing.T) {
 	for _, c := range []struct {
 		params map[string]float64
 		want   error

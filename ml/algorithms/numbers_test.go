@@ -26,7 +26,7 @@ func houses(rows int, seed uint64) algorithms.Data {
 	return d
 }
 
-func TestNumbers(t *testing.T) {
+func TestEveryRegressorFitsAndReloads(t *testing.T) {
 	train, test := houses(600, 1), houses(300, 2)
 	for _, kind := range algorithms.Kinds() {
 		if kind == "bayes" {
@@ -49,7 +49,7 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-func TestSmallLeavesOfATreeStayNearTheirRows(t *testing.T) {
+func TestRegressionTreePredictsCloseToTrainingTargets(t *testing.T) {
 	var line algorithms.Data
 	for i := range 100 {
 		line.X, line.Numbers = append(line.X, []float64{float64(i)}), append(line.Numbers, float64(i))
@@ -62,7 +62,7 @@ func TestSmallLeavesOfATreeStayNearTheirRows(t *testing.T) {
 	}
 }
 
-func TestNumbersThatCannotBeLearned(t *testing.T) {
+func TestFitRejectsInvalidRegressionTasks(t *testing.T) {
 	same, missing, both := houses(10, 1), houses(10, 1), houses(10, 1)
 	for i := range same.Numbers {
 		same.Numbers[i] = 0.1

@@ -22,7 +22,7 @@ func ring(rows int, seed uint64) algorithms.Data {
 	return d
 }
 
-func TestCurvedBorder(t *testing.T) {
+func TestClassifiersFitNonlinearDecisionBoundary(t *testing.T) {
 	for kind, least := range map[string]float64{"svm": 0.95, "tree": 0.9, "bayes": 0.8} {
 		m, test := fit(t, kind, ring(1000, 1)), ring(1000, 2)
 		if a, b := found(m, test, 0), found(m, test, 1); a < least || b < least {

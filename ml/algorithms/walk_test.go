@@ -18,7 +18,7 @@ func plainLeaf(t tree, row []uint8) node {
 	return n
 }
 
-func TestWalkFindsTheLeavesOfThePlainWay(t *testing.T) {
+func TestBatchedTreeWalkMatchesNaiveTraversal(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	bins := []uint8{0, 1, 2, 127, 128, 253, 254, missing}
 	bin := func() uint8 { return bins[random.IntN(len(bins))] }

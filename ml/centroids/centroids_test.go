@@ -17,7 +17,7 @@ import (
 )
 
 // A program in Python divided these rows.
-func TestGroups(t *testing.T) {
+func TestCentroidsMatchPythonReference(t *testing.T) {
 	var cases []struct {
 		Rows  [][]float64
 		Sizes []int
@@ -63,7 +63,7 @@ func TestGroups(t *testing.T) {
 func sorted(x []int) []int { return slices.Sorted(slices.Values(x)) }
 
 // Groups must not tell of fewer than five rows, nor grow with the table.
-func TestGroupsTellNoRow(t *testing.T) {
+func TestCentroidsHaveMinimumSizeAndBoundedCount(t *testing.T) {
 	csv := "weight,colour,name,label\n"
 	for i := range 1000 {
 		csv += fmt.Sprintf("%d.5,%s,%s,%s\n", i%97, []string{"red", "blue"}[i%2], fmt.Sprint("person", i), []string{"no", "yes"}[i/7%2])
@@ -80,7 +80,7 @@ func TestGroupsTellNoRow(t *testing.T) {
 	}
 }
 
-func TestTheMeanRowOfTheGroupOfARow(t *testing.T) {
+func TestMeanRowIsTheCentroidOfARowsCluster(t *testing.T) {
 	csv := "colour,weight,label\n" + strings.Repeat("red,10,no\nblue,28,yes\nred,12,no\nblue,30,yes\n", 3)
 	table := read(t, csv, dataset.Options{})
 	s := centroids.Of(table, 0, ml.Card{Columns: table.Columns})
@@ -106,7 +106,7 @@ func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 }
 
 // Releases before 0.4.0 have means in the exact range, and with all words.
-func TestGroupsGoWithTheToldCard(t *testing.T) {
+func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 	csv := "colour,weight,label\n" + strings.Repeat("red,10.5,no\nblue,210.5,yes\n", 5) + "mauve,210.5,yes\n"
 	table := read(t, csv, dataset.Options{})
 	card := ml.Card{Columns: table.Columns}
@@ -143,7 +143,7 @@ func sparse(t *testing.T) *dataset.Dataset {
 	return read(t, csv, dataset.Options{})
 }
 
-func TestAGroupTellsNoMeanOfAFewCells(t *testing.T) {
+func TestCentroidHidesMeanOfFewerThanFiveValues(t *testing.T) {
 	table := sparse(t)
 	card := ml.Card{Columns: table.Columns}
 	s, columns := centroids.Of(table, 0, card), card.Redacted(0).Columns
@@ -163,7 +163,7 @@ func TestAGroupTellsNoMeanOfAFewCells(t *testing.T) {
 	}
 }
 
-func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
+func TestCentroidsOmitColumnWithRedactedRange(t *testing.T) {
 	table := sparse(t)
 	card := ml.Card{Columns: table.Columns}
 	for _, s := range []*centroids.Set{centroids.Of(table, 50, card), centroids.OfRows(table.Columns, table.Len(), table.Row, 50, nil)} {
@@ -174,7 +174,7 @@ func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
 	}
 }
 
-func TestAHiddenWordCountsAsTheCommonestOne(t *testing.T) {
+func TestCentroidsCountHiddenCategoryAsMostFrequent(t *testing.T) {
 	// Each table has one patient with the word.
 	groupsWith := func(patient int) (*centroids.Set, *dataset.Dataset) {
 		csv := "age,hiv,label\n"
@@ -201,7 +201,7 @@ func TestAHiddenWordCountsAsTheCommonestOne(t *testing.T) {
 
 const toldBy050 = `{"rows":[30,30,30,30,30,30,30,30],"means":[[0.563,0.967],[0.814,1],[0.187,1],[0.688,1],[0.311,1],[0.062,1],[0.439,1],[0.938,1]]}`
 
-func TestTheVisitsOfOnePatientCountOnce(t *testing.T) {
+func TestCentroidMinimumSizeCountsPersonsNotRows(t *testing.T) {
 	csv := "patient,age,pulse,lab,ill\n"
 	for i := range 400 {
 		patient := i / 10

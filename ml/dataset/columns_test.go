@@ -75,7 +75,7 @@ func TestAColumnOfDashesIsNearlyEmpty(t *testing.T) {
 	}
 }
 
-func TestAPartyIDIsNoPerson(t *testing.T) {
+func TestPIDWithFewLevelsIsNotAGroupColumn(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		levels  int
@@ -116,7 +116,7 @@ func TestCalendarFeaturesInUTCGetANote(t *testing.T) {
 	}
 }
 
-func TestACellOfTheFirstRowStillNamesItsColumn(t *testing.T) {
+func TestHeaderlessTargetCanBeNamedByFirstRowCell(t *testing.T) {
 	file := "15.26,1,0.871\n"
 	for i := range 40 {
 		file += fmt.Sprintf("%d.5,%d,0.%d\n", i%13, i%2, i%7)

@@ -67,7 +67,7 @@ func openPictures(t *testing.T, files fstest.MapFS, path string, o dataset.Optio
 	return table, strings.Join(table.Notes, "\n")
 }
 
-func TestNearCopiesAreHeldOutTogether(t *testing.T) {
+func TestNearDuplicateImagesAreGroupedForValidation(t *testing.T) {
 	var clip []shot
 	for frame := range 30 {
 		clip = append(clip, shot{shift: float64(frame) / 2})
@@ -107,7 +107,7 @@ func TestNearCopiesAreHeldOutTogether(t *testing.T) {
 	}
 }
 
-func TestSetsOfPicturesAsTheyAreExported(t *testing.T) {
+func TestOpenReadsCommonImageDatasetLayouts(t *testing.T) {
 	text := func(s string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(s)} }
 	a, b, c := scene(1, shot{}), scene(2, shot{}), scene(3, shot{})
 	roboflow := fstest.MapFS{
@@ -156,7 +156,7 @@ func TestSetsOfPicturesAsTheyAreExported(t *testing.T) {
 }
 
 // Learning sends no picture, so they may be anywhere.
-func TestItLearnsFromAListOfPicturesOutsideItsFolder(t *testing.T) {
+func TestTrainingListMayNameImagesOutsideItsFolder(t *testing.T) {
 	files := fstest.MapFS{
 		"1.png": scene(1, shot{}), "2.png": scene(2, shot{}),
 		"lists/train.csv": {Data: []byte("file,label\n../1.png,acorn\n../2.png,bean\n")},

@@ -44,7 +44,7 @@ func visits() string {
 	return rows
 }
 
-func TestStatedPersonsNeedNoEvidence(t *testing.T) {
+func TestExplicitPersonColumnAlwaysGroupsRows(t *testing.T) {
 	for _, drop := range [][]string{nil, {"case"}} {
 		table, err := dataset.Read(strings.NewReader(visits()), dataset.Options{Label: "ill", Person: "Case", Drop: drop})
 		if err != nil {

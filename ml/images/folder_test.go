@@ -36,7 +36,7 @@ func show(files []File) string {
 	return strings.Join(words, " ")
 }
 
-func TestFoldersAsPeopleHaveThem(t *testing.T) {
+func TestLabelledReadsCommonFolderLayouts(t *testing.T) {
 	for _, c := range []struct {
 		files string
 		split *regexp.Regexp
@@ -79,7 +79,7 @@ func TestFoldersAsPeopleHaveThem(t *testing.T) {
 	}
 }
 
-func TestTablesThatNamePictures(t *testing.T) {
+func TestListedReadsImagePathsFromCSV(t *testing.T) {
 	inFolder(t, "train_images/1.png train_images/2.png test_images/1.png images/a.jpg")
 	isFeature := func(name string) bool { return name != "id" }
 	for _, c := range []struct{ name, table, want string }{
@@ -100,7 +100,7 @@ func TestTablesThatNamePictures(t *testing.T) {
 	}
 }
 
-func TestACellNamesNoPathOnTheNetwork(t *testing.T) {
+func TestListedNeverReturnsNetworkPaths(t *testing.T) {
 	inFolder(t, "a.jpg")
 	here, _ := os.Getwd()
 	for _, cell := range []string{"/" + here + "/a.jpg", ` \\host\share\a.jpg`, `/\host/share/a.jpg`, `\??\UNC\host\share\a.jpg`} {
@@ -115,7 +115,7 @@ func TestACellNamesNoPathOnTheNetwork(t *testing.T) {
 	}
 }
 
-func TestPicturesWithSeveralLabelsAreLeftOutWithANote(t *testing.T) {
+func TestMultiLabelImagesAreSkippedWithANote(t *testing.T) {
 	inFolder(t, "1.jpg 2.jpg 3.jpg")
 	write(t, classesFile, "filename,a,b\n1.jpg,1,0\n2.jpg,1,1\n3.jpg,0,1\n")
 	if files, notes, _ := Labelled(".", Test); show(files) != "a=1.jpg b=3.jpg" || !strings.Contains(strings.Join(notes, " "), "1 of 3 images") {
@@ -123,7 +123,7 @@ func TestPicturesWithSeveralLabelsAreLeftOutWithANote(t *testing.T) {
 	}
 }
 
-func TestZipFilesAsProgramsWriteThem(t *testing.T) {
+func TestZipEntryNamesAreNormalizedAndFileIsClosed(t *testing.T) {
 	for names, want := range map[string]string{
 		"a/1.jpg V\x94gel/1.jpg Erkl\x84rung.txt":           "Vögel=x.zip/Vögel/1.jpg a=x.zip/a/1.jpg",
 		"./ / .. ./a/ ./a/1.jpg a/1.jpg b\\2.jpg":           "a=x.zip/a/1.jpg b=x.zip/b/2.jpg",
@@ -152,7 +152,7 @@ func TestZipFilesAsProgramsWriteThem(t *testing.T) {
 	}
 }
 
-func TestAFileOfOneDriveIsAFile(t *testing.T) {
+func TestIsFileAcceptsOneDrivePlaceholders(t *testing.T) {
 	for mode, want := range map[fs.FileMode]bool{0: true, fs.ModeIrregular: true, fs.ModeDir | fs.ModeIrregular: false, fs.ModeNamedPipe: false} {
 		if info, _ := (fstest.MapFS{"a": {Mode: mode}}).Stat("a"); IsFile(info) != want {
 			t.Errorf("%v: want %v", mode, want)
@@ -160,7 +160,7 @@ func TestAFileOfOneDriveIsAFile(t *testing.T) {
 	}
 }
 
-func TestALinkOpensOnlyTheFileThatItWasMadeOf(t *testing.T) {
+func TestFileLinkFailsAfterFileChanges(t *testing.T) {
 	inFolder(t, "")
 	write(t, "a.png", string(encode(t, "png", flag(8, 8))))
 	link, _ := Cell(t.Context(), "a.png", true)

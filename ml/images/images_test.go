@@ -84,7 +84,7 @@ func read(t *testing.T, file []byte) (look []float64, pixels image.Image) {
 }
 
 // Model files have learnt from looks, and members of other releases compute them.
-func TestTheLookStaysTheSame(t *testing.T) {
+func TestEmbeddingMatchesGoldenValues(t *testing.T) {
 	look, _ := read(t, encode(t, "png", flag(96, 96)))
 	want := map[int]float64{0: 1, 1: 0, 8: 1, 47: 1, 48: 0, 192: 0.5, 194: 0.5, 210: 0.5, 218: 0.5}
 	for i, x := range want {
@@ -97,7 +97,7 @@ func TestTheLookStaysTheSame(t *testing.T) {
 	}
 }
 
-func TestFormatAndSizeHardlyChangeALook(t *testing.T) {
+func TestEmbeddingIsRobustToFormatAndSize(t *testing.T) {
 	want, _ := read(t, encode(t, "png", flag(96, 96)))
 	transparent := flag(96, 96)
 	for y := 48; y < 96; y++ {
@@ -113,7 +113,7 @@ func TestFormatAndSizeHardlyChangeALook(t *testing.T) {
 	}
 }
 
-func TestAPictureIsTurnedAsItsTagSays(t *testing.T) {
+func TestEXIFOrientationIsApplied(t *testing.T) {
 	// For each orientation, the top corners of the upright picture: Red, Blue, blacK or White.
 	for orientation, want := range []string{0: "RB", 1: "RB", 2: "BR", 3: "WK", 4: "KW", 5: "RK", 6: "KR", 7: "WB", 8: "BW", 9: "RB"} {
 		for _, format := range []string{"jpeg", "png"} {
@@ -131,7 +131,7 @@ func TestAPictureIsTurnedAsItsTagSays(t *testing.T) {
 	}
 }
 
-func TestSmallPicturesKeepTheirPixelsAndLargeOnesShrink(t *testing.T) {
+func TestSmallImagesKeepPixelsAndLargeOnesShrink(t *testing.T) {
 	for _, format := range []string{"jpeg", "png"} {
 		file := encode(t, format, flag(1024, 30))
 		if p, _ := decode(t.Context(), tagged(file, upright), true); format == "jpeg" && !bytes.Equal(p.pixels, file) {
@@ -148,7 +148,7 @@ func TestSmallPicturesKeepTheirPixelsAndLargeOnesShrink(t *testing.T) {
 	}
 }
 
-func TestWhatIsRefusedSaysWhatToDo(t *testing.T) {
+func TestDecodeErrorsNameTheCause(t *testing.T) {
 	good := encode(t, "png", flag(64, 64))
 	huge := slices.Concat(good[:8], chunk("IHDR", []byte{0, 0, 0x27, 0x10, 0, 0, 0x19, 0x65, 8, 2, 0, 0, 0})) // only a header
 	for want, file := range map[string][]byte{

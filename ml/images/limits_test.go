@@ -39,7 +39,7 @@ func pngHeader(width, height uint32, depth, interlaced byte) []byte {
 	return append([]byte("\x89PNG\r\n\x1a\n"), chunk("IHDR", append(size, depth, 6, 0, 0, interlaced))...)
 }
 
-func TestCostlyPicturesAreRefusedByTheirHeaders(t *testing.T) {
+func TestCostlyUntrustedImagesAreRejectedByHeader(t *testing.T) {
 	const tooMuch = "the limit without the password"
 	for name, c := range map[string]struct {
 		file []byte
@@ -59,7 +59,7 @@ func TestCostlyPicturesAreRefusedByTheirHeaders(t *testing.T) {
 	}
 }
 
-func TestNoDecoderTakesMuchMoreThanWasCounted(t *testing.T) {
+func TestDecoderMemoryStaysWithinEstimate(t *testing.T) {
 	for name, file := range map[string][]byte{
 		"grey": greyJPEG(800, 10, 0x11), "colour": greyJPEG(800, 1, 0x22, 0x11, 0x11), "CMYK": greyJPEG(800, 1, 0x11, 0x11, 0x11, 0x11),
 		"jpeg": encode(t, "jpeg", flag(800, 800)), "bmp": encode(t, "bmp", flag(800, 800)), "gif": encode(t, "gif", flag(400, 400)),
@@ -75,7 +75,7 @@ func TestNoDecoderTakesMuchMoreThanWasCounted(t *testing.T) {
 	}
 }
 
-func TestStrangersWaitOnlyForEachOther(t *testing.T) {
+func TestUntrustedDecodesDoNotBlockTrustedOnes(t *testing.T) {
 	file := encode(t, "png", flag(8, 8))
 	if err := untrustedSem.Acquire(t.Context(), 1); err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func TestStrangersWaitOnlyForEachOther(t *testing.T) {
 	}
 }
 
-func TestAPhoneOf50MegapixelsIsRead(t *testing.T) {
+func TestJPEGOf50MegapixelsFitsUntrustedMemoryLimit(t *testing.T) {
 	file := encode(t, "jpeg", flag(16, 16))
 	frame := bytes.Index(file, []byte{0xff, 0xc0})
 	copy(file[frame+5:], []byte{6144 >> 8, 0, 8160 >> 8, 8160 & 0xff})

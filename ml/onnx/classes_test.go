@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestNamesMoveToTheirClasses(t *testing.T) {
+func TestClassNamesAreReorderedToMatchModelClasses(t *testing.T) {
 	for name, c := range map[string]struct{ names, classes, want string }{
 		"the same words":      {"yes no", "no yes", "no yes"},
 		"prefixes":            {"pos neg", "NEGATIVE POSITIVE", "neg pos"},

@@ -30,7 +30,7 @@ func choosing(op string, axis int) []byte {
 		1, message(1, "classes", 1, "place", 2, "Y", 4, "ArrayFeatureExtractor"))
 }
 
-func TestFilesThatSkl2onnxWritesWrongly(t *testing.T) {
+func TestLoadRejectsMalformedExports(t *testing.T) {
 	narrow := strings.ReplaceAll(string(testdata(t, "xgboost_wine.json")), `"split_indices":[12,`, `"split_indices":[13,`)
 	outside := message(1, 4, 2, 1, 8, "w", 13, message(1, "location", 2, "model.onnx.data"), 14, 1)
 	twoOfFour := model(5, message(1, 4, 2, 7, 7, "\x00\x01\x02\x03", 8, "classes"), 5, message(1, 2, 2, 7, 7, "\x00\x01", 8, "two"),
@@ -54,7 +54,7 @@ func TestFilesThatSkl2onnxWritesWrongly(t *testing.T) {
 	}
 }
 
-func TestStepsOfPipelines(t *testing.T) {
+func TestOperatorsOfScikitLearnPipelinesRun(t *testing.T) {
 	cut := message(1, "X", 1, "lengths", 2, "a", 2, "b", 4, "Split", 5, message(1, "axis", 3, -1))
 	lengths := message(1, 2, 2, 7, 7, "\x01\x03", 8, "lengths")
 	for name, file := range map[string][]byte{
@@ -73,7 +73,7 @@ func TestStepsOfPipelines(t *testing.T) {
 	}
 }
 
-func TestNamesInANoteOfTheFile(t *testing.T) {
+func TestFeatureNamesAreReadFromMetadata(t *testing.T) {
 	note := message(14, message(1, "caucus_columns", 2, `["d", "c", "b", "a"]`))
 	m, err := onnx.Load(append(choosing("ArgMax", 1), note...), onnx.Options{})
 	if err != nil || !slices.Equal(ml.Names(m.Card().Columns), []string{"d", "c", "b", "a"}) {

@@ -61,7 +61,7 @@ func predict(t testing.TB, m ml.Model, rows ...ml.Row) []ml.Prediction {
 	return answers
 }
 
-func TestAnswersAreThoseOfPython(t *testing.T) {
+func TestClassifierPredictionsMatchPython(t *testing.T) {
 	var models map[string]struct {
 		File          string
 		Rows          []ml.Row
@@ -71,7 +71,7 @@ func TestAnswersAreThoseOfPython(t *testing.T) {
 	if err := json.Unmarshal(testdata(t, "expected.json"), &models); err != nil {
 		t.Fatal(err)
 	}
-	delete(models, "iris_neighbours") // see TestRefused
+	delete(models, "iris_neighbours") // see TestUnsupportedFilesAreRejectedWithAReason
 	for name, want := range models {
 		t.Run(name, func(t *testing.T) {
 			m := load(t, testdata(t, want.File), onnx.Options{})
@@ -88,7 +88,7 @@ func TestAnswersAreThoseOfPython(t *testing.T) {
 	}
 }
 
-func TestNames(t *testing.T) {
+func TestFeatureAndClassNamesComeFromFileOptionsOrTeam(t *testing.T) {
 	passengers := load(t, testdata(t, "passengers_forest.onnx"), onnx.Options{}).Card()
 	if c := passengers.Columns[3]; c.Name != "sex" || !c.Text || !slices.Equal(c.Values, []string{"female", "male"}) {
 		t.Errorf("the file names its columns, but the fourth one is %+v", c)
@@ -117,7 +117,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-func TestRowsThatDoNotFit(t *testing.T) {
+func TestModelAbstainsOnInvalidRows(t *testing.T) {
 	m := load(t, testdata(t, "passengers_logistic.onnx"), onnx.Options{})
 	row := func(age, port, alone ml.Value) ml.Row {
 		return ml.Row{age, ml.Number(20), ml.Number(0), ml.Text("male"), port, alone}
@@ -144,7 +144,7 @@ func TestRowsThatDoNotFit(t *testing.T) {
 	}
 }
 
-func TestRefused(t *testing.T) {
+func TestUnsupportedFilesAreRejectedWithAReason(t *testing.T) {
 	for name, want := range map[string]string{
 		"iris_neighbours.onnx":         "This model uses Scan, which Caucus cannot run. Share it from Python instead: caucus.share(model, X, y)",
 		"broken_unknown_operator.onnx": "This model uses FraudScore, which Caucus cannot run. Share it from Python instead: caucus.share(model, X, y)",
@@ -166,7 +166,7 @@ func TestRefused(t *testing.T) {
 }
 
 // Python can run these, so it is Caucus that lacks something, and the file is not damaged.
-func TestOurMistakesDoNotBlameTheFile(t *testing.T) {
+func TestUnsupportedModelIsNotReportedAsDamaged(t *testing.T) {
 	wines := string(testdata(t, "xgboost_wine.json"))
 	for name, file := range map[string][]byte{
 		"a list in another way":  model(1, message(1, "X", 2, "Y", 4, "TreeEnsembleClassifier", 5, message(1, "classlabels_ints", 8, "\x00\x01"), 5, message(1, "nodes_nodeids", 8, "\x00"))),
@@ -181,7 +181,7 @@ func TestOurMistakesDoNotBlameTheFile(t *testing.T) {
 }
 
 // Each file is one of XGBoost 1.7 with the change that another version or program makes.
-func TestJSON(t *testing.T) {
+func TestJSONModelVariantsLoadOrAreRejected(t *testing.T) {
 	file := string(testdata(t, "xgboost_wine.json"))
 	var indented bytes.Buffer
 	if err := json.Indent(&indented, []byte(file), "", " "); err != nil {
@@ -228,7 +228,7 @@ func model(graph ...any) []byte {
 	return message(1, 8, 7, message(graph...))
 }
 
-func TestScoresOfOneLabelOnly(t *testing.T) {
+func TestSingleClassScoresAreAcceptedOnlyIfBinary(t *testing.T) {
 	for labels, problem := range map[string]string{"\x00\x01": "", "\x00\x01\x02": "scores for only one of its 3 classes"} {
 		stump := message(1, "X", 2, "Y", 4, "TreeEnsembleClassifier", 5, message(1, "classlabels_ints", 8, labels),
 			5, message(1, "nodes_treeids", 8, "\x00\x00\x00"), 5, message(1, "nodes_nodeids", 8, "\x00\x01\x02"), 5, message(1, "nodes_featureids", 8, "\x00\x00\x00"),

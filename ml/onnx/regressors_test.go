@@ -19,7 +19,7 @@ const houses = `{"learner":{"feature_names":["area"],"gradient_booster":{"name":
 	{"left_children":[-1],"right_children":[-1],"split_indices":[0],"split_conditions":[5E-1],"default_left":[0],"split_type":[0],"tree_param":{"size_leaf_vector":"1"}}]}},
 	"learner_model_param":{"base_score":"[1.5E1]","num_class":"0","num_feature":"1","num_target":"1"},"objective":{"name":"OBJECTIVE"}}}`
 
-func TestXGBoostPredictsNumbers(t *testing.T) {
+func TestXGBoostRegressionObjectives(t *testing.T) {
 	rows := []ml.Row{{ml.Number(60)}, {ml.Number(100)}, {ml.Value{}}}
 	for objective, want := range map[string][]float64{
 		"reg:squarederror": {13.5, 18.5, 13.5},
@@ -42,7 +42,7 @@ func TestXGBoostPredictsNumbers(t *testing.T) {
 
 const numbers = "testdata/numbers.zip"
 
-func TestNumbersAreThoseOfPython(t *testing.T) {
+func TestRegressorPredictionsMatchPython(t *testing.T) {
 	var models map[string]struct {
 		Rows    []ml.Row
 		Numbers []float64
@@ -66,7 +66,7 @@ func TestNumbersAreThoseOfPython(t *testing.T) {
 }
 
 // The table tells how good the model is, and names its columns. There they have another order, and one more.
-func TestMeasuredOnATable(t *testing.T) {
+func TestMeasuredFillsCardFromTable(t *testing.T) {
 	file := []byte(strings.Replace(houses, "OBJECTIVE", "reg:squarederror", 1))
 	m := load(t, file, onnx.Options{})
 	csv := "year,area,price\n"

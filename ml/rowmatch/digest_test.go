@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
+func TestOrderDigestExistsOnlyForIrregularTargetOrder(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for name, c := range map[string]struct {
 		rows      int

@@ -17,7 +17,7 @@ func (n numbered) Len() int          { return int(n) }
 func (numbered) Row(int) ml.Row      { return nil }
 func (numbered) Answer(i int) string { return strconv.Itoa(i) }
 
-func TestAGapDoesNotHideThatOtherRowsDiffer(t *testing.T) {
+func TestFindToleratesMissingValuesButNotDifferentOnes(t *testing.T) {
 	row := func(numbers ...float64) rowmatch.Encoded { return rowmatch.Encoded{Numbers: numbers} }
 	own := []rowmatch.Encoded{row(1, 21), row(1, 32), row(1, 43), row(1, 54)}
 	index := rowmatch.NewIndex(rowmatch.Training{

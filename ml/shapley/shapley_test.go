@@ -40,7 +40,7 @@ func ExamplePlan() {
 	// Output: [97500] [[30000] [-2500]]
 }
 
-func TestManyWalksGiveTheExactValues(t *testing.T) {
+func TestSampledValuesConvergeToExactShapleyValues(t *testing.T) {
 	m := model(func(x []float64) float64 { return x[0]*x[1]*x[2] + max(x[1], x[3]) - 2*x[3] })
 	row := rowOf(2, 1, -1, 3, 7)
 	background := []ml.Row{rowOf(0, 1, 2, 0, 1), rowOf(1, -1, 0, 2, 2), rowOf(-1, 2, 1, 1, 3)}
@@ -54,7 +54,7 @@ func TestManyWalksGiveTheExactValues(t *testing.T) {
 	}
 }
 
-func TestWalksWithoutAPredictionAreLeftOut(t *testing.T) {
+func TestPermutationsWithoutAPredictionAreSkipped(t *testing.T) {
 	plan := shapley.NewPlan(rowOf(10), []ml.Row{rowOf(1), rowOf(3), rowOf(8)})
 	for name, c := range map[string]struct {
 		outputs [][]float64

@@ -66,8 +66,8 @@ var dateWays = []way{
 
 var unknowns = []string{"", "NA", "N/A", "nan", "-", "unknown", "None", "n.a.", "k.A.", "#N/A", `\N`, "."}
 
-// TestRandomTables writes random values in random ways and reads the same values back.
-func TestRandomTables(t *testing.T) {
+// TestRandomlyFormattedTablesRoundTrip writes random values in random ways and reads the same values back.
+func TestRandomlyFormattedTablesRoundTrip(t *testing.T) {
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		number, date := numberWays[random.IntN(len(numberWays))], dateWays[random.IntN(len(dateWays))]
@@ -116,8 +116,8 @@ func TestRandomTables(t *testing.T) {
 	}
 }
 
-// TestWhatAColumnAloneCannotDecide has numbers and dates that can be read in two ways.
-func TestWhatAColumnAloneCannotDecide(t *testing.T) {
+// TestAmbiguousNumberAndDateFormatsAreResolved has numbers and dates that can be read in two ways.
+func TestAmbiguousNumberAndDateFormatsAreResolved(t *testing.T) {
 	for _, test := range []struct{ name, cells, want, note string }{
 		{"dates in order", "05/01/2023 10/01/2023 05/02/2023 10/02/2023 05/03/2023 10/03/2023", "2023-01-05", ""},
 		{"latest first", "10/03/2023 05/03/2023 10/02/2023 05/02/2023 10/01/2023 05/01/2023", "2023-03-10", ""},
@@ -154,7 +154,7 @@ func TestWhatAColumnAloneCannotDecide(t *testing.T) {
 	}
 }
 
-func TestSpellingsAreJoinedOnce(t *testing.T) {
+func TestCaseVariantsMergeIntoOneCategory(t *testing.T) {
 	read := readColumns(t, "spellings", "label\nYES\nno\nyes\nyes\n")
 	c := read.Columns[0]
 	c.Read(c.Form)

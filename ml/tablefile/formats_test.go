@@ -72,7 +72,7 @@ func pathAsCSV(t *testing.T, path string) string {
 	return fmt.Sprint(text, reader.Notes())
 }
 
-func TestOtherFormats(t *testing.T) {
+func TestOpenReadsParquetJSONLinesAndArchives(t *testing.T) {
 	type fruit struct {
 		Grams float64   `parquet:"grams"`
 		Ripe  bool      `parquet:"ripe"`
@@ -131,7 +131,7 @@ func TestGzipHasTheLimitsOfZip(t *testing.T) {
 	}
 }
 
-func TestASmallTableMayPackVeryWell(t *testing.T) {
+func TestSmallHighlyCompressedTableIsAccepted(t *testing.T) {
 	file := "a,b\n" + strings.Repeat("False,False\n", 10_000)
 	for _, packed := range []string{gzipped(file), zipped("a.csv", file)} {
 		if got := asCSV(t, packed); !strings.HasPrefix(got, "a,b\nFalse,False\n") {
@@ -140,7 +140,7 @@ func TestASmallTableMayPackVeryWell(t *testing.T) {
 	}
 }
 
-func TestAWorkbookWithoutFormats(t *testing.T) {
+func TestWorkbookWithoutStylesIsRead(t *testing.T) {
 	const relations = `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="r" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/%s" Target="%s"/></Relationships>`
 	parts := []string{
 		"[Content_Types].xml", `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"/>`, "_rels/.rels", fmt.Sprintf(relations, "officeDocument", "xl/workbook.xml"),

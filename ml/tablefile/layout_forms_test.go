@@ -104,7 +104,7 @@ func save(r *rand.Rand, rows [][]string) (file []byte, how string) {
 	return []byte(text), how
 }
 
-func TestAnyFormGivesTheSameTable(t *testing.T) {
+func TestRandomFileLayoutsGiveTheSameTable(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		rows := randomTable(r)
@@ -180,7 +180,7 @@ func TestSpreadsheetDatesBefore1900(t *testing.T) {
 	}
 }
 
-func TestSpreadsheetAsPeopleSeeIt(t *testing.T) {
+func TestSpreadsheetHandlesPercentsMergesAndHiddenSheets(t *testing.T) {
 	f := excelize.NewFile()
 	for _, sheet := range []string{"Old", "Data"} {
 		_, _ = f.NewSheet(sheet)
@@ -208,7 +208,7 @@ func TestSpreadsheetAsPeopleSeeIt(t *testing.T) {
 }
 
 // Whatever encoding/csv writes comes back as it was.
-func TestQuotesAndBackslashesComeBack(t *testing.T) {
+func TestQuotesAndBackslashesRoundTrip(t *testing.T) {
 	r := rand.New(rand.NewPCG(0, 0))
 	for range 2000 {
 		cells := make([]string, 3)
@@ -223,7 +223,7 @@ func TestQuotesAndBackslashesComeBack(t *testing.T) {
 	}
 }
 
-func TestASmallSheetOfWordsIsATable(t *testing.T) {
+func TestSmallCategoricalSheetIsChosenOverLaterSheet(t *testing.T) {
 	f := excelize.NewFile()
 	_, _ = f.NewSheet("Other")
 	_ = f.SetSheetRow("Sheet1", "A1", &[]any{"outlook", "play"})

@@ -31,7 +31,7 @@ func read(r io.Reader, o tablefile.Layout) (lines []string, notes string, err er
 	}
 }
 
-func TestFilesAsPeopleHaveThem(t *testing.T) {
+func TestRealWorldFileLayoutsAreRead(t *testing.T) {
 	for _, test := range []struct {
 		file, names, first, last string
 		rows                     int
@@ -64,7 +64,7 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoRow(t *testing.T) {
+func TestHeadersAndNonDataLinesAreDetected(t *testing.T) {
 	for _, test := range []struct{ name, file, want string }{
 		{"clean", "a,b,b\n1,\"x, y\",2\n3,,\n", "a|b|b_3 1|x, y|2 3||"},
 		{"all words", "name,town\nAna,Rome\nBen,Oslo\n", "name|town Ana|Rome Ben|Oslo"},
@@ -113,7 +113,7 @@ func TestWhatIsNoRow(t *testing.T) {
 	}
 }
 
-func TestAFileToPredict(t *testing.T) {
+func TestKnownNamesFindHeaderAndEmptyRowsAreKept(t *testing.T) {
 	layout := tablefile.Layout{Names: []string{"920", "900"}, KeepEmptyRows: true}
 	for file, want := range map[string]string{
 		"900,920\n1,2\n,\n,\n\n3,4\n,\n": "900|920 1|2 | | 3|4",
@@ -126,7 +126,7 @@ func TestAFileToPredict(t *testing.T) {
 	}
 }
 
-func TestAFirstTextOfClass1IsNoHeader(t *testing.T) {
+func TestFirstTextRowWithClass1IsNotAHeader(t *testing.T) {
 	var file strings.Builder
 	for i := range 30 {
 		fmt.Fprintf(&file, "review no. %d,%d\n", i, 1-i%2)
@@ -137,7 +137,7 @@ func TestAFirstTextOfClass1IsNoHeader(t *testing.T) {
 }
 
 // A file is answered in parts, and the later ones have other first rows.
-func TestCleanPart(t *testing.T) {
+func TestCleanLayoutSkipsNoRows(t *testing.T) {
 	lines, _, err := read(strings.NewReader("a,b,c\n,,\nSource,,\na,b,c\n"), tablefile.Layout{Clean: true})
 	if want := "a|b|c || Source|| a|b|c"; err != nil || strings.Join(lines, " ") != want {
 		t.Errorf("got %q, %v", lines, err)
@@ -176,7 +176,7 @@ func TestErrorsNameTheLine(t *testing.T) {
 	}
 }
 
-func TestNoFileFillsTheMemory(t *testing.T) {
+func TestOverlongLinesAndBrokenZipAreRejected(t *testing.T) {
 	for name, file := range map[string]string{
 		"a quote that is never closed": "a,b\n1,\"x\n" + strings.Repeat("1,2\n", 1_100_000),
 		"a line of commas":             "a,b\n1," + strings.Repeat(",", 4_300_000),
@@ -191,7 +191,7 @@ func TestNoFileFillsTheMemory(t *testing.T) {
 	}
 }
 
-func TestTheCellsOfOneCleanColumnMayHaveAnySign(t *testing.T) {
+func TestCleanSingleColumnIsNotSplitAtPunctuation(t *testing.T) {
 	lines, _, err := read(strings.NewReader("picture\na;b.jpg\nc|d.jpg\ne;f.jpg\n"), tablefile.Layout{Clean: true})
 	if err != nil || len(lines) != 4 || lines[1] != "a;b.jpg" {
 		t.Errorf("got %q, %v", lines, err)

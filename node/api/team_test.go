@@ -7,7 +7,7 @@ import (
 	"caucus/node/api"
 )
 
-func TestAnInvitationNamesTheRarestKind(t *testing.T) {
+func TestNewKindSuggestsLeastUsedModelKind(t *testing.T) {
 	for kinds, want := range map[string]string{"knn": "randforest", "randforest knn": "boost", "randforest boost auto linear randforest": "boost"} {
 		var members []api.Member
 		for kind := range strings.FieldsSeq(kinds) {

@@ -82,7 +82,7 @@ func TestThresholdsDoNotChangeProbabilities(t *testing.T) {
 	}
 }
 
-func TestWhyUsesTheThreshold(t *testing.T) {
+func TestWhyOptionUsesDecisionThreshold(t *testing.T) {
 	for threshold, want := range map[float64]string{0.05: "yes", 0.35: "no"} {
 		got := answer(t, viewOf(0, tuned{slope: 0.004, threshold: threshold}), 100, consensus.Options{Explain: true})
 		if got.Label != "yes" || got.Why[0].Label != want {
@@ -128,7 +128,7 @@ func (m price) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error
 	return slices.Repeat([]ml.Prediction{{Number: m.number}}, len(rows)), nil
 }
 
-func TestACustomModelKeepsItsNumber(t *testing.T) {
+func TestCustomRegressorPredictionIsNotClamped(t *testing.T) {
 	for _, c := range []struct {
 		models     []price
 		own, joint float64

@@ -80,7 +80,7 @@ func TestContributionsSumToEachProbability(t *testing.T) {
 	}
 }
 
-func TestTheSentenceNamesWhatSpeaksAgainstACommonClass(t *testing.T) {
+func TestExplanationNamesFeatureOpposingPrediction(t *testing.T) {
 	reply := answer(t, viewOf(0, tuned{slope: 0.005, threshold: 0.5}), 80, consensus.Options{Explain: true, IsOwner: true})
 	if reply.Because != "The prediction is no, although x is 80." {
 		t.Error(reply.Because)
@@ -96,7 +96,7 @@ func (m withIncome) Card() ml.Card {
 	return card
 }
 
-func TestTheSentenceNamesMissingValues(t *testing.T) {
+func TestExplanationNamesMissingValuesOnlyToOwner(t *testing.T) {
 	const want = "The effect of missing values (income) is part of the base value. " +
 		"Apart from that, mostly because x is 80."
 	v := viewOf[ml.Model](0, &line{slope: 1, rows: 99}, withIncome{&line{slope: 1, rows: 99}})

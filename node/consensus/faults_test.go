@@ -16,7 +16,7 @@ func (abstains) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, erro
 	return slices.Repeat([]ml.Prediction{{Abstain: "out of range"}}, len(rows)), nil
 }
 
-func TestAMutedMemberAloneIsNeverClear(t *testing.T) {
+func TestPredictionByMutedMemberAloneIsNotConfident(t *testing.T) {
 	for name, model := range map[string]says{"classification": 1, "regression": 800} {
 		t.Run(name, func(t *testing.T) {
 			v := viewOf[ml.Model](0, abstains{model}, abstains{model}, model)

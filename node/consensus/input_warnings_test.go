@@ -33,7 +33,7 @@ func (a app) alone() *team.View {
 	return team.Build(team.Facts{Self: self, Cards: map[identity.ID]*team.Profile{"a": card}})
 }
 
-func TestAServerIsNotSaidToLackTextThatItGets(t *testing.T) {
+func TestServerFeatureWithNACategoryIsNotReportedMissing(t *testing.T) {
 	for _, c := range []struct {
 		kind, region string
 		lacks        bool
@@ -52,7 +52,7 @@ func TestAServerIsNotSaidToLackTextThatItGets(t *testing.T) {
 	}
 }
 
-func TestANoteSaysHowAServerGetsTheMarkersInAFile(t *testing.T) {
+func TestNoteSaysNAMarkersReachServerAsMissingValues(t *testing.T) {
 	v := app{"flask"}.alone()
 	for csv, want := range map[string]string{
 		"region,sex\nNA,female\nEU,?\n": "cells such as NA in region and sex go to ana as missing values",

@@ -32,7 +32,7 @@ func replies(t *testing.T, v *team.View) (missing [3]string, notes [3]string) {
 	return missing, notes
 }
 
-func TestWhoIsMissing(t *testing.T) {
+func TestRepliesListMissingOfflineMembers(t *testing.T) {
 	ago := func(hours time.Duration) time.Time { return time.Now().Add(-hours * time.Hour) }
 	crashed := cluster.Member{ID: "b", Name: "just-crashed", Since: ago(0)}
 	f := team.Facts{Self: cluster.Member{ID: "a", Name: "ana", Online: true}, Others: []cluster.Member{crashed}, Away: []cluster.Member{
@@ -55,7 +55,7 @@ func TestWhoIsMissing(t *testing.T) {
 	}
 }
 
-func TestNothingIsClearWhileHalfOfTheTeamHasJustLeft(t *testing.T) {
+func TestNotConfidentWhileHalfOfTeamRecentlyLeft(t *testing.T) {
 	left := func(name string, hours time.Duration, goodbye bool) cluster.Member {
 		return cluster.Member{ID: identity.ID(name), Name: name, Left: goodbye, Since: time.Now().Add(-hours * time.Hour)}
 	}
@@ -85,7 +85,7 @@ func TestNothingIsClearWhileHalfOfTheTeamHasJustLeft(t *testing.T) {
 	}
 }
 
-func TestAnswersSayThatRareCasesAreMissed(t *testing.T) {
+func TestRepliesWarnOfLowRareClassRecall(t *testing.T) {
 	const note = `even a confident prediction can miss a rare class: b recalls 0 of 31 ("yes")`
 	for _, c := range []struct {
 		model says
@@ -107,7 +107,7 @@ func TestAnswersSayThatRareCasesAreMissed(t *testing.T) {
 	}
 }
 
-func TestExactAnswersHaveAllDigits(t *testing.T) {
+func TestExactOptionKeepsAllDigits(t *testing.T) {
 	for want, v := range map[string]*team.View{
 		"90,1234567.891,1,1234567.891\n":    teamOf(0, 1234567.891),
 		"90,0.0009765625,0.9990234375,yes,": teamOf(0, 0.9990234375),

@@ -22,7 +22,7 @@ func (m checking) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, er
 	return []ml.Prediction{{Label: 1, Probabilities: []float64{0.03, 0.97}, Abstain: m.Card().Columns[0].Check(rows[0][0])}}, nil
 }
 
-func TestAnUnknownRangeVouchesForNoValue(t *testing.T) {
+func TestUnknownRangeDoesNotSuppressOutOfRangeWarning(t *testing.T) {
 	for name, c := range map[string]struct {
 		models  []checking
 		isClear bool

@@ -133,7 +133,7 @@ func TestASummaryDoesNotCountMembersWithTheWeight0(t *testing.T) {
 	}
 }
 
-func TestSentences(t *testing.T) {
+func TestSummaryDescribesVotes(t *testing.T) {
 	for want, v := range map[string]*team.View{
 		"2 of 3 predict yes, c predicts no":                       teamOf(0, 0.9, 0.9, 0.1),
 		"2 of 3 predict yes; c was not needed":                    teamOf(0, 1, 1, -1),
@@ -167,7 +167,7 @@ func TestPredictWaitsLongerForTheOwnModel(t *testing.T) {
 	}
 }
 
-func TestEachMemberHasItsOwnTime(t *testing.T) {
+func TestTimeoutIsPerMemberUnlessOverridden(t *testing.T) {
 	for timeout, want := range map[time.Duration][2]string{0: {"1.5s", "20s"}, 3 * time.Second: {"3s", "3s"}} {
 		synctest.Test(t, func(t *testing.T) {
 			votes := answer(t, teamOf(0, 1, -1, -20), 10, consensus.Options{WaitAll: true, Timeout: timeout}).Votes
@@ -178,7 +178,7 @@ func TestEachMemberHasItsOwnTime(t *testing.T) {
 	}
 }
 
-func TestWhoseRowItIs(t *testing.T) {
+func TestSelfWeightAppliesToOwnRowsOrForMe(t *testing.T) {
 	v := teamOf(0.75, 10_000, 50_000, 50_000)
 	for _, c := range []struct {
 		x    float64
@@ -200,7 +200,7 @@ func TestWhoseRowItIs(t *testing.T) {
 	}
 }
 
-func TestCloseTogether(t *testing.T) {
+func TestCloseIsSetWhenRegressionVotesAgree(t *testing.T) {
 	for third, want := range map[says]bool{900: true, 1350: false} {
 		if got := answer(t, teamOf(0, 800, 880, third), 10, consensus.Options{}).Close; got != want {
 			t.Errorf("800, 880 and %v: %v", third, got)
@@ -214,7 +214,7 @@ func score(t *testing.T, v *team.View, q api.Table) (*api.ScoredTable, error) {
 }
 
 // One of five disagrees. That matters only where it knows such rows.
-func TestRowsToCheck(t *testing.T) {
+func TestBatchFlagsRowsWithRelevantDisagreement(t *testing.T) {
 	got, err := score(t, teamOf(0, 0.2, 1, 1, 1, 1), api.Table{})
 	if err != nil || len(got.Doubts) != 1 || got.Doubts[0].Row != 1 || got.Doubts[0].Why != "a predicts no" {
 		t.Errorf("%+v, %v", got, err)
@@ -224,7 +224,7 @@ func TestRowsToCheck(t *testing.T) {
 	}
 }
 
-func TestColumnsOfAnAnswerAreLimited(t *testing.T) {
+func TestOutputColumnsAreLimitedByTeamSize(t *testing.T) {
 	for _, q := range []api.Table{{Labels: make([]string, 40_000)}, {Members: make([]string, 900)}} {
 		if _, err := score(t, teamOf(0, 1), q); err == nil || !strings.Contains(err.Error(), "more than this team has") {
 			t.Error(err)
@@ -232,7 +232,7 @@ func TestColumnsOfAnAnswerAreLimited(t *testing.T) {
 	}
 }
 
-func TestWhatIsClear(t *testing.T) {
+func TestConfidenceAndReasonsForDoubt(t *testing.T) {
 	for _, c := range []struct {
 		team *team.View
 		x    float64
@@ -256,7 +256,7 @@ func TestWhatIsClear(t *testing.T) {
 	}
 }
 
-func TestAColumnSaysHowSure(t *testing.T) {
+func TestSureOptionAddsProbabilityOrMarginColumn(t *testing.T) {
 	for want, v := range map[string]*team.View{
 		"x,sure,prediction,agreement,a,b\n90,0.6,yes,1,yes,yes\n": teamOf(0, 0.6, 0.6),
 		"x,plus_minus,prediction,agreement,a\n90,500,800,1,800\n": teamOf(0, 800),
@@ -267,7 +267,7 @@ func TestAColumnSaysHowSure(t *testing.T) {
 	}
 }
 
-func TestAMembersNameDoublesNoColumn(t *testing.T) {
+func TestMemberNameDoesNotDuplicateOutputColumn(t *testing.T) {
 	got, err := score(t, teamOf(0, 0.6), api.Table{Members: []string{"a", "prediction"}})
 	if err != nil || got.Header != "x,prediction,agreement,a,prediction (member)\n" {
 		t.Errorf("got %+v and %v", got, err)

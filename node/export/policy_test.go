@@ -70,7 +70,7 @@ func lending(m export.Model, nodes ...export.Node) *export.Request {
 	}
 }
 
-func TestDroppedColumns(t *testing.T) {
+func TestPolicyProtectsDroppedColumns(t *testing.T) {
 	other := export.Node{Path: t.TempDir(), Drops: func(column string) bool { return column == "phone" }}
 	for _, c := range []struct {
 		name, features, drop    string
@@ -97,7 +97,7 @@ func TestDroppedColumns(t *testing.T) {
 	}
 }
 
-func TestGuessing(t *testing.T) {
+func TestPrivateNodeNeedsAllowGuessingToLendPredictions(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		switches  privacy.Switches
@@ -165,7 +165,7 @@ const (
 	unchecked = "could not be checked against the hidden test of your node teacher"
 )
 
-func TestHiddenRowsOfAnotherNode(t *testing.T) {
+func TestPolicyProtectsHiddenRowsOfAnotherNode(t *testing.T) {
 	whole := trainedOn(t, loans(1, header))
 	teacher, folder := newNode(t, "teacher")
 	test := handOut(t, folder, whole)
@@ -206,7 +206,7 @@ func TestHiddenRowsOfAnotherNode(t *testing.T) {
 	}
 }
 
-func TestHiddenRowsOfThisNode(t *testing.T) {
+func TestPolicyProtectsHiddenRowsOfThisNode(t *testing.T) {
 	whole := trainedOn(t, loans(1, header))
 	_, folder := newNode(t, "teacher")
 	test := handOut(t, folder, whole)
@@ -245,7 +245,7 @@ func TestALaterHiddenTestStopsLending(t *testing.T) {
 	wantText(t, "CheckModel", textOf(policy.CheckModel()), refused)
 }
 
-func TestBorrowedCopies(t *testing.T) {
+func TestPolicyChecksBorrowedModelsBeforePassingThemOn(t *testing.T) {
 	whole := trainedOn(t, loans(1, header))
 	_, folder := newNode(t, "teacher")
 	test := handOut(t, folder, whole)

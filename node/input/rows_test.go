@@ -57,7 +57,7 @@ func workbook() string {
 	return must(f.WriteToBuffer()).String()
 }
 
-func TestWhatAMemberGets(t *testing.T) {
+func TestRowsAreConvertedToEachMembersFeatures(t *testing.T) {
 	age := ml.Column{Name: "age", Min: 20, Max: 60, Unknown: []string{"Refused"}}
 	people := card(ml.Column{Name: "sex", Text: true, Values: []string{"male", "female"}}, age)
 	people.LeftOut = []int{0}
@@ -104,7 +104,7 @@ func TestWhatAMemberGets(t *testing.T) {
 	}
 }
 
-func TestRightAnswers(t *testing.T) {
+func TestOpenTestNormalizesTargetsToModelFormat(t *testing.T) {
 	for _, test := range []struct {
 		own         ml.Card
 		cells, want string
@@ -122,14 +122,14 @@ func TestRightAnswers(t *testing.T) {
 	}
 }
 
-func TestAKeptRowHasItsUnit(t *testing.T) {
+func TestKnownKeepsUnitsOfModelFeatures(t *testing.T) {
 	own := card(ml.Column{Name: "w", Form: table.Form{Unit: "kg"}}, ml.Column{Name: "h"})
 	if got := fmt.Sprint(must(must(input.Open(own, "w,h\n5 kg,7 cm\n", nil)).Next()).Known(0)); got != "map[h:7 w:5 kg]" {
 		t.Errorf("got %s", got)
 	}
 }
 
-func TestColumnsThatAFileLacks(t *testing.T) {
+func TestMissingFeatureNoteStatesItsImportance(t *testing.T) {
 	file := "wind,all guests,rides\n"
 	for i := range 200 {
 		file += fmt.Sprintf("%d,%d,%d\n", i%2, i/2, 3*(i/2))
@@ -145,7 +145,7 @@ func TestColumnsThatAFileLacks(t *testing.T) {
 	}
 }
 
-func TestASmallQuestionMakesNoLargeTable(t *testing.T) {
+func TestSparseRequestCannotExpandToHugeTable(t *testing.T) {
 	wide, different := card(), ""
 	for i := range 2000 {
 		wide.Columns = append(wide.Columns, ml.Column{Name: fmt.Sprint("x", i)})
@@ -162,7 +162,7 @@ func TestASmallQuestionMakesNoLargeTable(t *testing.T) {
 	}
 }
 
-func TestAUsualQuestionIsNotCopied(t *testing.T) {
+func TestOrdinaryInputRowIsNotCopied(t *testing.T) {
 	own := card(dataset.Iris().Columns...)
 	names, features := input.NamesOf(own.Columns), []api.Features{{ByName: map[string]ml.Value{"petal_width": ml.Number(1)}}}
 	if n := testing.AllocsPerRun(10, func() { must(input.Read(own, names, features)).For(own, names) }); n > 2 {

@@ -41,11 +41,11 @@ func markOfBo(keeper running) string {
 	return strings.TrimPrefix(regexp.MustCompile(`,bo,tree,.*`).FindString(keeper.asOwner("GET /report.csv")), ",bo,tree,")
 }
 
-func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
-	simulation.Run(t, testAMarkOutlastsWhatTheKeeperChanges)
+func TestLeaderboardScoreSurvivesHostSettingChanges(t *testing.T) {
+	simulation.Run(t, testLeaderboardScoreSurvivesHostSettingChanges)
 }
 
-func testAMarkOutlastsWhatTheKeeperChanges(t *simulation.T) {
+func testLeaderboardScoreSurvivesHostSettingChanges(t *simulation.T) {
 	test, student := header+patients(5, 60), lab(t, "bo", patients(2, 150))
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), test)
 	ana, bo := measured(t, keeper, student)
@@ -72,11 +72,11 @@ func testAMarkOutlastsWhatTheKeeperChanges(t *simulation.T) {
 	has(t, string(kept), "damaged")
 }
 
-func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
-	simulation.Run(t, testACopyThatHasLearntTheTestIsNotAsked)
+func TestLentModelTrainedOnTestGainsNoScoreOrWeight(t *testing.T) {
+	simulation.Run(t, testLentModelTrainedOnTestGainsNoScoreOrWeight)
 }
 
-func testACopyThatHasLearntTheTestIsNotAsked(t *simulation.T) {
+func testLentModelTrainedOnTestGainsNoScoreOrWeight(t *simulation.T) {
 	test := patients(5, 100)
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+test)
 	lender := lending(t, lab(t, "bo", test))
@@ -99,11 +99,11 @@ func testACopyThatHasLearntTheTestIsNotAsked(t *simulation.T) {
 	eventually(t, trust, func() any { return weight() }) // when her own model has answered the test again
 }
 
-func TestTheNextClassDoesNotSeeTheLastOne(t *testing.T) {
-	simulation.Run(t, testTheNextClassDoesNotSeeTheLastOne)
+func TestLeaderboardHidesMembersOfPreviousTeam(t *testing.T) {
+	simulation.Run(t, testLeaderboardHidesMembersOfPreviousTeam)
 }
 
-func testTheNextClassDoesNotSeeTheLastOne(t *simulation.T) {
+func testLeaderboardHidesMembersOfPreviousTeam(t *simulation.T) {
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60))
 	ana, _ := measured(t, keeper, lab(t, "bo", patients(2, 150)))
 	check(t, ana.Close())
@@ -115,11 +115,11 @@ func testTheNextClassDoesNotSeeTheLastOne(t *simulation.T) {
 	has(t, markOfBo(ana), "0.")
 }
 
-func TestASecondTestDoesNotReplaceTheBoard(t *testing.T) {
-	simulation.Run(t, testASecondTestDoesNotReplaceTheBoard)
+func TestSecondHiddenTestDoesNotReplaceLeaderboard(t *testing.T) {
+	simulation.Run(t, testSecondHiddenTestDoesNotReplaceLeaderboard)
 }
 
-func testASecondTestDoesNotReplaceTheBoard(t *simulation.T) {
+func testSecondHiddenTestDoesNotReplaceLeaderboard(t *simulation.T) {
 	teacher, bo := measured(t, keeping(t, lab(t, "teacher", patients(1, 200)), header+patients(5, 60)), lab(t, "bo", patients(2, 150)))
 	eventually(t, `"keeper":"teacher"`, func() any { return bo.asOwner("GET /board") })
 	start(t, keeping(t, lab(t, "al", patients(3, 150)), header+patients(6, 30)), teacher)
@@ -127,11 +127,11 @@ func testASecondTestDoesNotReplaceTheBoard(t *simulation.T) {
 	has(t, bo.asOwner("GET /board"), `"keeper":"teacher"`, `"is_main":false`)
 }
 
-func TestAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *testing.T) {
-	simulation.Run(t, testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn)
+func TestHiddenTestHostSharesNoLabelledRowOrExtraColumn(t *testing.T) {
+	simulation.Run(t, testHiddenTestHostSharesNoLabelledRowOrExtraColumn)
 }
 
-func testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *simulation.T) {
+func testHiddenTestHostSharesNoLabelledRowOrExtraColumn(t *simulation.T) {
 	config := learning(t, "ana", "weight,diagnosis\n"+regexp.MustCompile(`,.*,`).ReplaceAllString(patients(1, 200), ","), "diagnosis")
 	ana := start(t, keeping(t, config, header+strings.ReplaceAll(patients(5, 60), "Dr Clark", "Dr Quillfeather")))
 	_, err := ana.owner.AddTable(t.Context(), api.TestTable{CSV: "weight,diagnosis\n70.5,well\n99.5,ill\n"})
@@ -145,11 +145,11 @@ func testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *simulation.T) {
 	lacks(t, newWitness(t, start(t, config)).askAll(), `"label":"ill"`) // without the test, which may come back
 }
 
-func TestAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *testing.T) {
-	simulation.Run(t, testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust)
+func TestSuspectedTestLeakageIsFlaggedAndEarnsNoWeight(t *testing.T) {
+	simulation.Run(t, testSuspectedTestLeakageIsFlaggedAndEarnsNoWeight)
 }
 
-func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *simulation.T) {
+func testSuspectedTestLeakageIsFlaggedAndEarnsNoWeight(t *simulation.T) {
 	rows := func(shift, from, to int) (text string) { // the answers are chance
 		for i := from; i < to; i++ {
 			text += fmt.Sprintf("%v,%v,%s\n", i%20*7+shift, i/20*7+shift, []string{"ill", "well"}[table.Hash(0, fmt.Sprint(i))>>8%2])

@@ -41,11 +41,11 @@ func teacher(t *simulation.T, rows, label string) node.Config {
 	return config
 }
 
-func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
-	simulation.Run(t, testNoHiddenAnswerAndNoDroppedCellLeaves)
+func TestHiddenTargetsAndDroppedCellsNeverLeave(t *testing.T) {
+	simulation.Run(t, testHiddenTargetsAndDroppedCellsNeverLeave)
 }
 
-func testNoHiddenAnswerAndNoDroppedCellLeaves(t *simulation.T) {
+func testHiddenTargetsAndDroppedCellsNeverLeave(t *simulation.T) {
 	for label, answer := range map[string]string{"diagnosis": "Zebulonitis", "weight": "187.6543"} {
 		rows := strings.ReplaceAll(patients(1, 200), "Dr Clark", "Dr Quillfeather")
 		handedOut := string(teacher(t, rows, label).HiddenTest.Offered.CSV)
@@ -158,11 +158,11 @@ func testGuestsDoNotSeeAMemberWithMembersOnly(t *simulation.T) {
 	}
 }
 
-func TestWithHereOnlyCopiesGetTheTest(t *testing.T) {
-	simulation.Run(t, testWithHereOnlyCopiesGetTheTest)
+func TestLocalInferenceScoresOnlyLentModelsOnTest(t *testing.T) {
+	simulation.Run(t, testLocalInferenceScoresOnlyLentModelsOnTest)
 }
 
-func testWithHereOnlyCopiesGetTheTest(t *simulation.T) {
+func testLocalInferenceScoresOnlyLentModelsOnTest(t *simulation.T) {
 	config := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 50)+planted)
 	config.Here = true
 	ana := start(t, config)
@@ -185,11 +185,11 @@ func lending(t testing.TB, c node.Config) node.Config {
 }
 
 // Files are often sorted by their answer, and so are the folders of pictures.
-func TestTheOrderOfTheTestTellsNothing(t *testing.T) {
-	simulation.Run(t, testTheOrderOfTheTestTellsNothing)
+func TestHiddenTestRowsAreSentShuffled(t *testing.T) {
+	simulation.Run(t, testHiddenTestRowsAreSentShuffled)
 }
 
-func testTheOrderOfTheTestTellsNothing(t *simulation.T) {
+func testHiddenTestRowsAreSentShuffled(t *simulation.T) {
 	config, rows := lab(t, "ana", patients(1, 200)), header
 	for i := range 100 {
 		rows += fmt.Sprintf("%d.25,1980-01-01,Dr Adams,70,%s\n", i+10, []string{"well", "ill"}[i/50])
@@ -210,11 +210,11 @@ func testTheOrderOfTheTestTellsNothing(t *simulation.T) {
 }
 
 // The rows are then asked in another order.
-func TestDroppingAColumnIsNoTryOfTheOthers(t *testing.T) {
-	simulation.Run(t, testDroppingAColumnIsNoTryOfTheOthers)
+func TestDroppingTestColumnCountsNoNewSubmission(t *testing.T) {
+	simulation.Run(t, testDroppingTestColumnCountsNoNewSubmission)
 }
 
-func testDroppingAColumnIsNoTryOfTheOthers(t *simulation.T) {
+func testDroppingTestColumnCountsNoNewSubmission(t *simulation.T) {
 	config, student := lab(t, "ana", patients(1, 200)), lab(t, "bo", patients(2, 150))
 	rows := "room," + header
 	for line := range strings.Lines(patients(5, 60)) {

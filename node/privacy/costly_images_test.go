@@ -15,11 +15,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestEachRouteRefusesTheCostlyPictureOfAStranger(t *testing.T) {
-	simulation.RunAlone(t, testEachRouteRefusesTheCostlyPictureOfAStranger)
+func TestPredictionRoutesRejectCostlyImageFromGuest(t *testing.T) {
+	simulation.RunAlone(t, testPredictionRoutesRejectCostlyImageFromGuest)
 }
 
-func testEachRouteRefusesTheCostlyPictureOfAStranger(t *simulation.T) {
+func testPredictionRoutesRejectCostlyImageFromGuest(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	file := []byte("RIFF\x12\x00\x00\x00WEBPVP8L\x05\x00\x00\x00\x2f\x57\xdb\xd5\x06\x00") // 7000 x 7000 pixels
 	cells, _ := json.Marshal([]string{images.Inline(file)})
@@ -30,11 +30,11 @@ func testEachRouteRefusesTheCostlyPictureOfAStranger(t *simulation.T) {
 	has(t, ana.stranger(`POST /consensus/table {"csv":"picture\na\nb\n","pictures":`+string(cells)+"}"), "200 ", "a,day")
 }
 
-func TestOfVeryManyLabelledPicturesASampleIsRead(t *testing.T) {
-	simulation.RunAlone(t, testOfVeryManyLabelledPicturesASampleIsRead)
+func TestLabelledImagesOverLimitGetANote(t *testing.T) {
+	simulation.RunAlone(t, testLabelledImagesOverLimitGetANote)
 }
 
-func testOfVeryManyLabelledPicturesASampleIsRead(t *simulation.T) {
+func testLabelledImagesOverLimitGetANote(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	test := api.TestTable{CSV: "picture,label\n" + strings.Repeat("a.jpg,day\n", 3500)}
 	file := photo(t, 240, 8, 1)
@@ -47,11 +47,11 @@ func testOfVeryManyLabelledPicturesASampleIsRead(t *simulation.T) {
 }
 
 // A few bytes can be a large picture, so small questions of strangers take turns, too.
-func TestFewStrangersAskAboutPicturesAtOnce(t *testing.T) {
-	simulation.RunAlone(t, testFewStrangersAskAboutPicturesAtOnce)
+func TestConcurrentGuestImageRequestsAreLimited(t *testing.T) {
+	simulation.RunAlone(t, testConcurrentGuestImageRequestsAreLimited)
 }
 
-func testFewStrangersAskAboutPicturesAtOnce(t *simulation.T) {
+func testConcurrentGuestImageRequestsAreLimited(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	for range 2 { // the node waits for their questions
 		stranger, err := t.Local.Dial(t.Context(), &net.Dialer{}, strings.TrimPrefix(ana.URL(), "http://"))

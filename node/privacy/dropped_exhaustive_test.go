@@ -8,6 +8,6 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestADroppedCellChangesNoToldByte(t *testing.T) {
-	simulation.Run(t, testADroppedCellChangesNoToldByte)
+func TestDroppedCellChangesNoSharedByte(t *testing.T) {
+	simulation.Run(t, testDroppedCellChangesNoSharedByte)
 }

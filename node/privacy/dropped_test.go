@@ -28,7 +28,7 @@ func people() api.TestTable {
 	return api.TestTable{CSV: csv}
 }
 
-func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
+func TestLabelledRowsStayDistinctAfterColumnDrop(t *testing.T) {
 	t.Parallel()
 	for name, dropYesterday := range map[string][]string{"labelled before the drop": nil, "labelled after it": {"name"}} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
@@ -77,11 +77,11 @@ func TestTheOwnerIsToldWhoGetsDroppedColumnsOfInputs(t *testing.T) {
 	}
 }
 
-func TestEqualRowsOfOneFileStayApart(t *testing.T) {
-	simulation.Run(t, testEqualRowsOfOneFileStayApart)
+func TestDuplicateLabelledRowsInOneFileStayDistinct(t *testing.T) {
+	simulation.Run(t, testDuplicateLabelledRowsInOneFileStayDistinct)
 }
 
-func testEqualRowsOfOneFileStayApart(t *simulation.T) {
+func testDuplicateLabelledRowsInOneFileStayDistinct(t *simulation.T) {
 	nameless := api.TestTable{CSV: regexp.MustCompile(`(?m)^[^,]*,`).ReplaceAllString(people().CSV, "")}
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	for range 2 { // the second time adds nothing
@@ -125,7 +125,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	return all
 }
 
-func testADroppedCellChangesNoToldByte(t *simulation.T) {
+func testDroppedCellChangesNoSharedByte(t *simulation.T) {
 	// The table is large enough that row hashes choose the held-out rows, and that only a sample of the labelled rows is
 	// sent. The patient whose cell changes has a duplicate.
 	rows := patients(1, 1) + patients(1, 3100) + patients(2, 3100)
@@ -142,11 +142,11 @@ func testADroppedCellChangesNoToldByte(t *simulation.T) {
 	}
 }
 
-func TestWithoutADropTheDigestIsThatOf050(t *testing.T) {
-	simulation.Run(t, testWithoutADropTheDigestIsThatOf050)
+func TestTableDigestWithoutDropMatchesRelease050(t *testing.T) {
+	simulation.Run(t, testTableDigestWithoutDropMatchesRelease050)
 }
 
-func testWithoutADropTheDigestIsThatOf050(t *simulation.T) {
+func testTableDigestWithoutDropMatchesRelease050(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.Token = &identity.Token{1}
 	bo := newWitness(t, start(t, config))

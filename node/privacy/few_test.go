@@ -10,11 +10,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestAMostlyEmptyColumnTellsNoCell(t *testing.T) {
-	simulation.Run(t, testAMostlyEmptyColumnTellsNoCell)
+func TestMostlyEmptyColumnRevealsNoValue(t *testing.T) {
+	simulation.Run(t, testMostlyEmptyColumnRevealsNoValue)
 }
 
-func testAMostlyEmptyColumnTellsNoCell(t *simulation.T) {
+func testMostlyEmptyColumnRevealsNoValue(t *simulation.T) {
 	rows := ""
 	for row := range strings.Lines(patients(1, 200)) {
 		cells := strings.Split(row, ",")
@@ -32,11 +32,11 @@ func testAMostlyEmptyColumnTellsNoCell(t *simulation.T) {
 	lacks(t, all, `[^.\w:](7300|7700|8100)\b`)
 }
 
-func TestATableOfThreeRowsTellsNoValue(t *testing.T) {
-	simulation.Run(t, testATableOfThreeRowsTellsNoValue)
+func TestThreeRowTableRevealsNoValue(t *testing.T) {
+	simulation.Run(t, testThreeRowTableRevealsNoValue)
 }
 
-func testATableOfThreeRowsTellsNoValue(t *simulation.T) {
+func testThreeRowTableRevealsNoValue(t *simulation.T) {
 	const rows = "7300,1931-01-01,Dr Xu,5100,ill\n7700,1932-01-01,Dr Xu,5500,well\n8100,1933-01-01,Dr Yew,5900,well\n"
 	ana := start(t, lab(t, "ana", rows))
 	bo := newWitness(t, ana)
@@ -68,11 +68,11 @@ func testLabelledRowsGoWithoutDroppedColumns(t *simulation.T) {
 	lacks(t, string(kept), "Quillfeather")
 }
 
-func TestAnEvaluationSaysHowFewRowsAReportMayTell(t *testing.T) {
-	simulation.Run(t, testAnEvaluationSaysHowFewRowsAReportMayTell)
+func TestEvaluationIncludesMinimumReportableCount(t *testing.T) {
+	simulation.Run(t, testEvaluationIncludesMinimumReportableCount)
 }
 
-func testAnEvaluationSaysHowFewRowsAReportMayTell(t *simulation.T) {
+func testEvaluationIncludesMinimumReportableCount(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MinRows, config.Groups = 20, nil
 	ana := start(t, config)

@@ -10,11 +10,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestTheGateRefusesWhatItDoesNotKnow(t *testing.T) {
-	simulation.Run(t, testTheGateRefusesWhatItDoesNotKnow)
+func TestGateRejectsContentWithoutPrivacyRule(t *testing.T) {
+	simulation.Run(t, testGateRejectsContentWithoutPrivacyRule)
 }
 
-func testTheGateRefusesWhatItDoesNotKnow(t *simulation.T) {
+func testGateRejectsContentWithoutPrivacyRule(t *simulation.T) {
 	bo := newWitness(t, start(t, lab(t, "ana", patients(1, 60))))
 	c, ana := bo.team.Cluster, bo.team.Refresh().Members[1].ID
 	bo.gate.Store(new(privacy.OpenCounter(c, bo.team.Folder).Gate(privacy.Switches{}, bo.team)))

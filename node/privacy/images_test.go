@@ -132,11 +132,11 @@ func stored(t testing.TB, folder string) (all string) {
 	return all
 }
 
-func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) {
-	simulation.RunAlone(t, testOnlyThePixelsOfAPhotoLeave)
+func TestImagesAreSentOnlyToAppsAndWithoutMetadata(t *testing.T) {
+	simulation.RunAlone(t, testImagesAreSentOnlyToAppsAndWithoutMetadata)
 }
 
-func testOnlyThePixelsOfAPhotoLeave(t *simulation.T) {
+func testImagesAreSentOnlyToAppsAndWithoutMetadata(t *simulation.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	bo := start(t, photographer(t, "bo"), ana)
@@ -172,9 +172,11 @@ func testOnlyThePixelsOfAPhotoLeave(t *simulation.T) {
 	lacks(t, stored(t, ofApp.StateRoot)+bo.asOwner("GET /labels"), `at home|"ana":2`)
 }
 
-func TestPicturesStayHere(t *testing.T) { simulation.RunAlone(t, testPicturesStayHere) }
+func TestLocalInferenceSendsNoImage(t *testing.T) {
+	simulation.RunAlone(t, testLocalInferenceSendsNoImage)
+}
 
-func testPicturesStayHere(t *simulation.T) {
+func testLocalInferenceSendsNoImage(t *simulation.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	app, _, _ := startApp(t, ana)
@@ -189,11 +191,11 @@ func testPicturesStayHere(t *simulation.T) {
 	}
 }
 
-func TestWhatANodeOfPicturesRefuses(t *testing.T) {
-	simulation.RunAlone(t, testWhatANodeOfPicturesRefuses)
+func TestImageNodeRejectsGuestLinksAndNonImageInput(t *testing.T) {
+	simulation.RunAlone(t, testImageNodeRejectsGuestLinksAndNonImageInput)
 }
 
-func testWhatANodeOfPicturesRefuses(t *simulation.T) {
+func testImageNodeRejectsGuestLinksAndNonImageInput(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	links, _ := json.Marshal([]string{linkTo(t, "private.jpg", photo(t, 230, 40, 1))})
 	has(t, ana.stranger("POST /consensus "+string(links)), "401 ", "needs the password")
@@ -211,11 +213,11 @@ func testWhatANodeOfPicturesRefuses(t *simulation.T) {
 	eventually(t, "it classifies images, and this node uses tabular data", func() any { return table.asOwner("GET /members") })
 }
 
-func TestLabelledPicturesStayHereOrItSaysSo(t *testing.T) {
-	simulation.RunAlone(t, testLabelledPicturesStayHereOrItSaysSo)
+func TestLabelledImagesStayLocalOrReplyWarns(t *testing.T) {
+	simulation.RunAlone(t, testLabelledImagesStayLocalOrReplyWarns)
 }
 
-func testLabelledPicturesStayHereOrItSaysSo(t *simulation.T) {
+func testLabelledImagesStayLocalOrReplyWarns(t *simulation.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	app, cy, _ := startApp(t, ana)

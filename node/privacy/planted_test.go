@@ -183,9 +183,11 @@ func testNoValueOfASingleRowLeaves(t *simulation.T) {
 	lacks(t, ana.asOwner("GET /privacy"), secrets) // the owner hands the privacy sheet to others
 }
 
-func TestTheSheetCountsWhatWasSent(t *testing.T) { simulation.Run(t, testTheSheetCountsWhatWasSent) }
+func TestPrivacyReportCountsWhatWasSent(t *testing.T) {
+	simulation.Run(t, testPrivacyReportCountsWhatWasSent)
+}
 
-func testTheSheetCountsWhatWasSent(t *simulation.T) {
+func testPrivacyReportCountsWhatWasSent(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 210)+planted)
 	config.LentFile, _ = lent.Encode(config.Model, "")
 	ana := start(t, config)
@@ -208,11 +210,11 @@ func testTheSheetCountsWhatWasSent(t *simulation.T) {
 	has(t, fmt.Sprint(nextDay.sent(""), nextDay.sent("bo")), want, "copies:1", "rows of questions:5")
 }
 
-func TestWithHereNoQuestionAndNoLabelledRowLeaves(t *testing.T) {
-	simulation.Run(t, testWithHereNoQuestionAndNoLabelledRowLeaves)
+func TestLocalInferenceSendsNoInputOrLabelledRow(t *testing.T) {
+	simulation.Run(t, testLocalInferenceSendsNoInputOrLabelledRow)
 }
 
-func testWithHereNoQuestionAndNoLabelledRowLeaves(t *simulation.T) {
+func testLocalInferenceSendsNoInputOrLabelledRow(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 210))
 	config.Switches = privacy.Switches{Here: true}
 	ana := start(t, config)
@@ -258,9 +260,11 @@ func (e elsewhere) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction,
 	return e.Model.Predict(ctx, rows)
 }
 
-func TestHereHoldsOnEveryRoute(t *testing.T) { simulation.Run(t, testHereHoldsOnEveryRoute) }
+func TestLocalInferenceBlocksRemoteModelOnEveryRoute(t *testing.T) {
+	simulation.Run(t, testLocalInferenceBlocksRemoteModelOnEveryRoute)
+}
 
-func testHereHoldsOnEveryRoute(t *simulation.T) {
+func testLocalInferenceBlocksRemoteModelOnEveryRoute(t *simulation.T) {
 	for _, here := range []string{"?here=true", ""} {
 		config := lab(t, "ana", patients(1, 60))
 		config.Model, config.Here = elsewhere{config.Model, t}, here == ""

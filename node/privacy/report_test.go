@@ -11,7 +11,7 @@ import (
 	"caucus/node/team"
 )
 
-func TestTheLendingSentenceNamesWhatItCounts(t *testing.T) {
+func TestLendingWarningCountsRareCategories(t *testing.T) {
 	ward := ml.Column{Text: true, Values: []string{"a", "b", "c"}, Uses: map[string]int{"a": 40, "b": 20, "c": 3}}
 	for want, persons := range map[string][]map[string]int{
 		"fewer than 10 rows (your model has 1)":                                 nil,
@@ -25,7 +25,7 @@ func TestTheLendingSentenceNamesWhatItCounts(t *testing.T) {
 	}
 }
 
-func TestTheReportSuitsItsNode(t *testing.T) {
+func TestPrivacyReportAdviceMatchesNodeSettings(t *testing.T) {
 	grouped := func(least int) privacy.Facts {
 		return privacy.Facts{Card: team.Card{Card: ml.Card{Least: least}, Groups: &centroids.Set{}}}
 	}
@@ -52,7 +52,7 @@ func TestTheReportSuitsItsNode(t *testing.T) {
 	}
 }
 
-func TestTheSheetHasNoFigureThatWasNotMeasured(t *testing.T) {
+func TestPrivacyReportShowsNoUnmeasuredFigure(t *testing.T) {
 	for want, columns := range map[string][]ml.Column{
 		"values] [name - - ] [town 2 - Ulm]]":           {{Name: "name", Text: true}, {Name: "town", Text: true, Values: []string{"Ulm"}, Hidden: 2}},
 		"values] [a 0 0% no range] [b 0 40% no range]]": {{Name: "a"}, {Name: "b", Tells: 40}},

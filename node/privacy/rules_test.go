@@ -33,7 +33,7 @@ var (
 	ofAll   rule = always // a count or a share of all rows, or of at least --groups
 	answer  rule = always // a model's answer to a question
 	given   rule = always // the owner has labelled or asked it: --here holds it back
-	digest  rule = always // a hash of the columns that are not dropped: see TestADroppedCellChangesNoToldByte
+	digest  rule = always // a hash of the columns that are not dropped: see TestDroppedCellChangesNoSharedByte
 
 	common rule = func(word any) bool { return !regexp.MustCompile(secrets).MatchString(word.(string)) }
 	never  rule = func(value any) bool { return reflect.ValueOf(value).IsZero() }
@@ -180,14 +180,16 @@ func checkRules(t testing.TB, told ...any) {
 	}
 }
 
-func TestAllThatIsToldHasARule(t *testing.T) { simulation.Run(t, testAllThatIsToldHasARule) }
+func TestEverySharedFieldHasPrivacyRule(t *testing.T) {
+	simulation.Run(t, testEverySharedFieldHasPrivacyRule)
+}
 
-func testAllThatIsToldHasARule(t *simulation.T) {
+func testEverySharedFieldHasPrivacyRule(t *simulation.T) {
 	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.LabelsDigest{})
 	checkRules(t, api.Prediction{}, api.Predictions{}, api.Consensus{}, api.Batch{}, api.ScoredTable{})
 }
 
-func TestAllThatIsToldKeepsItsRule(t *testing.T) {
+func TestSharedValuesObeyPrivacyRules(t *testing.T) {
 	t.Parallel()
 	for _, target := range []string{"diagnosis", "weight"} {
 		simulation.RunCase(t, target, func(t *simulation.T) {
@@ -225,11 +227,11 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 	}
 }
 
-func TestAllThatIsToldOfARoundHasARule(t *testing.T) {
-	simulation.Run(t, testAllThatIsToldOfARoundHasARule)
+func TestEveryGossipedRoundFieldHasPrivacyRule(t *testing.T) {
+	simulation.Run(t, testEveryGossipedRoundFieldHasPrivacyRule)
 }
 
-func testAllThatIsToldOfARoundHasARule(t *simulation.T) {
+func testEveryGossipedRoundFieldHasPrivacyRule(t *simulation.T) {
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	bo := newWitness(t, ana)
 	ana.asOwner("GET /consensus?weight=90&wait=all")
@@ -245,7 +247,7 @@ func testAllThatIsToldOfARoundHasARule(t *simulation.T) {
 	}
 }
 
-func TestTheSheetNamesTheLeakCheck(t *testing.T) {
+func TestPrivacyReportMentionsLeakageCheck(t *testing.T) {
 	for name, c := range map[string]struct {
 		card    team.Card
 		isNamed bool
@@ -263,7 +265,7 @@ func TestTheSheetNamesTheLeakCheck(t *testing.T) {
 	}
 }
 
-func TestTheSheetNamesRareCasesBeforeTheyLeave(t *testing.T) {
+func TestPrivacyReportAnnouncesRareClassRecall(t *testing.T) {
 	for name, c := range map[string]struct {
 		card    team.Card
 		isNamed bool

@@ -16,11 +16,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestMembersOnlyAnswersNoStranger(t *testing.T) {
-	simulation.Run(t, testMembersOnlyAnswersNoStranger)
+func TestMembersOnlyRejectsGuests(t *testing.T) {
+	simulation.Run(t, testMembersOnlyRejectsGuests)
 }
 
-func testMembersOnlyAnswersNoStranger(t *simulation.T) {
+func testMembersOnlyRejectsGuests(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MembersOnly = true
 	ana := start(t, config)
@@ -71,11 +71,11 @@ func testMembersOnlyHoldsAtTeammates(t *simulation.T) {
 	}
 }
 
-func TestTeammatesForgetWhatIsTakenBack(t *testing.T) {
-	simulation.Run(t, testTeammatesForgetWhatIsTakenBack)
+func TestUndoneAndClearedLabelsLeaveTeammates(t *testing.T) {
+	simulation.Run(t, testUndoneAndClearedLabelsLeaveTeammates)
 }
 
-func testTeammatesForgetWhatIsTakenBack(t *simulation.T) {
+func testUndoneAndClearedLabelsLeaveTeammates(t *simulation.T) {
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"ana"}
@@ -93,11 +93,11 @@ func testTeammatesForgetWhatIsTakenBack(t *simulation.T) {
 	has(t, ana.asOwner("POST /labels/undo"), "409", "nothing to undo")
 }
 
-func TestTheSavedSheetKeepsTextAsText(t *testing.T) {
-	simulation.Run(t, testTheSavedSheetKeepsTextAsText)
+func TestSavedPrivacyReportEscapesText(t *testing.T) {
+	simulation.Run(t, testSavedPrivacyReportEscapesText)
 }
 
-func testTheSavedSheetKeepsTextAsText(t *simulation.T) {
+func testSavedPrivacyReportEscapesText(t *simulation.T) {
 	const tag = "<img src=x onerror=alert(1)>"
 	rows := strings.NewReplacer("Dr Adams", tag, "well", "</p>"+tag).Replace(patients(1, 60))
 	var page strings.Builder
@@ -108,9 +108,11 @@ func testTheSavedSheetKeepsTextAsText(t *simulation.T) {
 	lacks(t, page.String(), "<img|<h2>Nothing")
 }
 
-func TestEachSentenceOfTheSheet(t *testing.T) { simulation.Run(t, testEachSentenceOfTheSheet) }
+func TestPrivacyReportCoversOptionalSettings(t *testing.T) {
+	simulation.Run(t, testPrivacyReportCoversOptionalSettings)
+}
 
-func testEachSentenceOfTheSheet(t *simulation.T) {
+func testPrivacyReportCoversOptionalSettings(t *simulation.T) {
 	f := lab(t, "ana", patients(1, 60)).PrivacyFacts()
 	f.MembersOnly, f.Server, f.Nearby, f.Public, f.Card.Lends = true, true, true, "srv.us", true
 	f.Card.Number, f.Card.Groups.Same = &ml.NumberCard{Min: 1, Max: 9, Typical: 4}, []ml.Column{{Name: "site", Min: 3, Max: 3}}
@@ -123,11 +125,11 @@ func testEachSentenceOfTheSheet(t *simulation.T) {
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
 }
 
-func TestTheSheetBeginsWithFiveLines(t *testing.T) {
-	simulation.Run(t, testTheSheetBeginsWithFiveLines)
+func TestPrivacyReportBeginsWithFiveLineSummary(t *testing.T) {
+	simulation.Run(t, testPrivacyReportBeginsWithFiveLineSummary)
 }
 
-func testTheSheetBeginsWithFiveLines(t *simulation.T) {
+func testPrivacyReportBeginsWithFiveLineSummary(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MinRows, config.Drop = 5, []string{"name"}
 	short := func() string {
@@ -151,11 +153,11 @@ func testTheSheetBeginsWithFiveLines(t *simulation.T) {
 	lacks(t, whole(), "Off:")
 }
 
-func TestTheSheetCountsRowsForAModelElsewhere(t *testing.T) {
-	simulation.Run(t, testTheSheetCountsRowsForAModelElsewhere)
+func TestPrivacyReportCountsRowsSentToRemoteModel(t *testing.T) {
+	simulation.Run(t, testPrivacyReportCountsRowsSentToRemoteModel)
 }
 
-func testTheSheetCountsRowsForAModelElsewhere(t *simulation.T) {
+func testPrivacyReportCountsRowsSentToRemoteModel(t *simulation.T) {
 	config := lab(t, "relay", patients(1, 60))
 	near := start(t, config)
 	config.Model, config.StateRoot = elsewhere{config.Model, t}, t.TempDir()
@@ -172,11 +174,11 @@ func testTheSheetCountsRowsForAModelElsewhere(t *simulation.T) {
 	}
 }
 
-func TestTheInvitationHasTheSwitches(t *testing.T) {
-	simulation.Run(t, testTheInvitationHasTheSwitches)
+func TestInvitationReflectsPrivacyFlags(t *testing.T) {
+	simulation.Run(t, testInvitationReflectsPrivacyFlags)
 }
 
-func testTheInvitationHasTheSwitches(t *simulation.T) {
+func testInvitationReflectsPrivacyFlags(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	open := start(t, config).Members(t.Context())
 	lacks(t, open.Invitation+open.InvitationNote, "members-only|lend")

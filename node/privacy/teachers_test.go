@@ -8,11 +8,11 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestLabelsOfAnotherTaskTeachNothing(t *testing.T) {
-	simulation.Run(t, testLabelsOfAnotherTaskTeachNothing)
+func TestLabelsForAnotherTargetAreIgnored(t *testing.T) {
+	simulation.Run(t, testLabelsForAnotherTargetAreIgnored)
 }
 
-func testLabelsOfAnotherTaskTeachNothing(t *simulation.T) {
+func testLabelsForAnotherTargetAreIgnored(t *simulation.T) {
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"members"}
 	bo := start(t, config)
@@ -29,11 +29,11 @@ func testLabelsOfAnotherTaskTeachNothing(t *simulation.T) {
 	lacks(t, bo.asOwner("GET /labels"), "ana")
 }
 
-func TestAFewWideRowsSwitchOffNoOthers(t *testing.T) {
-	simulation.Run(t, testAFewWideRowsSwitchOffNoOthers)
+func TestFewWideLabelledRowsDoNotDisableOthers(t *testing.T) {
+	simulation.Run(t, testFewWideLabelledRowsDoNotDisableOthers)
 }
 
-func testAFewWideRowsSwitchOffNoOthers(t *simulation.T) {
+func testFewWideLabelledRowsDoNotDisableOthers(t *simulation.T) {
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"ana"}
 	bo := start(t, config)

@@ -6,7 +6,7 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestAGuestGetsNoJointFigureOfHiddenMembers(t *testing.T) {
+func TestGuestGetsNoEnsembleScoreWithHiddenMembers(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, _ := measured(t, keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60)), lab(t, "bo", patients(2, 150)))
 		eventually(t, `"models":2`, func() any { return ana.stranger("GET /board") })

@@ -70,8 +70,8 @@ func (e *Evaluator) take(t *testing.T, right []string, models ...*model) (api.We
 
 var allYes = slices.Repeat([]string{"yes"}, 30)
 
-// TestLearntWeights has one good model and two weak ones that make the same mistakes.
-func TestLearntWeights(t *testing.T) {
+// TestLearnedWeightsFavourBestModelAndAreCalibrated has one good model and two weak ones that make the same mistakes.
+func TestLearnedWeightsFavourBestModelAndAreCalibrated(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	const all = 3000
 	truth, good, weak := make([]string, all), make([]float64, all), make([]float64, all)
@@ -140,14 +140,14 @@ func TestLearntWeights(t *testing.T) {
 	}
 }
 
-func TestTheCopyEarnsTheWeightOfAnOfflineOwner(t *testing.T) {
+func TestOfflineMemberIsWeightedByItsLentModel(t *testing.T) {
 	bo := &model{name: "bo", away: true, copy: always("bo", 0.1)}
 	if weights, _ := new(Evaluator).take(t, allYes, always("ana", 0.9), bo); weights.Members[1].Weight > 0.1 {
 		t.Errorf("bo's copy is always wrong, but the weights are %+v", weights)
 	}
 }
 
-func TestReasons(t *testing.T) {
+func TestWeightsComeWithAReason(t *testing.T) {
 	byHeart := always("by heart", 1)
 	byHeart.byHeart = true
 	bold := &model{name: "bold", says: func(x int) float64 { return min(0.4+float64(x), 1) }}

@@ -39,7 +39,7 @@ func TestAnOutageRevealsAChangeInAnyRow(t *testing.T) {
 	}
 }
 
-func TestOutagesHaveABudgetAndAreNoChange(t *testing.T) {
+func TestRechecksAfterOutagesAreLimitedAndFindNoChange(t *testing.T) {
 	var e Evaluator
 	app := always("app", 1)
 	e.take(t, allYes, app)

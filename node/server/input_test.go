@@ -61,9 +61,11 @@ func startEcho(t *simulation.T, name, column string, others ...*node.Node) (*nod
 	return n, model
 }
 
-func TestHereKeepsARowAtHome(t *testing.T) { simulation.Run(t, testHereKeepsARowAtHome) }
+func TestHereOptionKeepsInputRowLocal(t *testing.T) {
+	simulation.Run(t, testHereOptionKeepsInputRowLocal)
+}
 
-func testHereKeepsARowAtHome(t *simulation.T) {
+func testHereOptionKeepsInputRowLocal(t *simulation.T) {
 	const tensor = `"inputs":[{"name":"Age","shape":[1],"data":[60]}]`
 	type question struct {
 		path, body string
@@ -110,9 +112,11 @@ func testHereKeepsARowAtHome(t *simulation.T) {
 	}
 }
 
-func TestSmallQuestionsStaySmall(t *testing.T) { simulation.Run(t, testSmallQuestionsStaySmall) }
+func TestSmallRequestsCannotBeAmplified(t *testing.T) {
+	simulation.Run(t, testSmallRequestsCannotBeAmplified)
+}
 
-func testSmallQuestionsStaySmall(t *simulation.T) {
+func testSmallRequestsCannotBeAmplified(t *simulation.T) {
 	n, _ := startEcho(t, "ana", "town")
 	list := func(item string, n int) string { return strings.Repeat(item+",", n-1) + item }
 	long, wide := "Age"+strings.Repeat("_", 100_000), `{"Age":1`
@@ -166,9 +170,11 @@ func testInferenceErrorsAreJSON(t *simulation.T) {
 	}
 }
 
-func TestNotANumber(t *testing.T) { simulation.Run(t, testNotANumber) }
+func TestNaNInputGivesNullPrediction(t *testing.T) {
+	simulation.Run(t, testNaNInputGivesNullPrediction)
+}
 
-func testNotANumber(t *simulation.T) {
+func testNaNInputGivesNullPrediction(t *simulation.T) {
 	n, _ := startEcho(t, "ana", "town")
 	for _, model := range []string{"ana", "consensus"} {
 		_, got := ask(t, n, "POST", "/v2/models/"+model+"/infer", `{"id":"null","inputs":[{"name":"Age","shape":[2],"data":[7,NaN]}]}`)

@@ -9,7 +9,7 @@ import (
 	"caucus/tests/simulation"
 )
 
-func TestTheOwnersRequestsCannotFillTheMemory(t *testing.T) { simulation.Run(t, testOwnersMemory) }
+func TestOwnerRequestsHaveMemoryLimit(t *testing.T) { simulation.Run(t, testOwnersMemory) }
 
 func testOwnersMemory(t *simulation.T) {
 	ana, _ := startEcho(t, "ana", "town")

@@ -20,9 +20,11 @@ func (m leavesOut) Card() ml.Card {
 	return card
 }
 
-func TestForAsAColumnThatIsLeftOut(t *testing.T) { simulation.Run(t, testForAsAColumnThatIsLeftOut) }
+func TestForParameterMayNameAnUnusedColumn(t *testing.T) {
+	simulation.Run(t, testForParameterMayNameAnUnusedColumn)
+}
 
-func testForAsAColumnThatIsLeftOut(t *simulation.T) {
+func testForParameterMayNameAnUnusedColumn(t *simulation.T) {
 	config := node.Config{Model: leavesOut{&echo{column: "town"}}, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
 	config.Machine = t.Local.Machine
 	n, err := node.Start(t.Context(), config)

@@ -80,9 +80,11 @@ func ask(t *simulation.T, n *node.Node, method, path, body string, headers ...st
 	return resp, string(text)
 }
 
-func TestQuestionsOfOtherPrograms(t *testing.T) { simulation.Run(t, testQuestionsOfOtherPrograms) }
+func TestRequestFormatsOfCommonClients(t *testing.T) {
+	simulation.Run(t, testRequestFormatsOfCommonClients)
+}
 
-func testQuestionsOfOtherPrograms(t *simulation.T) {
+func testRequestFormatsOfCommonClients(t *simulation.T) {
 	n := start(t, node.Config{Name: "ana"})
 	const form, noQuotes = "application/x-www-form-urlencoded", "Keys and strings need double quotes"
 	for _, c := range []struct{ about, method, path, kind, body, want string }{
@@ -140,9 +142,11 @@ func testOpenInference(t *simulation.T) {
 	}
 }
 
-func TestErrors(t *testing.T) { simulation.Run(t, testErrors) }
+func TestResponseStatusAndContentType(t *testing.T) {
+	simulation.Run(t, testResponseStatusAndContentType)
+}
 
-func testErrors(t *simulation.T) {
+func testResponseStatusAndContentType(t *simulation.T) {
 	root := t.Local.Machine.Home
 	ana := start(t, node.Config{Name: "ana"})
 	link, err := identity.ParseLink(ana.JoinLink())
@@ -182,9 +186,11 @@ func testErrors(t *simulation.T) {
 	}
 }
 
-func TestPagesOfOtherSites(t *testing.T) { simulation.Run(t, testPagesOfOtherSites) }
+func TestCORSAllowsOnlyConfiguredOrigins(t *testing.T) {
+	simulation.Run(t, testCORSAllowsOnlyConfiguredOrigins)
+}
 
-func testPagesOfOtherSites(t *simulation.T) {
+func testCORSAllowsOnlyConfiguredOrigins(t *simulation.T) {
 	const site = "https://ana.github.io"
 	for _, c := range []struct {
 		allowed []string
@@ -201,7 +207,7 @@ func testPagesOfOtherSites(t *simulation.T) {
 	}
 }
 
-func TestPagesOfOtherSitesMaySkipTheWarningOfNgrok(t *testing.T) {
+func TestCORSAllowsNgrokSkipWarningHeader(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		n := start(t, node.Config{Origins: []string{"*"}})
 		preflight, _ := ask(t, n, "OPTIONS", "/consensus", "", "Origin: https://ana.github.io")

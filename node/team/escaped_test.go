@@ -8,7 +8,7 @@ import (
 	"caucus/ml/table"
 )
 
-func TestOlderMembersGetTheirOwnApostrophes(t *testing.T) {
+func TestOlderMembersGetTheirOwnFormulaEscapes(t *testing.T) {
 	card := func(words ...string) ml.Card {
 		return ml.Card{Labels: words, Columns: []ml.Column{{Name: "swab", Text: true, Values: words}}}
 	}

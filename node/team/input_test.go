@@ -10,7 +10,7 @@ import (
 )
 
 // A usual question skips all reading. So reading must not change it for any voter.
-func TestUsualQuestions(t *testing.T) {
+func TestIsUsualOnlyIfNoVoterNeedsConversion(t *testing.T) {
 	column := func(c ml.Column) func(ana, bo, cy *mate) {
 		return func(_, _, cy *mate) { c.Name, cy.card.Groups = "weight", nil; cy.card.Columns[0] = c }
 	}
@@ -53,7 +53,7 @@ func TestUsualQuestions(t *testing.T) {
 	}
 }
 
-func TestAValueThatOnlyTeammatesKnow(t *testing.T) {
+func TestValueInTeammatesRangeIsClampedForMember(t *testing.T) {
 	v := build(func(_, _, cy *mate) { cy.card.Columns[0] = ml.Column{Name: "weight", Min: 60, Max: 61, Typical: 60} })
 	for asked, want := range map[float64]float64{62: 62, 80: 66, 20: 55, 7000: 7000} {
 		got := v.Similarity().RowsFor(2, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(asked)}}})

@@ -8,7 +8,7 @@ import (
 	"caucus/ml"
 )
 
-func TestRowsWithoutAGainEarnNoExtraWeight(t *testing.T) {
+func TestModelNoBetterThanBaselineGetsNoWeightForSize(t *testing.T) {
 	const equal, bySize = 1.0 / 3, 20.0 / 22
 	for name, c := range map[string]struct {
 		accuracy float64

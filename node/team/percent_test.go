@@ -20,7 +20,7 @@ func (m typical) Predict(context.Context, []ml.Row) ([]ml.Prediction, error) {
 	return []ml.Prediction{{Number: m.card.Number.Typical}}, nil
 }
 
-func TestAllVoteInTheUnitOfTheAskedNode(t *testing.T) {
+func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 	upTo := func(most float64, percent bool) *ml.NumberCard {
 		return &ml.NumberCard{Max: most, Typical: most / 2, Most: most / 10, Form: table.Form{Percent: percent}}
 	}
@@ -54,7 +54,7 @@ func TestAllVoteInTheUnitOfTheAskedNode(t *testing.T) {
 	}
 }
 
-func TestLabelsOfEarlierReleases(t *testing.T) {
+func TestClassSpellingsOfEarlierReleasesAreMatched(t *testing.T) {
 	for _, c := range []struct {
 		own, its string
 		format   int

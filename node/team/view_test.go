@@ -73,7 +73,7 @@ func describe(m *team.Member) string {
 	return fmt.Sprintf("votes with %v of %v", m.LabelIndexes, m.Classes)
 }
 
-func TestWhatBecomesOfAMember(t *testing.T) {
+func TestBuildDecidesHowEachMemberVotes(t *testing.T) {
 	labels := func(own, its string) func(ana, bo, cy *mate) {
 		return func(ana, bo, cy *mate) {
 			ana.card.Labels, bo.card.Labels, cy.card.Labels = strings.Fields(own), strings.Fields(own), strings.Fields(its)
@@ -112,7 +112,7 @@ func TestWhatBecomesOfAMember(t *testing.T) {
 	}
 }
 
-func TestWhoIsAwayAndKnowsBest(t *testing.T) {
+func TestOfflineExpertIsMostSimilarOfflineMember(t *testing.T) {
 	v := build(func(_, _, cy *mate) { cy.gone, cy.card.Groups.Means[0][0] = true, 0.9 })
 	for weight, want := range map[float64]string{45: "", 85: "cy"} {
 		if got := v.OfflineExpert(input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(weight)}}}); got != want {
@@ -121,7 +121,7 @@ func TestWhoIsAwayAndKnowsBest(t *testing.T) {
 	}
 }
 
-func TestWhoStartedAgainIsNotAskedWithItsOldCard(t *testing.T) {
+func TestRestartedMemberIsNotQueriedWithStaleCard(t *testing.T) {
 	cy := build(func(_, _, cy *mate) { cy.copied, cy.Version = true, 1<<20 }).Member("cy")
 	if !cy.CanVote() || cy.AnsweredBy(nil).CanVote() {
 		t.Errorf("its copy: %s. Itself: %s", describe(cy), describe(cy.AnsweredBy(nil)))

@@ -15,7 +15,7 @@ func ballot(label int, weight float64, p ...float64) vote.Ballot {
 	return vote.Ballot{Label: label, Weight: weight, Probabilities: p}
 }
 
-func TestCounting(t *testing.T) {
+func TestMajorityAndSoftVoting(t *testing.T) {
 	sure0, sure1 := ballot(0, 0.2, 1, 0, 0), ballot(1, 0.5, 0, 1, 0)
 	weak1, weak2 := ballot(1, 0.2, 0.4, 0.6, 0), ballot(2, 0.3, 0, 0.4, 0.6)
 	for _, c := range []struct {
@@ -71,9 +71,9 @@ func votes(b vote.Ballot, label int) float64 {
 func probability(b vote.Ballot, label int) float64 { return b.Probabilities[label] }
 func weighted(b vote.Ballot, label int) float64    { return b.Probabilities[label] * b.Weight }
 
-// TestRandomBallots also tries all that the missing members can still say: none of it may change a label
+// TestRandomBallotsMatchNaiveCountAndEarlyDecision also tries all that the missing members can still say: none of it may change a label
 // that is decided, and something must change one that is not.
-func TestRandomBallots(t *testing.T) {
+func TestRandomBallotsMatchNaiveCountAndEarlyDecision(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {
 		labels := 2 + r.IntN(2)
@@ -119,7 +119,7 @@ func checkDecided(t *testing.T, count func([]vote.Ballot, int) vote.Result, vote
 	}
 }
 
-func TestNewChecksAnswers(t *testing.T) {
+func TestNewValidatesAndMapsProbabilities(t *testing.T) {
 	places := []int{2, 0} // the member knows two of three labels, in another order
 	for _, c := range []struct {
 		label int

@@ -106,7 +106,7 @@ func TestTeamBehindTunnel(t *testing.T) {
 }
 
 // Both parts of a split team go on answering, and find each other again.
-func TestSplit(t *testing.T) {
+func TestPartitionedTeamKeepsPredictingAndHeals(t *testing.T) {
 	t.Parallel()
 	machines := []*machine{newMachine(t), newMachine(t), newMachine(t), newMachine(t), newMachine(t)}
 	nodes := []*node{machines[0].serve()}
@@ -122,7 +122,7 @@ func TestSplit(t *testing.T) {
 }
 
 // The next day, any two nodes find each other without a link, whoever starts first.
-func TestNextDay(t *testing.T) {
+func TestNodesReconnectAfterRestartWithoutLink(t *testing.T) {
 	t.Parallel()
 	machines := []*machine{newMachine(t), newMachine(t), newMachine(t)}
 	nodes := []*node{machines[0].serve()}

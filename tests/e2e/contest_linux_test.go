@@ -35,7 +35,7 @@ func loans(t *testing.T, rows int) string {
 }
 
 // A node of each release is measured if it brings the handed-out rows. Without them, the board tells it to update.
-func TestOldNodesInAClass(t *testing.T) {
+func TestEarlierReleasesAreScoredOnLeaderboard(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	teacher := m.serve(loans(t, 400), "--label", "Status", "--hand-out", "--name", "teacher", "--model", "tree")

@@ -41,7 +41,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 	}
 }
 
-func TestCopyThatComesOnAFullDisk(t *testing.T) {
+func TestLentModelIsStoredOnceDiskHasSpace(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	m.mountDisk("size=256k")
@@ -60,7 +60,7 @@ func TestCopyThatComesOnAFullDisk(t *testing.T) {
 }
 
 // With any room on the disk, a file of answers is whole, or --resume makes it so.
-func TestAnswersOnAFullDisk(t *testing.T) {
+func TestSavedPredictionsResumeAfterFullDisk(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	m.serve("--data", parcels(t, 90))

@@ -35,7 +35,7 @@ func (n *node) memory() int {
 }
 
 // 64 strangers send batches as large as they may.
-func TestStrangersSendBatches(t *testing.T) {
+func TestAnonymousBatchFloodKeepsMemoryBounded(t *testing.T) {
 	t.Parallel()
 	knn := newMachine(t).serve("--model", "knn")
 	svm := newMachine(t).serve("--model", "svm", "--join", knn.invite)
@@ -76,7 +76,7 @@ func TestStrangersSendBatches(t *testing.T) {
 
 // People who ask nothing hold all files that a node may open. It says so, votes all the same, and
 // answers again when they are gone.
-func TestNoFilesLeft(t *testing.T) {
+func TestNodeSurvivesFileDescriptorExhaustion(t *testing.T) {
 	t.Parallel()
 	knn := newMachine(t).serve("--model", "knn")
 	svm := newMachine(t).serve("--model", "svm", "--join", knn.invite)

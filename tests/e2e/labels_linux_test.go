@@ -54,7 +54,7 @@ func labelledRows(from, to int) (rows []api.Labelled) {
 
 // On a slow line, a member fetches many labelled rows. Votes do not wait for them. When the line breaks,
 // it goes on where it was, and later only new rows are sent.
-func TestLargeAnswer(t *testing.T) {
+func TestLabelledRowsTransferResumesAndDoesNotBlockVotes(t *testing.T) {
 	t.Parallel()
 	knn := newMachine(t).serve("--name", "knn", "--model", "knn")
 	svm := newMachine(t).serve("--model", "svm", "--labels-from", "members", "--join", knn.invite)

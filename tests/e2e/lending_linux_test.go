@@ -44,7 +44,7 @@ func TestLentModels(t *testing.T) {
 }
 
 // A release cannot sign its copy, so a latecomer gets only its name.
-func TestTheCopyOfAReleaseIsNotPassedOn(t *testing.T) {
+func TestUnsignedLentModelOfOldReleaseIsNotPassedOn(t *testing.T) {
 	t.Parallel()
 	bo := newMachine(t).serve("--name", "bo")
 	old := newMachine(t).serveRelease("0.6.0", "--name", "old", "--model", "tree", "--lend", "--join", bo.invite)

@@ -18,7 +18,7 @@ func (w *wifi) newMachine(t *testing.T) *machine {
 }
 
 // The sender of a link has gone. Another member is in the newcomer's Wi-Fi.
-func TestLinkOfAbsentSender(t *testing.T) {
+func TestJoinViaLocalPeerWhenInviterIsOffline(t *testing.T) {
 	t.Parallel()
 	for _, address := range []string{"is closed", "is a dead tunnel", "has another team"} {
 		t.Run("the address "+address, func(t *testing.T) {
@@ -59,7 +59,7 @@ func TestLinkOfAbsentSender(t *testing.T) {
 
 // The team misses nobody, but the newcomer cannot reach the sender. She learns from a member in her Wi-Fi which column
 // to predict, and does not call it through her web proxy.
-func TestLinkOfUnreachableSender(t *testing.T) {
+func TestJoinViaLocalPeerWhenInviterIsUnreachable(t *testing.T) {
 	t.Parallel()
 	w, file := newWifi(t), filepath.Join(t.TempDir(), "fruit.csv")
 	rows := []string{"grams,fruit,shop"}

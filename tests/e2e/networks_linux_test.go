@@ -77,7 +77,7 @@ func TestAllStartAtOnce(t *testing.T) {
 
 // The next day, two laptops are in another Wi-Fi, and both have new addresses. Then they go to a third one
 // while their nodes run.
-func TestAnotherWifi(t *testing.T) {
+func TestNodesReconnectAfterNetworkChange(t *testing.T) {
 	t.Parallel()
 	home, university, cafe := newWifi(t), newWifi(t), newWifi(t)
 	ana, ben := newMachine(t), newMachine(t)
@@ -153,7 +153,7 @@ func TestVPN(t *testing.T) {
 }
 
 // Where nobody can find anybody, the terminal says who is missing, what to send them, and how to make a tunnel.
-func TestThreeHomes(t *testing.T) {
+func TestConsoleExplainsHowToReachMissingMember(t *testing.T) {
 	t.Parallel()
 	university := newWifi(t)
 	ana, ben := newMachine(t), newMachine(t)
@@ -174,7 +174,7 @@ func TestThreeHomes(t *testing.T) {
 
 // In a container, the invitation says that it is for other containers only. Behind a web server, a node can have
 // an address with a path.
-func TestOddAddresses(t *testing.T) {
+func TestPublicURLWithPathAndContainerNotice(t *testing.T) {
 	t.Parallel()
 	server, container := newMachine(t), newMachine(t)
 	l, err := net.Listen("tcp", server.router+":0")
@@ -241,7 +241,7 @@ func TestWebProxy(t *testing.T) {
 }
 
 // A node that ended for good is not waited for, and one that leaves its team is forgotten.
-func TestGoodbye(t *testing.T) {
+func TestStoppedOrDepartedMemberIsNotAwaited(t *testing.T) {
 	t.Parallel()
 	knn := newMachine(t).serve("--model", "knn")
 	svm := newMachine(t).serve("--model", "svm", "--join", knn.invite)

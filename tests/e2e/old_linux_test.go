@@ -203,7 +203,7 @@ func TestRollingUpdate(t *testing.T) {
 }
 
 // A script with two lines starts the same two nodes after an update, and on the day after it.
-func TestAScriptAfterAnUpdate(t *testing.T) {
+func TestStartScriptResumesSameNodesAfterUpgrade(t *testing.T) {
 	t.Parallel()
 	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0"} {
 		m, second := newMachine(t), []string{"--model", "randforest", "--join", "localhost:5001"}
@@ -221,7 +221,7 @@ func TestAScriptAfterAnUpdate(t *testing.T) {
 }
 
 // To 0.1.0, 14 whole numbers in 26 rows were labels. They stay so for who joins, and for who updates.
-func TestTinyTableBesideTheFirstRelease(t *testing.T) {
+func TestTinyIntegerTargetStaysCompatibleWithRelease010(t *testing.T) {
 	t.Parallel()
 	text := "size,rooms\n"
 	for i := range 26 {

@@ -49,7 +49,7 @@ func allSay(t *testing.T, n *node, votes int, want float64) {
 }
 
 // 0.2.0 reads 20% in a workbook as 0.2. Members, copies, model files and packs vote in the unit of the asked node.
-func TestPercentagesBesideTheSecondRelease(t *testing.T) {
+func TestPercentUnitsAreConvertedForRelease020(t *testing.T) {
 	t.Parallel()
 	for name, rebate := range map[string]func(float64) float64{
 		"number": func(weeks float64) float64 { return 0.05 + weeks/100 },
@@ -107,7 +107,7 @@ func TestLabelledPercentagesAfterAnUpdate(t *testing.T) {
 }
 
 // To 0.1.0, yes and Yes are two labels. Who has updated is right on both.
-func TestSpellingsBesideTheFirstRelease(t *testing.T) {
+func TestClassCaseVariantsOfRelease010MatchAfterUpgrade(t *testing.T) {
 	t.Parallel()
 	write := func(rows int) string {
 		text := "size,sold\n"

@@ -99,7 +99,7 @@ func (n *node) votes(want int, values ...ml.Value) {
 
 var usualPatient = ml.Row{ml.Number(70), ml.Text("1980-01-01"), ml.Text("Dr Adams"), ml.Number(70)}
 
-func TestAReleasedMemberGetsNoValueOfASingleRow(t *testing.T) {
+func TestOldReleaseReceivesNoValueOfASingleRow(t *testing.T) {
 	t.Parallel()
 	ana := newMachine(t).serve(clinic(t, 200, plantedRow), "--model", "tree")
 	m := newMachine(t)
@@ -123,7 +123,7 @@ func TestAReleasedMemberGetsNoValueOfASingleRow(t *testing.T) {
 	}
 }
 
-func TestTheSameTableIsKnownAcrossReleases(t *testing.T) {
+func TestSameTableIsRecognisedAcrossReleases(t *testing.T) {
 	t.Parallel()
 	table := clinic(t, 200, plantedRow)
 	ana := newMachine(t).serve(table, "--model", "tree")
@@ -139,7 +139,7 @@ func TestTheSameTableIsKnownAcrossReleases(t *testing.T) {
 	})
 }
 
-func TestMembersOnlyGivesAReleasedNodeNothing(t *testing.T) {
+func TestMembersOnlyFlagWithholdsDataFromOldRelease(t *testing.T) {
 	t.Parallel()
 	ana := newMachine(t).serve("--data", clinic(t, 200, ""), "--model", "tree", "--lend", "--name", "ana")
 	bo := newMachine(t).serve(clinic(t, 150, ""), "--model", "tree", "--join", ana.invite, "--labels-from", "ana")

@@ -54,7 +54,7 @@ func awaitVotes(t *testing.T, votes int, nodes ...*node) {
 	}
 }
 
-func TestASleeperCatchesUpInAMixedTeam(t *testing.T) {
+func TestOfflineMemberCatchesUpInMixedVersionTeam(t *testing.T) {
 	t.Parallel()
 	ana := newMachine(t).serve("--name", "ana", "--admin")
 	old := newMachine(t).serveRelease("0.9.0", "--name", "old", "--join", ana.invite)

@@ -23,7 +23,7 @@ import (
 var settingSeeds = flag.Uint64("setting-seeds", 12, "how many sequences of command lines to compare with 0.9.0")
 
 // Generated command lines start the same node with the same settings as in 0.9.0, except that more restrictions are kept.
-func TestCommandLinesMeanWhatTheyDid(t *testing.T) {
+func TestCommandLinesBehaveAsInRelease090(t *testing.T) {
 	t.Parallel()
 	dir := writeSettingInputs(t)
 	old, current := newMachine(t), newMachine(t)

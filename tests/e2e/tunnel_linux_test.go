@@ -41,7 +41,7 @@ func threeHomes(t *testing.T) (*tunneltest.Server, []*node) {
 const tunnelIsOpen = `The tunnel is open: .* (http\S+)`
 
 // Any laptop may close. The next day all have other inner addresses, and the one without a tunnel starts first.
-func TestTunnelsFromHome(t *testing.T) {
+func TestTunnelledTeamSurvivesSuspendAndRestart(t *testing.T) {
 	t.Parallel()
 	_, nodes := threeHomes(t)
 	address := nodes[0].prints(tunnelIsOpen)

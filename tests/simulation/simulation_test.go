@@ -38,7 +38,7 @@ func hears(c net.Conn) string {
 	return fmt.Sprint(string(text[:n]), " ", err, " after ", time.Since(start))
 }
 
-func TestLines(t *testing.T) {
+func TestSimulatedNetworkDelaysAndPartitions(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		want := func(got, want string) {
 			if t.Helper(); got != want {
@@ -65,7 +65,7 @@ func TestLines(t *testing.T) {
 	})
 }
 
-func TestOnlyATunnelPassesAHomeRouter(t *testing.T) {
+func TestHostBehindNATIsReachableOnlyByTunnel(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, guest := t.NewHost("ana"), t.Local.Client()
 		ana.MoveHome()

@@ -15,7 +15,7 @@ func TestNoColumnBecomesAFlag(t *testing.T) {
 	}
 }
 
-func TestOneNoteIfNoTeammateFits(t *testing.T) {
+func TestSingleNoteIfAllTeammatesHaveAnotherTask(t *testing.T) {
 	other := func(name string) api.Member { return api.Member{Name: name, State: api.OtherTask, Reason: "why"} }
 	self, fits := api.Member{State: api.Online}, api.Member{State: api.Online}
 	if notes := MemberNotes(api.Members{Members: []api.Member{self, other("ana"), other("bo")}}); len(notes) != 1 || !strings.Contains(notes[0], "your own table") {
@@ -26,7 +26,7 @@ func TestOneNoteIfNoTeammateFits(t *testing.T) {
 	}
 }
 
-func TestWhoUpdates(t *testing.T) {
+func TestVersionMismatchNamesNodeToUpdate(t *testing.T) {
 	for _, c := range []struct{ own, other, want string }{
 		{"0.2.0", "0.1.0", "ben has version 0.1.0, and this node has 0.2.0: ben should update"},
 		{"0.9.1", "0.10.0", "this node has version 0.9.1, and ben has 0.10.0: update this one"},

@@ -12,7 +12,7 @@ import (
 	"caucus/node/api"
 )
 
-func TestNoChunkIsAShortRest(t *testing.T) {
+func TestShortRemainderIsMergedIntoLastChunk(t *testing.T) {
 	for total, want := range map[int][]int{
 		40: {40}, 5000: {5000}, 5040: {5040}, 5500: {5000, 500}, 10_499: {5000, 5499}, 11_000: {5000, 5000, 1000},
 	} {

@@ -12,7 +12,7 @@ import (
 	"caucus/node/api"
 )
 
-func TestAListSendsNoPictureFromOutsideItsFolder(t *testing.T) {
+func TestImageListCannotEscapeItsFolder(t *testing.T) {
 	home := t.TempDir()
 	t.Chdir(home)
 	err := cmp.Or(os.MkdirAll("contest/images", 0o700), os.WriteFile("private.jpg", nil, 0o600), os.WriteFile("contest/images/a.jpg", nil, 0o600),

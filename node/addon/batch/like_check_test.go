@@ -45,7 +45,7 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	return strings.ReplaceAll(out.String(), "\n", " ")
 }
 
-func TestAnswersAreHeldAgainstTheSample(t *testing.T) {
+func TestPredictionsFollowAndAreCheckedAgainstSample(t *testing.T) {
 	games, three, noYes := []string{"away", "home"}, []string{"0", "1", "2"}, []string{"no", "yes"}
 	for name, c := range map[string]struct {
 		sample, file string

@@ -104,7 +104,7 @@ func isAmbiguous(s *sample, answer int) bool {
 	return target >= 0 && s.isBlank(target) && s.isBlank(answer) || s.names[answer] == "class_id" && s.labels == nil
 }
 
-func TestAnswersStayWhere050PutThemRightly(t *testing.T) {
+func TestSamplePredictionColumnMatchesRelease050(t *testing.T) {
 	for _, c := range []struct{ labels, answers []string }{
 		{nil, strings.Fields("70 85 60 75 90 65")},
 		{[]string{"away", "home"}, strings.Fields("home away away home away home")},

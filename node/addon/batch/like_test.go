@@ -10,7 +10,7 @@ import (
 	"caucus/ml/tablefile"
 )
 
-func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
+func TestSampleIDsMatchImageFileNames(t *testing.T) {
 	for text, want := range map[string]string{
 		"id,cat,dog 7,0.5,0.5":       "7,0.9,0.1",
 		"file,cat,dog 7.jpg,0.5,0.5": "7.jpg,0.9,0.1",
@@ -36,7 +36,7 @@ func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
 	}
 }
 
-func TestTheAnswersGoIntoNoId(t *testing.T) {
+func TestPredictionsNeverOverwriteSampleIDColumn(t *testing.T) {
 	for _, c := range []struct{ sample, file, want string }{
 		{"Income,Key 0,a 0,b", "Key,age,Income a,30,0", "52.5,a"},
 		{"Key,Income a,0 b,0", "Key,age,Income a,30,0", "a,52.5"},
@@ -89,7 +89,7 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 	}
 }
 
-func TestWhatASampleAsksFor(t *testing.T) {
+func TestSampleValuesSelectProbabilityOrClassOutput(t *testing.T) {
 	for text, want := range map[string]string{
 		"id,y|7, 0.5":     "7,0.1",
 		"id,y|7,5E-01":    "7,0.1",

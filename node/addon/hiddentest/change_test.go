@@ -16,7 +16,7 @@ import (
 	"caucus/node/addon/hiddentest"
 )
 
-var seeds = flag.Int("seeds", 6, "how many tables of each shape TestSeededEdits edits")
+var seeds = flag.Int("seeds", 6, "how many tables of each shape TestRandomEditsNeverMoveRowsAcrossSplit edits")
 
 var byStatus = dataset.Options{Label: "Status"}
 
@@ -80,7 +80,7 @@ func edit(random *rand.Rand, rows []loan, earlier [][]loan, next *int) (string, 
 }
 
 // The teacher says no to each question. So each row must stay on its first side for ever.
-func TestSeededEdits(t *testing.T) {
+func TestRandomEditsNeverMoveRowsAcrossSplit(t *testing.T) {
 	for name, shape := range shapes {
 		asked := map[string]int{}
 		for seed := range uint64(*seeds) {
@@ -142,7 +142,7 @@ func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 	}
 }
 
-func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
+func TestEditedColumnKeepsSplitWithoutIDs(t *testing.T) {
 	for name, line := range map[string]func(loan) string{
 		"a year later": func(l loan) string { return fmt.Sprint(l.amount, ",", l.age+1, ",", l.job, ",", l.status) },
 		"other words":  func(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, "s,very ", l.status) },
@@ -157,7 +157,7 @@ func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
 	}
 }
 
-func TestARescaledRowIsNotTakenForAnotherID(t *testing.T) {
+func TestRescaledColumnKeepsSplitWithIDs(t *testing.T) {
 	k, rows := &keeper{t: t}, loans(0, 200)
 	for i := 0; i < 60; i += 2 { // doubling the amount makes each of these equal to what its neighbour was
 		rows[i+1].age, rows[i+1].job, rows[i+1].status, rows[i+1].amount = rows[i].age, rows[i].job, rows[i].status, 2*rows[i].amount
@@ -171,7 +171,7 @@ func TestARescaledRowIsNotTakenForAnotherID(t *testing.T) {
 	}
 }
 
-func TestARenamedColumnInASortedTableMovesNoRowUnasked(t *testing.T) {
+func TestRenamedColumnKeepsSplitOrNeedsConsent(t *testing.T) {
 	for _, factor := range []float64{1, 100} {
 		k, rows := &keeper{t: t}, loans(0, 100)
 		for i := range rows {
@@ -189,7 +189,7 @@ func TestARenamedColumnInASortedTableMovesNoRowUnasked(t *testing.T) {
 	}
 }
 
-func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
+func TestReleasingWithheldDataNeedsConsent(t *testing.T) {
 	rows := loans(0, 200)
 	all, a, b := text(header, rows, usual), text(header, rows[:40], usual), text(header, loans(500, 40), usual)
 	noID := shapes["no id"]
@@ -246,7 +246,7 @@ func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
 	}
 }
 
-func TestNewCellsNeedATypedHandOut(t *testing.T) {
+func TestNewOrEditedRowsNeedExplicitHandOutFlag(t *testing.T) {
 	rows := loans(0, 100)
 	reversed, corrected := slices.Clone(rows), slices.Clone(rows)
 	slices.Reverse(reversed)
@@ -266,7 +266,7 @@ func TestNewCellsNeedATypedHandOut(t *testing.T) {
 	}
 }
 
-func TestHandedOutRowsAreNoTest(t *testing.T) {
+func TestHandedOutRowsAreRejectedAsTestSet(t *testing.T) {
 	for name, shape := range shapes {
 		k := &keeper{t: t}
 		file, _ := shape.write(loans(0, 400))
@@ -283,7 +283,7 @@ func TestHandedOutRowsAreNoTest(t *testing.T) {
 	}
 }
 
-func TestAnAddedCopyOfAHiddenRowStaysBack(t *testing.T) {
+func TestAddedDuplicateOfHiddenRowStaysHidden(t *testing.T) {
 	k, rows := &keeper{t: t}, loans(0, 200)
 	first := k.handOut(text(header, rows, usual), byStatus)
 	second := k.handOut(text(header, append(rows, rows[:20]...), usual), byStatus)
@@ -293,7 +293,7 @@ func TestAnAddedCopyOfAHiddenRowStaysBack(t *testing.T) {
 }
 
 // Rows that are equal in all cells cannot be told apart, but as many of each kind must stay hidden.
-func TestEqualRowsKeepTheirNumberOnEachSide(t *testing.T) {
+func TestHiddenCountOfDuplicateRowsIsStable(t *testing.T) {
 	k, rows := &keeper{t: t}, loans(0, 300)
 	line := func(l loan) string { return fmt.Sprint(l.job, ",", l.age/45, ",", l.status) }
 	hiddenOf := func(rows []loan) map[string]int {

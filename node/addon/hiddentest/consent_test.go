@@ -83,7 +83,7 @@ func TestAnEqualRowDoesNotAccountForAHiddenOne(t *testing.T) {
 	}
 }
 
-func TestCodesOf080ConfirmWhatItAskedAbout(t *testing.T) {
+func TestConfirmationCodesOfRelease080KeepTheirScope(t *testing.T) {
 	rows := loans(0, 200)
 	edited := text(header, rows, respeltAndMerged)
 	for name, c := range map[string]struct {
@@ -106,7 +106,7 @@ func TestCodesOf080ConfirmWhatItAskedAbout(t *testing.T) {
 	}
 }
 
-func TestAnIDAloneAccountsForNoRow(t *testing.T) {
+func TestMatchingIDAloneDoesNotIdentifyRescaledRow(t *testing.T) {
 	table := func(skipped int, scale float64) string {
 		file := "id,a,b,c,Status\n"
 		for i := skipped; i < 200; i++ {
@@ -145,7 +145,7 @@ func TestReplacedFeaturesNeedConsentIfIDsWereRenumbered(t *testing.T) {
 	}
 }
 
-func TestASortedTargetSupportsNoPair(t *testing.T) {
+func TestSortedTargetIsNoEvidenceForRowMatch(t *testing.T) {
 	table := func(feature string, scale, skipped int) string {
 		file := "id," + feature + ",Status\n"
 		for i := skipped; i < 200; i++ {

@@ -10,7 +10,7 @@ import (
 	"caucus/node/addon/hiddentest"
 )
 
-func TestATestFileIsLookedAt(t *testing.T) {
+func TestOpenTestReportsSuspiciousTestFiles(t *testing.T) {
 	table, err := dataset.Read(strings.NewReader(text(header, loans(0, 200), usual)), byStatus)
 	check(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "bayes"})

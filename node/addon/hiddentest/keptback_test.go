@@ -40,7 +40,7 @@ func handOutWithoutID(t *testing.T) (k *keeper, hidden, out []loan) {
 	return k, hidden, out
 }
 
-func TestADeletedHiddenRowThatComesBackRepairedNeedsAYes(t *testing.T) {
+func TestRestoredAndEditedHiddenRowNeedsConsent(t *testing.T) {
 	k, hidden, out := handOutWithoutID(t)
 	k.handOut(text(headerWithoutID, slices.Concat(hidden[1:], out), withoutID), byStatus)
 	hidden[0].age, hidden[0].job = 99, "baker"
@@ -49,7 +49,7 @@ func TestADeletedHiddenRowThatComesBackRepairedNeedsAYes(t *testing.T) {
 	}
 }
 
-func TestTheQuestionSaysWhatTheBoardWouldLose(t *testing.T) {
+func TestConsentPromptCountsLostLeaderboardRows(t *testing.T) {
 	k, hidden, out := handOutWithoutID(t)
 	file := text(headerWithoutID, slices.Concat(hidden[15:], out, loans(500, 50)), withoutID)
 	if q := k.question(file); !strings.Contains(q.Text, "recomputed without 15 of the hidden rows") {
@@ -57,7 +57,7 @@ func TestTheQuestionSaysWhatTheBoardWouldLose(t *testing.T) {
 	}
 }
 
-func TestAYesToOneRowIsNoneToAnother(t *testing.T) {
+func TestConfirmationCodeIsSpecificToEditedRow(t *testing.T) {
 	k, hidden, out := handOutWithoutID(t)
 	codeAfterEditing := func(row int) string {
 		rows := slices.Concat(hidden, out)
@@ -70,7 +70,7 @@ func TestAYesToOneRowIsNoneToAnother(t *testing.T) {
 }
 
 // In a survey, two people agree in most answers by chance.
-func TestAnIDAloneDoesNotMakeTheSameRow(t *testing.T) {
+func TestNewSurveyWithSameIDsStartsNewCompetition(t *testing.T) {
 	survey := func(year uint64) string {
 		random := rand.New(rand.NewPCG(year, 1))
 		return text("id,income,a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,Status", loans(1, 100), func(l loan) string {

@@ -2,7 +2,7 @@ package hiddentest
 
 import "testing"
 
-func TestACodeOf090StillConfirmsAQuestionWithMoreColumns(t *testing.T) {
+func TestCodeOfRelease090ConfirmsPromptWithMoreColumns(t *testing.T) {
 	before := Impact{HiddenRows: 3}.Question()
 	now := Impact{HiddenRows: 3, Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
 	if !now.Accepts(before.Code) {
@@ -10,7 +10,7 @@ func TestACodeOf090StillConfirmsAQuestionWithMoreColumns(t *testing.T) {
 	}
 }
 
-func TestTheCodeForOneTablesColumnDoesNotReleaseItsNamesake(t *testing.T) {
+func TestColumnConfirmationCodeIsSpecificToTable(t *testing.T) {
 	first := Impact{Columns: []string{"id"}}.Question()
 	second := Impact{Columns: []string{"id"}, unasked090: []string{"id"}, table: "a"}.Question()
 	if second.Accepts(first.Code) {

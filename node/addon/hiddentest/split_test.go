@@ -132,7 +132,7 @@ func TestHowManyRowsAreHidden(t *testing.T) {
 }
 
 // Else a member could try out with which answer a row of the test would have been hidden.
-func TestTheAnswersDoNotChooseTheRows(t *testing.T) {
+func TestSplitDoesNotDependOnTarget(t *testing.T) {
 	rows := loans(0, 300)
 	before := (&keeper{t: t}).handOut(text(header, rows, usual), dataset.Options{})
 	for i := range rows {
@@ -208,7 +208,7 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 	}
 }
 
-func TestRowsThatBelongTogetherAreHiddenTogether(t *testing.T) {
+func TestDuplicatesAndRowsOfOnePersonAreHiddenTogether(t *testing.T) {
 	people := loans(0, 200)
 	for name, c := range map[string]struct {
 		header string
@@ -258,7 +258,7 @@ func TestRowsThatAreEqualByChanceAreSplit(t *testing.T) {
 	}
 }
 
-func TestWhatMembersGetIsPlainCSV(t *testing.T) {
+func TestHandedOutTableIsPlainCSVWithoutDroppedColumns(t *testing.T) {
 	file := "Loans of 2024\n\n" + text("id;secret;amount;job;Status", loans(0, 100), func(l loan) string {
 		return strings.ReplaceAll(fmt.Sprintf("%d;s%d;%.2f;%s;%s", l.id, l.age, l.amount, l.job, l.status), ".", ",")
 	}) + "100;s1;1,5;cook;\n"
@@ -275,7 +275,7 @@ func TestWhatMembersGetIsPlainCSV(t *testing.T) {
 	}
 }
 
-func TestAProgramGetsTheCellsAsANodeReadsThem(t *testing.T) {
+func TestPlainNormalizesNumbersAndMissingValues(t *testing.T) {
 	handed, want := "id,share,income,age,day,code,state\n", "id,share,income,age,day,code,state\n"
 	for i := range 30 {
 		handed += fmt.Sprintf("90071992547409931%02d,%d.5%%,\"$1,%d00\",%d,1.3.2023,None,0%d\n", i, i, i%9+1, 20+i, i%2)
@@ -288,7 +288,7 @@ func TestAProgramGetsTheCellsAsANodeReadsThem(t *testing.T) {
 	}
 }
 
-func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
+func TestReformattedTestRowsAreNotHandedOut(t *testing.T) {
 	rows := loans(0, 400)
 	survey := func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) }
 	named := func(l loan) string { return fmt.Sprintf("Person no. %d,%d,%s,%s", l.id*7, l.age/10, l.job, l.status) }
@@ -362,7 +362,7 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 	}
 }
 
-func TestRowsAreNotTheSameBecauseBothFilesCountFromOne(t *testing.T) {
+func TestOverlappingRowNumbersDoNotMatchTestRows(t *testing.T) {
 	priced := func(l loan) string {
 		return fmt.Sprintf("%d,%d,%v,%s,%.2f", l.id, l.age, l.amount, l.job, float64(l.id)+l.amount/1000)
 	}
@@ -378,7 +378,7 @@ func TestRowsAreNotTheSameBecauseBothFilesCountFromOne(t *testing.T) {
 	}
 }
 
-func TestOfEqualRowsTheOneWithTheNumberOfTheTestStays(t *testing.T) {
+func TestIDDecidesWhichDuplicateRowIsWithheld(t *testing.T) {
 	const header = "id,age,job,Status"
 	rows := loans(1, 400)
 	line := func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id, l.age/10, l.job, l.status) }

@@ -50,7 +50,7 @@ func areEqual(a, b []labels.Row) bool {
 	})
 }
 
-func TestLabelsAreKept(t *testing.T) {
+func TestLabelsSurviveRestartAndCorruptLines(t *testing.T) {
 	root := t.TempDir()
 	l, folder := open(t, root)
 	if err := errors.Join(add(l, rows(0, 999)), add(l, []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")})); err != nil {
@@ -74,7 +74,7 @@ func TestLabelsAreKept(t *testing.T) {
 	}
 }
 
-func TestYouDecideWhoseLabelsCount(t *testing.T) {
+func TestLabelsFromSelectsWhoseLabelsAreUsed(t *testing.T) {
 	for _, c := range []struct {
 		from []string
 		want api.Labels
@@ -147,7 +147,7 @@ func add(l *labels.Store, rows []labels.Row) error {
 	return err
 }
 
-func TestMoreRowsThanRoom(t *testing.T) {
+func TestFullStoreSamplesRowsAndAcceptsCorrections(t *testing.T) {
 	l, _ := open(t, t.TempDir())
 	var sorted []labels.Row
 	for x := range 30_000 {

@@ -53,7 +53,7 @@ func (p fileParts) read() (*lend.Parcel, error) {
 	return lend.ReadFile(file.Bytes())
 }
 
-func TestNobodyCanAlterASignedCopy(t *testing.T) {
+func TestTamperedExportIsRejected(t *testing.T) {
 	good := mailed(t)
 	if p, err := good.read(); err != nil || p.Name != "north" || bytes.Contains(good.Manifest, []byte("teammate")) {
 		t.Fatalf("%q: %v", good.Manifest, err)
@@ -96,7 +96,7 @@ func FuzzManifest(f *testing.F) {
 }
 
 // "caucus export" of 0.7.0 has made both files from 90 made-up plants. A change to the hash of a row would lose their answers.
-func TestCopiesOfFormat7StillVote(t *testing.T) {
+func TestExportsOfFormat7StillPredict(t *testing.T) {
 	rows := []ml.Row{
 		{ml.Number(80.1), ml.Text("clay"), ml.Text("2024-05-21")},
 		{ml.Number(5.3), {}, ml.Text("2024-03-15")},
@@ -123,7 +123,7 @@ func TestCopiesOfFormat7StillVote(t *testing.T) {
 	}
 }
 
-func TestACopyWithRowsInsideIsRefused(t *testing.T) {
+func TestExportWithTrainingRowsIsRejected(t *testing.T) {
 	knn := fitted(t, "knn")
 	var model bytes.Buffer
 	if err := knn.Save(&model); err != nil {
@@ -135,7 +135,7 @@ func TestACopyWithRowsInsideIsRefused(t *testing.T) {
 	}
 }
 
-func TestFilesHaveALimitTogether(t *testing.T) {
+func TestExportsShareATotalSizeLimit(t *testing.T) {
 	var compressed bytes.Buffer
 	z := gzip.NewWriter(&compressed)
 	z.Write(make([]byte, 8<<20))

@@ -76,7 +76,7 @@ func (s *sender) ask(have []byte) (io.ReadCloser, error) {
 	return io.NopCloser(&b), err
 }
 
-func TestACopyHasNoRows(t *testing.T) {
+func TestLentModelContainsNoTrainingRows(t *testing.T) {
 	if _, err := lent.Encode(fitted(t, "knn"), ""); err == nil || !strings.Contains(err.Error(), "randforest") {
 		t.Errorf("knn is lent: %v", err)
 	}
@@ -94,7 +94,7 @@ func TestACopyHasNoRows(t *testing.T) {
 }
 
 // A bad copy is refused, and the old one stays, also after a restart.
-func TestBadCopies(t *testing.T) {
+func TestInvalidLentModelIsRejectedAndOldOneKept(t *testing.T) {
 	root := t.TempDir()
 	copies, stop := open(t, root)
 	good := fitted(t, "tree")
@@ -143,7 +143,7 @@ func TestBadCopies(t *testing.T) {
 	}
 }
 
-func TestACopyGoesOnWhereTheLineBroke(t *testing.T) {
+func TestTransferResumesAfterDisconnect(t *testing.T) {
 	copies, _ := open(t, t.TempDir())
 	m := fitted(t, "tree")
 	s := &sender{file: pack(t, m), breaks: 32 + 100}
@@ -217,7 +217,7 @@ func (s *stalling) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction,
 	return s.Model.Predict(ctx, rows)
 }
 
-func TestOnlyACopyThatStaysSlowIsRefused(t *testing.T) {
+func TestSpeedCheckRejectsOnlyConsistentlySlowModel(t *testing.T) {
 	m := fitted(t, "tree")
 	synctest.Test(t, func(t *testing.T) {
 		if err := lent.CheckSpeed(&stalling{m, 1}, m.Card()); err != nil {

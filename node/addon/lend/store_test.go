@@ -12,7 +12,7 @@ import (
 	"caucus/node/team"
 )
 
-func TestACopyIsSavedWhenTheDiskAllowsIt(t *testing.T) {
+func TestLentModelIsSavedOnceDiskRecovers(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "Ana [work]")
 	copies, stop := open(t, root)
 	folder := filepath.Join(root, "ana", "lent")
@@ -33,7 +33,7 @@ func TestACopyIsSavedWhenTheDiskAllowsIt(t *testing.T) {
 	}
 }
 
-func TestACopySurvivesAReadError(t *testing.T) {
+func TestUnreadableLentModelIsKeptAndCorruptOneDeleted(t *testing.T) {
 	root := t.TempDir()
 	unreadable, damaged := filepath.Join(root, "ana", "lent", "bo"), filepath.Join(root, "ana", "lent", "cy")
 	// An empty folder can be removed like a file, and reading it fails on every system, even for root.
@@ -46,7 +46,7 @@ func TestACopySurvivesAReadError(t *testing.T) {
 	}
 }
 
-func TestNoCopyIsFetchedWithoutRoom(t *testing.T) {
+func TestLentModelIsNotFetchedBeyondCountLimit(t *testing.T) {
 	copies, _ := open(t, t.TempDir())
 	m := fitted(t, "bayes")
 	s, last := &sender{file: pack(t, m)}, lender(1, m.Card())

@@ -27,7 +27,7 @@ func unzip(file []byte) []byte {
 }
 
 // Each member is a sound model with something behind it, which is compressed very well.
-func TestModelsHaveALimitTogether(t *testing.T) {
+func TestPackedModelsShareAMemoryLimit(t *testing.T) {
 	var file map[string]any
 	var old struct{ Members []struct{ Model []byte } }
 	for _, to := range []any{&file, &old} {

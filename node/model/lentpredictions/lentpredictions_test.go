@@ -51,7 +51,7 @@ func lend(t *testing.T, rows []ml.Row, dropped ...string) ([]byte, *lentpredicti
 
 func row(x float64, word string) ml.Row { return ml.Row{ml.Number(x), ml.Text(word)} }
 
-func TestARowIsFoundHoweverItWasRead(t *testing.T) {
+func TestRowLookupToleratesEquivalentValueFormats(t *testing.T) {
 	for _, c := range []struct {
 		lent, asked ml.Row
 		isFound     bool
@@ -75,7 +75,7 @@ func TestARowIsFoundHoweverItWasRead(t *testing.T) {
 	}
 }
 
-func TestAFileHasNoCellAndNoDroppedColumn(t *testing.T) {
+func TestFileRevealsNoCellAndIgnoresDroppedColumns(t *testing.T) {
 	file, _ := lend(t, []ml.Row{row(1, "secret"), row(-1, "secret")})
 	if bytes.Contains(file, []byte("secret")) {
 		t.Errorf("the file is %q", file)
@@ -98,7 +98,7 @@ func TestRowsThatOnlyADroppedColumnTellsApartAreRefused(t *testing.T) {
 	}
 }
 
-func TestHalfAMillionRowsWithTenLabels(t *testing.T) {
+func TestHalfAMillionPredictionsFitSizeLimit(t *testing.T) {
 	rows := make([]ml.Row, 500_000)
 	for i := range rows {
 		rows[i] = row(float64(i), "")
@@ -117,7 +117,7 @@ func TestHalfAMillionRowsWithTenLabels(t *testing.T) {
 	}
 }
 
-func TestACutFileIsRefused(t *testing.T) {
+func TestTruncatedFileIsRejected(t *testing.T) {
 	file, _ := lend(t, []ml.Row{row(1, "a")})
 	for size := range file {
 		if _, err := lentpredictions.Read(file[:size], card); err == nil {
@@ -126,7 +126,7 @@ func TestACutFileIsRefused(t *testing.T) {
 	}
 }
 
-func TestEachAnsweredRowIsCounted(t *testing.T) {
+func TestCountIncludesDuplicatesButNotAbstentions(t *testing.T) {
 	if file, _ := lend(t, []ml.Row{row(1, "a"), row(1, "a"), row(2, "a"), row(-1, "a")}); lentpredictions.Count(file) != 3 {
 		t.Errorf("3 rows are counted as %d", lentpredictions.Count(file))
 	}

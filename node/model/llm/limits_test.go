@@ -56,7 +56,7 @@ func TestAPromptThatWasTooLongIsNotSentAgain(t *testing.T) {
 	}
 }
 
-func TestOnlyALongPromptCostsExamples(t *testing.T) {
+func TestOtherErrorsDoNotDropFewShotExamples(t *testing.T) {
 	for _, test := range []struct {
 		name   string
 		status int
@@ -82,7 +82,7 @@ func TestOnlyALongPromptCostsExamples(t *testing.T) {
 	}
 }
 
-func TestARowOverTheBudgetIsSentAlone(t *testing.T) {
+func TestRowOverTokenBudgetIsSentWithoutExamples(t *testing.T) {
 	m, ask := chat(t, titanic, func(w http.ResponseWriter, _ *http.Request) { say(w, "survived") })
 	sent := 0
 	m.OnSend(func(rows int) { sent += rows })

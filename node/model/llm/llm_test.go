@@ -60,7 +60,7 @@ func say(w http.ResponseWriter, text string) {
 	})
 }
 
-func TestLanguageModel(t *testing.T) {
+func TestPromptHasExamplesAndRowAsJSON(t *testing.T) {
 	var question struct {
 		Messages []chatMessage
 		Format   any `json:"response_format"`
@@ -99,7 +99,7 @@ func TestLanguageModel(t *testing.T) {
 	}
 }
 
-func TestWhatALanguageModelMeans(t *testing.T) {
+func TestReplyTextIsParsedToClass(t *testing.T) {
 	income := []string{"<=50K", ">50K"}
 	for _, test := range []struct {
 		text   string
@@ -126,7 +126,7 @@ func TestWhatALanguageModelMeans(t *testing.T) {
 	}
 }
 
-func TestLanguageModelProblems(t *testing.T) {
+func TestAPIErrorsAndRowLimitAreReported(t *testing.T) {
 	for status, want := range map[int]string{
 		http.StatusUnauthorized:        "rejects the API key",
 		http.StatusTooManyRequests:     "the rate limit is reached",
@@ -155,7 +155,7 @@ func TestLanguageModelProblems(t *testing.T) {
 }
 
 // Ollama stops loading a model if the request that needs it ends.
-func TestOllamaLoadsItsModelOnce(t *testing.T) {
+func TestOllamaModelLoadOutlivesRequestTimeout(t *testing.T) {
 	loaded, tries := make(chan struct{}), make(chan string, 9)
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /api/generate", func(w http.ResponseWriter, r *http.Request) {
@@ -195,7 +195,7 @@ func TestOllamaLoadsItsModelOnce(t *testing.T) {
 	}
 }
 
-func TestABusyLanguageModel(t *testing.T) {
+func TestRateLimitIsRetriedAndPartialResultsAreKept(t *testing.T) {
 	var asked atomic.Int32
 	m, _ := chat(t, titanic, func(w http.ResponseWriter, _ *http.Request) {
 		if n := asked.Add(1); n == 1 || n > 3 { // later there is no credit left, and it says no time
@@ -264,7 +264,7 @@ func TestAzureOpenAI(t *testing.T) {
 
 var prices = task{Options: upstream.Options{Target: "price", Number: &ml.NumberCard{}, Columns: []ml.Column{{Name: "area", Min: 40, Max: 200, Typical: 90}, {Name: "year", Min: 1920, Max: 2020, Typical: 1970}}}}
 
-func TestALanguageModelAnswersWithANumber(t *testing.T) {
+func TestRegressionReplyIsParsedToNumber(t *testing.T) {
 	for text, want := range map[string]float64{`{"label": 182000}`: 182_000, "I would say 182,000.5 dollars.": 182_000.5, "between 100 and 200": 0, "a lot": 0} {
 		var question string
 		_, ask := chat(t, prices, func(w http.ResponseWriter, r *http.Request) {

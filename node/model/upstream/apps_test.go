@@ -93,7 +93,7 @@ func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
 	check("json_defaults", open("json_defaults", table), "Sex=female", "1", "")
 }
 
-func TestAppsForPicturesVote(t *testing.T) {
+func TestImageAppsVote(t *testing.T) {
 	urls := startApps(t)
 	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.PictureColumn()}}
 	for _, app := range []string{"base64_json", "data_url", "base64_model", "my_image", "top_two", "unsorted_scores", "ranked_names"} {

@@ -180,7 +180,7 @@ func TestOnlyALocalAppGetsTheValuesOfAUniqueColumn(t *testing.T) {
 	}
 }
 
-func TestMadeUpTextsHaveTheDeclaredLength(t *testing.T) {
+func TestSyntheticTextsHaveDeclaredLength(t *testing.T) {
 	for _, limits := range [][2]float64{{0, 2}, {3, 500}, {200, 210}} {
 		s := schema{Type: "string", MinLength: limits[0], MaxLength: limits[1]}
 		text := s.allowed(ml.Text(sampleTexts[0]), false).String()
@@ -190,7 +190,7 @@ func TestMadeUpTextsHaveTheDeclaredLength(t *testing.T) {
 	}
 }
 
-func TestTheOwnerChoosesAmongVerdicts(t *testing.T) {
+func TestSeveralPredictionFieldsAreOfferedAsAlternatives(t *testing.T) {
 	for name, c := range map[string]struct {
 		reply    string
 		isChoice bool
@@ -230,7 +230,7 @@ func TestProbabilitiesAreProposedUnderAnyName(t *testing.T) {
 	}
 }
 
-func TestAnImageAppsPageGetsASelector(t *testing.T) {
+func TestSelectorIsSuggestedForImageAppsHTMLReply(t *testing.T) {
 	o := Options{Labels: []string{"tall", "wide"}, Columns: []ml.Column{ml.PictureColumn()}}
 	folder := t.TempDir()
 	for i := range 40 {

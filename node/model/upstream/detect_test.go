@@ -69,7 +69,7 @@ func TestAServerThatRefusesMadeUpValuesGetsARealRow(t *testing.T) {
 	}
 }
 
-func TestACrashInOneHalfKeepsTheOther(t *testing.T) {
+func TestBisectingKeepsPredictionsDespiteServerCrash(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		var q struct{ Inputs [][]float64 }
 		has := func(x float64) bool {

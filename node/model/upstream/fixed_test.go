@@ -86,7 +86,7 @@ func TestFieldsOfTheURLReachTheBody(t *testing.T) {
 	}
 }
 
-func TestAnAppThatWantsCodesIsToldSo(t *testing.T) {
+func TestAppExpectingEncodedCategoriesGetsAHint(t *testing.T) {
 	o := Options{Labels: []string{"a", "b", "c"}, Columns: []ml.Column{{Name: "shift", Text: true, Values: []string{"day", "night"}}, {Name: "wait"}}}
 	for field, wantsCodes := range map[string]bool{"shift": true, "another": false} {
 		url := petalApp(t, "", func(_ *http.Request, b map[string]any) (any, bool) { return b[field], true })
@@ -97,7 +97,7 @@ func TestAnAppThatWantsCodesIsToldSo(t *testing.T) {
 	}
 }
 
-func TestAnAppThatQuotesItsQuestionGivesNoKeyAway(t *testing.T) {
+func TestKeyIsRedactedFromEchoedRequestBody(t *testing.T) {
 	for _, status := range []int{http.StatusUnprocessableEntity, http.StatusOK} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			var body map[string]any
@@ -121,7 +121,7 @@ func TestAnAppThatQuotesItsQuestionGivesNoKeyAway(t *testing.T) {
 	}
 }
 
-func TestAnAppThatQuotesItsURLGivesNoKeyAway(t *testing.T) {
+func TestKeyIsRedactedFromEchoedURL(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch length := r.URL.Query().Get("length"); {
 		case r.Method != http.MethodGet || length == "":

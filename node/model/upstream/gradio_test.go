@@ -56,7 +56,7 @@ func TestGradioGetsTheValuesThatItsInputsTake(t *testing.T) {
 	}
 }
 
-func TestInputsWithOtherNamesArePairedOnTheTable(t *testing.T) {
+func TestGradioInputsAreMatchedToFeaturesUsingTable(t *testing.T) {
 	csv := "Fare,Age,Survived\n"
 	for i := range 200 {
 		fare, age := i*37%101, i*59%71

@@ -37,7 +37,7 @@ func labelOf(t *testing.T, m ml.Model, c color.Color) string {
 	return m.Card().Labels[p[0].Label]
 }
 
-func TestAnAppWithAnUnknownFieldIsToldOfPictures(t *testing.T) {
+func TestUnknownRequestFormatGetsImageUploadHint(t *testing.T) {
 	app := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/predict" {
 			w.WriteHeader(http.StatusBadRequest)
@@ -78,7 +78,7 @@ func shadeApp(say func(folder int) any) http.HandlerFunc {
 	}
 }
 
-func TestAnAppIsTriedOnItsOwnPictures(t *testing.T) {
+func TestImageAppIsVerifiedOnItsTrainingImages(t *testing.T) {
 	o := numberedFolders(t)
 	textIndex := func(n int) int { return slices.Index(slices.Sorted(slices.Values(o.Labels)), strconv.Itoa(n)) }
 	scores := func(best int) []float64 {
@@ -116,7 +116,7 @@ func TestAnAppIsTriedOnItsOwnPictures(t *testing.T) {
 	}
 }
 
-func TestOwnPicturesStayOnThisMachine(t *testing.T) {
+func TestTrainingImagesAreNotSentToRemoteModel(t *testing.T) {
 	o := numberedFolders(t)
 	relay := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/card" {

@@ -45,7 +45,7 @@ func TestAnAppGetsTheTypesOfItsTableIfItNeedsThem(t *testing.T) {
 	}
 }
 
-func TestEachColumnGetsTheFormThatTheAppUnderstands(t *testing.T) {
+func TestEachColumnIsSentInTheTypeTheAppAccepts(t *testing.T) {
 	csv := "owner,term,zip,target\n"
 	for i := range 90 {
 		csv += fmt.Sprintf("%t,%d months,0%d,%d\n", i%2 == 0, 36+i%3*12, 1067+i%5%2, i%4)
@@ -121,7 +121,7 @@ func TestACategoryArrivesAsTheAppHasReadIt(t *testing.T) {
 	}
 }
 
-func TestNeitherOneErrorNorRoundingChangesAColumnsForm(t *testing.T) {
+func TestTypeDetectionIgnoresOneErrorAndRoundingNoise(t *testing.T) {
 	csv := "size,kind,target\n"
 	for i := range 90 {
 		csv += fmt.Sprintf("%d.5,%d,%d\n", i*7%31, 1+i%3, i%7%2)

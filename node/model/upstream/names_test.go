@@ -43,7 +43,7 @@ func (r rule) Predict(_ context.Context, rows []ml.Row) (answers []ml.Prediction
 
 func above(a, b float64) int { return map[bool]int{true: 1}[a > b] }
 
-func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
+func TestFeatureNamesAreAdoptedOnlyIfOrderFits(t *testing.T) {
 	mate := func(name, header string, label func(x []float64) int) Teammate {
 		csv := header + ",saves\n"
 		for i := range 400 { // all columns have the same range

@@ -12,7 +12,7 @@ import (
 var prices = Options{Target: "price", Number: &ml.NumberCard{}, Columns: []ml.Column{{Name: "area", Min: 40, Max: 200, Typical: 90}, {Name: "year", Min: 1920, Max: 2020, Typical: 1970}}}
 
 // Small servers answer in many ways.
-func TestServersThatAnswerWithANumber(t *testing.T) {
+func TestRegressionReplyFormatsAreParsed(t *testing.T) {
 	for _, form := range []string{`{"prediction": %v}`, `[%v]`, `{"predictions": [[%v]]}`, `%v`} {
 		server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 			var row struct{ Area, Year float64 }

@@ -38,7 +38,7 @@ func schemaApp(route string, needsHour bool) http.HandlerFunc {
 	}
 }
 
-func TestAReportTestsTheTableAsANodeWouldGetIt(t *testing.T) {
+func TestInspectOmitsFieldsThatTableLacks(t *testing.T) {
 	inspect := func(needsHour bool) Report {
 		return mustOpen(t, serve(t, schemaApp("/predict", needsHour)).URL, optionsFor(t, visits())).Inspect(t.Context())
 	}
@@ -84,7 +84,7 @@ func TestATrailingSlashIsTheRouteIfNoOtherExists(t *testing.T) {
 	}
 }
 
-func TestOnlyTheOwnerSeesWhyAStatedRequestIsRefused(t *testing.T) {
+func TestOnlyOwnerSeesWhyCurlRequestIsRejected(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if len(r.FormValue("wait")) < 2 {
 			http.Error(w, "too short, PRIVATE", http.StatusBadRequest)

@@ -83,7 +83,7 @@ func TestATextAppMayLimitTheLengthEitherWay(t *testing.T) {
 	}
 }
 
-func TestTheVerdictOfAnImperfectModelGetsAFinishedCommand(t *testing.T) {
+func TestImperfectModelGetsCompleteReplySuggestion(t *testing.T) {
 	csv := "visit,member,target\n"
 	for i := range 200 {
 		csv += fmt.Sprintf("%d,%d,%s\n", i*37%100, i%2, leavesIf(i%2 == 1 != (i*37%100 < 20)))

@@ -49,7 +49,7 @@ func openSessionApp(t *testing.T, app *sessionApp, arguments string) (*Server, e
 	return Open(t.Context(), "curl -b id=PRIVATE "+serve(t, app.ServeHTTP).URL+" "+arguments, o)
 }
 
-func TestAStatedAppGetsFiveRequestsAndItsRowsDoNotMix(t *testing.T) {
+func TestCurlAppNeedsFewProbesAndRowsDoNotMix(t *testing.T) {
 	app := &sessionApp{}
 	m, err := openSessionApp(t, app, "-d wait={{wait}}")
 	if err != nil || m.Notes() != nil || app.requests.Load() > 5 {
@@ -67,7 +67,7 @@ func TestAStatedAppGetsFiveRequestsAndItsRowsDoNotMix(t *testing.T) {
 	}
 }
 
-func TestOthersSeeOnlyTheStatusOfAStatedRequest(t *testing.T) {
+func TestOthersSeeOnlyStatusOfFailedCurlRequest(t *testing.T) {
 	other := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("the request left its origin") })
 	for want, failure := range map[string]http.HandlerFunc{
 		"403 Forbidden":     func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "PRIVATE", http.StatusForbidden) },
@@ -121,7 +121,7 @@ func TestAFailingAppWithoutATableGetsFiveRequests(t *testing.T) {
 	}
 }
 
-func TestAnEchoedKeyIsNoAnswer(t *testing.T) {
+func TestEchoedKeyIsRedactedFromPrediction(t *testing.T) {
 	app := serve(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, "Invalid:", r.Header.Get("X-Key")) })
 	a, err := mustOpen(t, "curl -H X-Key:PRIVATE "+app.URL+" -d a={{a}}", Options{}).Answer(t.Context(), numbers(1))
 	if got := fmt.Sprint(a, err); strings.Contains(got, "PRIVATE") || !strings.Contains(got, "[key]") {

@@ -61,7 +61,7 @@ func TestAnAppWithoutATableGetsValuesAsTyped(t *testing.T) {
 }
 
 // In these apps the column kind decides only where x is between 45 and 55.
-func TestTheFormOfAWeakColumnIsFound(t *testing.T) {
+func TestTypeOfWeakFeatureIsDetected(t *testing.T) {
 	isTrue := func(v any) bool { return v == true }
 	for name, c := range map[string]struct {
 		cells     [2]string // the first one is meant to count
@@ -113,7 +113,7 @@ func TestAJoiningAppThatNeedsBooleansHasItsOtherColumnsTried(t *testing.T) {
 	}
 }
 
-func TestTheTargetsDecideIfAnAppReactsToBothForms(t *testing.T) {
+func TestTargetsDecideTypeIfAppReactsToBoth(t *testing.T) {
 	csv := "x,zip,target\n"
 	for i := range 90 {
 		csv += fmt.Sprintf("%d.5,0%d,%d\n", i*7%31, 1067+i%3, oneIf(i%3 == 0))
@@ -162,7 +162,7 @@ func TestAnAppMayNeverPredictARareClass(t *testing.T) {
 	}
 }
 
-func TestAColumnThatTheTableLeavesOut(t *testing.T) {
+func TestExcludedColumnIsReportedUnlessDeclared(t *testing.T) {
 	csv := "x,region,name,target\n"
 	for i := range 90 {
 		csv += fmt.Sprintf("%d.5,%s,Dr. No%d,%d\n", i*7%31, []string{"NA", "EU", "AS"}[i%3], i, oneIf(i%3 == 0))

@@ -51,7 +51,7 @@ func classify(petalLength float64) int {
 }
 
 // A node numbers its answers, and its labels may be numbers, too.
-func TestOtherNode(t *testing.T) {
+func TestCaucusNodeWorksAsUpstreamServer(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/card" {
 			fmt.Fprint(w, `{"kind":"knn","labels":["1","2"],"columns":[{"name":"x"}],"classes":["1","2","3"]}`)
@@ -66,7 +66,7 @@ func TestOtherNode(t *testing.T) {
 	}
 }
 
-func TestAServerThatIsAwayVotesAgainAtOnce(t *testing.T) {
+func TestServerVotesAgainRightAfterOutage(t *testing.T) {
 	var up atomic.Bool
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if !up.Load() {
@@ -94,7 +94,7 @@ func TestAServerThatIsAwayVotesAgainAtOnce(t *testing.T) {
 	}
 }
 
-func TestRedirectsAreNotFollowed(t *testing.T) {
+func TestCrossOriginRedirectIsNotFollowed(t *testing.T) {
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the row went to another host") }))
 	defer other.Close()
 	server := httptest.NewServer(http.RedirectHandler(other.URL+"/predict", http.StatusTemporaryRedirect))
@@ -106,7 +106,7 @@ func TestRedirectsAreNotFollowed(t *testing.T) {
 }
 
 // TensorFlow Serving and MLflow refuse all rows because of one value.
-func TestOneGapDoesNotSpoilAllRows(t *testing.T) {
+func TestOneRejectedRowDoesNotFailBatch(t *testing.T) {
 	for path, where := range map[string]string{"/v1/models/iris:predict": "instances", "/invocations": "inputs"} {
 		questions := 0
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -146,7 +146,7 @@ func TestOneGapDoesNotSpoilAllRows(t *testing.T) {
 	}
 }
 
-func TestAServerThatStopsInTheMiddleKeepsItsAnswers(t *testing.T) {
+func TestPartialPredictionsSurviveServerFailure(t *testing.T) {
 	var left atomic.Int32
 	left.Store(1000)
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -163,7 +163,7 @@ func TestAServerThatStopsInTheMiddleKeepsItsAnswers(t *testing.T) {
 	}
 }
 
-func TestTheMostTellingAnswerIsShown(t *testing.T) {
+func TestMostInformativeProbeErrorIsShown(t *testing.T) {
 	slow := make(chan struct{})
 	for name, test := range map[string]struct {
 		server http.HandlerFunc
@@ -275,7 +275,7 @@ func TestAServerThatStartsLater(t *testing.T) {
 }
 
 // The names of the options are not those of the server: nothing may be asked under the name of its neighbour.
-func TestColumnsInAnotherOrder(t *testing.T) {
+func TestFeaturesAreMatchedToServerFieldsByName(t *testing.T) {
 	server := serve(t, fastAPI("/classify/", flowerAPI)) // width, sepal, petal, colour
 	for names, want := range map[string]string{
 		"petal colour width sepal": "petal colour width sepal",

@@ -85,7 +85,7 @@ func Example() {
 	// true
 }
 
-func TestWhoIsMuted(t *testing.T) {
+func TestAuditMutesOnlyMembersBeatenByQuorum(t *testing.T) {
 	lacksColumns := swapped.with(func(b *vote.Ballot) { b.MissingShare = 0.5 })
 	knowsOneClass := func(*rand.Rand, weight.Row) vote.Ballot {
 		return vote.Ballot{Probabilities: []float64{1, 0}, Unseen: []int{1}}
@@ -137,7 +137,7 @@ func TestRowsFarFromAMembersDataDoNotCount(t *testing.T) {
 	}
 }
 
-func TestCopiesHaveOneSeat(t *testing.T) {
+func TestDuplicateModelsCountOnceInMajority(t *testing.T) {
 	e := evidence(100, good, good, swapped, swapped, swapped)
 	if got := muted(e); got != nil {
 		t.Errorf("as a majority: muted %v", got)
@@ -148,7 +148,7 @@ func TestCopiesHaveOneSeat(t *testing.T) {
 	}
 }
 
-func TestHonestCopiesAreAQuorum(t *testing.T) {
+func TestHonestDuplicateModelsFormAQuorum(t *testing.T) {
 	e := evidence(100, good, good, good, swapped, swapped)
 	e.Seats = audit.Seats{1.0 / 3, 1.0 / 3, 1.0 / 3, 1, 1}
 	if got := muted(e); !slices.Equal(got, []int{3, 4}) {

@@ -52,7 +52,7 @@ func questionsFor(app *slowModel) (*team.View, collect.Questions) {
 	return v, q
 }
 
-func TestEachRunGoesOnFromTheVotesOfTheLast(t *testing.T) {
+func TestCacheResumesFromVotesOfPreviousRun(t *testing.T) {
 	for name, c := range map[string]struct {
 		perRow                time.Duration
 		runs, votes, timeouts int

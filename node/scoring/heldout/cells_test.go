@@ -11,7 +11,7 @@ import (
 	"caucus/node/team"
 )
 
-func TestWhatChangesTheDigestOfColumns(t *testing.T) {
+func TestColumnDigestIgnoresOnlyDroppedCells(t *testing.T) {
 	digest := func(member identity.ID, order, firstRow string) string {
 		csv := "weight,hiv,diagnosis\n" + firstRow + "\n"
 		for i := range 40 {

@@ -37,7 +37,7 @@ func votesOf(t *testing.T, isReversed bool, edit func(cells []string) []string) 
 	return heldout.New(heldout.Config{Table: table}, model, 5)
 }
 
-func TestOnlyWhoHasTheRowsReadsSealedVotes(t *testing.T) {
+func TestSealedVotesNeedTheSameRowsToOpen(t *testing.T) {
 	same := func(cells []string) []string { return cells }
 	owner := votesOf(t, false, same)
 	sealed := owner.Seal("cy")

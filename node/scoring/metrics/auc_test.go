@@ -11,7 +11,7 @@ import (
 )
 
 // The AUC is compared with the slow and obvious way: look at each pair of rows.
-func TestContestScores(t *testing.T) {
+func TestAUCAndLogLossMatchNaiveComputation(t *testing.T) {
 	for name, shape := range map[string]func(float64) float64{
 		"even": func(p float64) float64 { return p },
 		"ties": func(p float64) float64 { return math.Round(5*p) / 5 },
@@ -43,7 +43,7 @@ func TestContestScores(t *testing.T) {
 	}
 }
 
-func TestNoContestScores(t *testing.T) {
+func TestAUCAndLogLossAreOmittedIfUndefined(t *testing.T) {
 	m, votes := metrics.New(members, []string{"yes", "no"}, majority), row("rr-")
 	votes[1].LabelOnly = true
 	m.Add("yes", votes)

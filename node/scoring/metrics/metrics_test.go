@@ -37,7 +37,7 @@ var (
 	soft     = metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Soft(vote.WithoutAbstentions(votes), 2) }}
 )
 
-func TestVerdict(t *testing.T) {
+func TestVerdictNamesSignificantlyBestMember(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		rows map[string]int
@@ -65,8 +65,8 @@ func TestVerdict(t *testing.T) {
 	}
 }
 
-// TestCounts keeps all rows, and counts them in the slow and obvious way.
-func TestCounts(t *testing.T) {
+// TestCountsMatchNaiveComputation keeps all rows, and counts them in the slow and obvious way.
+func TestCountsMatchNaiveComputation(t *testing.T) {
 	m := metrics.New(members, []string{"yes", "no"}, majority)
 	var rows []string
 	for r := rand.New(rand.NewPCG(1, 2)); len(rows) < 1000; {
@@ -105,7 +105,7 @@ func TestCounts(t *testing.T) {
 	}
 }
 
-func TestRareLabel(t *testing.T) {
+func TestRareClassRecallIsReported(t *testing.T) {
 	m := metrics.New(members, []string{"yes", "no"}, majority)
 	for i := range 100 {
 		votes := row("www") // no
@@ -149,7 +149,7 @@ func TestHowOftenSomebodyIsCalledBest(t *testing.T) {
 	}
 }
 
-func TestWhoAnswersFewRowsHasNoRank(t *testing.T) {
+func TestMemberWithManyAbstentionsIsUnranked(t *testing.T) {
 	m := metrics.New(members, []string{"yes", "no"}, soft)
 	for i := range 100 {
 		m.Add("yes", row([]string{"-ww", "-wr", "rrr", "rrr"}[i%4]))
@@ -164,7 +164,7 @@ func TestWhoAnswersFewRowsHasNoRank(t *testing.T) {
 	}
 }
 
-func TestNumbers(t *testing.T) {
+func TestRegressionMAEAndVerdict(t *testing.T) {
 	first := metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result {
 		return vote.Result{Number: vote.WithoutAbstentions(votes)[0].Number}
 	}}
@@ -179,7 +179,7 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-func TestTheBetterChoiceIsAdvised(t *testing.T) {
+func TestVerdictAdvisesForAnyoneIfMoreAccurate(t *testing.T) {
 	own := func(votes []vote.Ballot) vote.Result { return majority.Joint(votes[:1]) }
 	for letters, want := range map[string]string{
 		"wrr": "No member is significantly better than all others. ben alone beats the ensemble. With votes weighted for anyone's rows (--for anyone), the ensemble has an accuracy of 100% here.",
@@ -195,7 +195,7 @@ func TestTheBetterChoiceIsAdvised(t *testing.T) {
 	}
 }
 
-func TestRareLabelSaysWhichAnswerItMeans(t *testing.T) {
+func TestRareClassNoteSaysWhichEnsembleItMeans(t *testing.T) {
 	e := api.Evaluation{Classes: []string{"yes", "no"}, Joint: api.Score{Counted: 100}, Confusion: [][]int{{2, 8}, {0, 90}}}
 	e.ConfusionAnyone = [][]int{{7, 3}, {4, 86}}
 	e.Members = []api.Score{{Name: "ana", Counted: 100, Counts: 1}, {Name: "bo", CountsAnyone: new(0.5)}, {Name: "cy"}}

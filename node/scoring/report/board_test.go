@@ -9,7 +9,7 @@ import (
 	"caucus/node/scoring/report"
 )
 
-func TestNoEscapeCodeReachesTheFileOfABoard(t *testing.T) {
+func TestLeaderboardExportStripsControlCharacters(t *testing.T) {
 	const text = "a\x1b[2J\u009b\u202e\rb"
 	board := &api.Board{Keeper: text, Target: text, Rows: 10, Note: text, Entries: []api.Entry{
 		{Name: text, Model: text, Rank: 1, Text: text, Note: text}, {Name: "\x1b=1+1", Reason: text},

@@ -12,7 +12,7 @@ import (
 	"caucus/node/scoring/report"
 )
 
-func TestAReportHasTheNotes(t *testing.T) {
+func TestReportIncludesOrRedactsEachNote(t *testing.T) {
 	const withheld = "further notes are withheld"
 	future := func(rows int) api.EvaluationFinding {
 		return api.EvaluationFinding{Code: "future", Text: "a caveat", Values: map[string]any{"rows": rows}}

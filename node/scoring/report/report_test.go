@@ -11,7 +11,7 @@ import (
 	"caucus/node/scoring/report"
 )
 
-func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
+func TestReportOmitsRowDataAndEscapesNames(t *testing.T) {
 	const evil = `"><script>alert(1)</script>`
 	score := api.Score{Name: evil, Model: evil + "!", Note: evil, Counted: 100, Accuracy: 0.9, Low: 0.8, High: 0.95, Counts: 0.5}
 	e := api.Evaluation{
@@ -32,7 +32,7 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 	}
 }
 
-func TestLabelsAreAddedToTheCellsOfAnOlderNode(t *testing.T) {
+func TestDisplayLabelsAreAddedToOlderNodesCells(t *testing.T) {
 	member := api.Score{Name: "together", Counted: 10, Accuracy: 0.7, Counts: 0.5, CountsAnyone: new(0.4)}
 	e := api.Evaluation{
 		Joint: api.Score{Name: "together", Counted: 10, Accuracy: 0.9}, Anyone: &member, Members: []api.Score{member, member},
@@ -60,7 +60,7 @@ func TestLabelsAreAddedToTheCellsOfAnOlderNode(t *testing.T) {
 	}
 }
 
-func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
+func TestReportHidesSmallCounts(t *testing.T) {
 	for _, c := range []struct {
 		least, rows, answered int
 		confusion             [][]int

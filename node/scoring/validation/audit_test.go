@@ -27,7 +27,7 @@ func withLabelledTable(change func(*validation.Row), members ...member) *validat
 	return validation.Run(e)
 }
 
-func TestErrorsOnRowsThatAModelMayHaveSeen(t *testing.T) {
+func TestPossibleTrainingRowsOnlyLowerWeight(t *testing.T) {
 	same := func(*validation.Row) {}
 	confident := func(r *validation.Row) { r.Votes[1].Probabilities = vote.FromLabel(r.Votes[1].Label, 0.9, 2) }
 	for _, c := range []struct {
@@ -70,7 +70,7 @@ func TestAMemoriserCostsNobodyAnyWeight(t *testing.T) {
 	}
 }
 
-func TestWhatIsACopy(t *testing.T) {
+func TestDuplicateModelNeedsSameTableKindAndVotes(t *testing.T) {
 	trained := func(c *team.Card) { c.Rows = 600 }
 	tree := func(name string) member { return builtIn(name, 0.8).with(trained) }
 	forest := tree("cy").with(func(c *team.Card) { c.Kind = "randforest" })

@@ -26,7 +26,7 @@ func hasFinding(e *api.Evaluation, code string) bool {
 	return slices.ContainsFunc(e.Findings, func(f api.EvaluationFinding) bool { return f.Code == code })
 }
 
-func TestOnlyAFactTakesRankAndWeight(t *testing.T) {
+func TestOnlyConfirmedLeakageRemovesRankAndWeight(t *testing.T) {
 	otherRows := func(c *team.Card) { c.Digest = "other" }
 	unfit := func(c *team.Card) { c.LeakCheck.IsUnfit = true }
 	for _, c := range []struct {
@@ -58,7 +58,7 @@ func TestOnlyAFactTakesRankAndWeight(t *testing.T) {
 	}
 }
 
-func TestAFileGivesALeakTheWeightThatItEarns(t *testing.T) {
+func TestLeakyMemberEarnsWeightFromTestFile(t *testing.T) {
 	for right, want := range map[float64]float64{0.55: 0, 0.97: 1} {
 		c := newClass(1, builtIn("ana", 0.8), leaky("bo", right, team.LeakColumn))
 		e := c.evidence(0)
@@ -69,7 +69,7 @@ func TestAFileGivesALeakTheWeightThatItEarns(t *testing.T) {
 	}
 }
 
-func TestIfAllHaveALeakNoNewRowsAreClaimed(t *testing.T) {
+func TestAllLeakyTeamGetsReliableScoreHint(t *testing.T) {
 	e := newClass(1, leaky("ana", 0.6, team.LeakColumn), leaky("bo", 0.6, team.LeakFrozen)).evidence(0)
 	for _, s := range scores(validation.Run(e)) {
 		if !strings.Contains(s.Note, "For a reliable score") || strings.Contains(s.Note, "counts") {
@@ -78,7 +78,7 @@ func TestIfAllHaveALeakNoNewRowsAreClaimed(t *testing.T) {
 	}
 }
 
-func TestALeakCountsWhileTheTrustIsKept(t *testing.T) {
+func TestKeptWeightsStillPenalizeLeakage(t *testing.T) {
 	r := validation.Run(newClass(1, builtIn("ana", 0.8), leaky("bo", 0.6, team.LeakColumn), builtIn("cy", 0.8)).evidence(0))
 	kept := r.KeepWeights(map[identity.ID]float64{"ana": 0.7, "cy": 1e-6, "away": 2})
 	if kept["ana"] != 0.7 || kept["away"] != 2 || kept["bo"] == 0 || kept["bo"] > 1e-4 || kept["cy"] < 1 {
@@ -86,7 +86,7 @@ func TestALeakCountsWhileTheTrustIsKept(t *testing.T) {
 	}
 }
 
-func TestTheScoreboardHasTheSharesForAnyone(t *testing.T) {
+func TestScoreboardShowsWeightsWithoutSelfWeight(t *testing.T) {
 	e := newClass(1, builtIn("ana", 0.9), lender("bo", 0.5, 0.5)).evidence(0)
 	ana := scores(validation.Run(e))[0]
 	if ana.Counts < 0.8 || ana.CountsAnyone == nil || *ana.CountsAnyone != 0.5 {
@@ -97,7 +97,7 @@ func TestTheScoreboardHasTheSharesForAnyone(t *testing.T) {
 	}
 }
 
-func TestTheScoreboardNamesTheFigureForLaterDates(t *testing.T) {
+func TestScoreboardReportsTimeBasedSplitAccuracy(t *testing.T) {
 	ana := builtIn("ana", 0.9).with(func(c *team.Card) { c.Later = &ml.Later{Column: "day", Accuracy: 0.7} })
 	notes := fmt.Sprint(validation.Run(newClass(1, ana).evidence(0)).Scoreboard("", "").Notes)
 	if want := "In a time-based split on day, ana has an accuracy of 70%"; !strings.Contains(notes, want) {

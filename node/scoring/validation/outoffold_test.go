@@ -16,7 +16,7 @@ import (
 )
 
 // Weights that have seen a row's answer would favour whoever has guessed it.
-func TestThirtyWhoGuessAreNoBetterTogether(t *testing.T) {
+func TestOutOfFoldEnsembleOfGuessersScoresAtChance(t *testing.T) {
 	const voters, rows, classes = 30, 200, 5
 	facts := team.Facts{Cards: map[identity.ID]*team.Profile{}}
 	card := team.Card{Card: ml.Card{Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x"}}}}

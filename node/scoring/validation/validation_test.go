@@ -151,7 +151,7 @@ func Example() {
 	// cy: too_good, rank 0, trust 0.9
 }
 
-func TestWhatEachOriginMayDo(t *testing.T) {
+func TestVoteOriginDecidesRankAndWeight(t *testing.T) {
 	const lower, equal, higher = -1, 0, 1
 	byOrder := func(columns ...ml.Column) func(*team.Card) {
 		return func(c *team.Card) {
@@ -208,7 +208,7 @@ func TestWhatEachOriginMayDo(t *testing.T) {
 }
 
 // Each team has honest members, and one that knows the table more or less by heart.
-func TestSeededTeams(t *testing.T) {
+func TestRandomTeamsGetHonestScoresDespiteLeakage(t *testing.T) {
 	for seed := range uint64(18) {
 		random := rand.New(rand.NewPCG(seed, 2))
 		skill := func() float64 { return 0.7 + 0.15*random.Float64() }
@@ -235,14 +235,14 @@ func TestSeededTeams(t *testing.T) {
 	}
 }
 
-func TestTheOwnNotebookIsNotBelievedEither(t *testing.T) {
+func TestOwnNotebookIsAlsoSuspectedOfLeakage(t *testing.T) {
 	r := validation.Run(newClass(1, notebook("ana", 0.8, 1), builtIn("bo", 0.8)).evidence(0))
 	if s := scores(r); s[0].Origin != "too_good" || s[1].Rank != 1 || r.Learned.Fitted("ana") > r.Learned.Fitted("bo") {
 		t.Errorf("%+v\n%v", s, r.Learned.Of)
 	}
 }
 
-func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
+func TestNewRowsClearLeakageSuspicionUntilModelChanges(t *testing.T) {
 	c := newClass(1, builtIn("ana", 0.8), notebook("bo", 0.97, 0))
 	e := c.evidence(0)
 	board := validation.Run(e).NewBoard("", "")
@@ -261,7 +261,7 @@ func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 	}
 }
 
-func TestCopiesOfARowProveNoMoreThanOne(t *testing.T) {
+func TestDuplicateRowsDoNotNarrowConfidenceInterval(t *testing.T) {
 	evidence := newClass(1, builtIn("ana", 0.7), builtIn("bo", 0.8)).evidence(0)
 	apart := validation.Run(evidence).Scoreboard("", "")
 	timesAsWide := func(e *api.Evaluation) float64 {
@@ -283,7 +283,7 @@ func TestCopiesOfARowProveNoMoreThanOne(t *testing.T) {
 	}
 }
 
-func TestHeldOutVotesAreNeverSurelyWorseThanChance(t *testing.T) {
+func TestOutOfFoldIntervalAlwaysReachesChanceLevel(t *testing.T) {
 	c := newClass(1, builtIn("ana", 0.4))
 	onTable, onNew := scores(validation.Run(c.evidence(0)))[0], scores(validation.Run(validation.Evidence{View: c.view, Labelled: c.rows(600, false)}))[0]
 	if onTable.High != 0.5 || onTable.AUCRange[1] < 0.5 || onNew.High >= 0.5 {

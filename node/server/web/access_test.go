@@ -152,7 +152,7 @@ func TestTheDemoIsShortAndAccessible(t *testing.T) {
 	}
 }
 
-func TestAClassIsShortAndAccessible(t *testing.T) {
+func TestClassroomTabsAreShortAndAccessible(t *testing.T) {
 	teacher, ana := newPerson(t), newPerson(t)
 	teacher.expectShortTabs("lone node", allTabs...)
 	teacher.visit("ask")

@@ -52,7 +52,7 @@ func hiddenTest(t *testing.T, card ml.Card) *hiddentest.Test {
 	return test
 }
 
-func TestTheKeeperAMemberAndAGuestSeeTheBoard(t *testing.T) {
+func TestHostMemberAndGuestSeeLeaderboard(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	c := contestant(t, "teacher", 5)
 	c.HiddenTest.Test = hiddenTest(t, c.Model.Card())
@@ -88,7 +88,7 @@ func TestTheKeeperAMemberAndAGuestSeeTheBoard(t *testing.T) {
 	p.clean()
 }
 
-func TestWithoutABoardTheScoreboardIsSaved(t *testing.T) {
+func TestReportDownloadsWithoutLeaderboard(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	p := open(t, startNode(t, contestant(t, "ana", 5), nil).PageLink())
 	p.click("#to-test")
@@ -126,7 +126,7 @@ func thirtyEntries() (entries []api.Entry) {
 	return entries
 }
 
-func TestThirtyFitOnAProjectorAndStayText(t *testing.T) {
+func TestLeaderboardOfThirtyFitsProjectorAndEscapesHTML(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].PageLink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.click("#to-test")
@@ -148,7 +148,7 @@ func TestThirtyFitOnAProjectorAndStayText(t *testing.T) {
 	p.clean()
 }
 
-func TestTheBoardMoves(t *testing.T) {
+func TestLeaderboardAnimationRespectsReducedMotion(t *testing.T) {
 	for motion, want := range map[string]string{"no-preference": "0 glides,1 glides,1 glows", "reduce": "1 glows"} {
 		p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 		if _, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{

@@ -70,7 +70,7 @@ func (m matcher) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, err
 }
 
 // Only bo recognises the row. His vote needs the password, and wins by its fixed weight.
-func TestTheCodeSendsTheFormUnchanged(t *testing.T) {
+func TestCodeSnippetsSendFormValuesUnchanged(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	ana := startNode(t, node.Config{Name: "ana", Model: matcher{}, Weights: api.FixedWeights{"bo": 9}}, nil)
 	bo := node.Config{Name: "bo", Model: matcher{ml.Row{ml.Text(awkward), ml.Number(3), ml.Number(-1e-7), {}}}}

@@ -8,7 +8,7 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-func TestTheTablesAreSideBySide(t *testing.T) {
+func TestTeamTabComparesMembersTables(t *testing.T) {
 	csv := func(zeros string) (csv string) {
 		for i := range 40 {
 			csv += string(rune('1'+i%9)) + zeros + "," + []string{"<i>a</i>,no", "b,yes"}[i%2] + "\n"

@@ -182,7 +182,7 @@ func TestATeamIsARingOfEqualMembers(t *testing.T) {
 	}
 }
 
-func TestAFloodOfVotesHidesNoNoticeAndAddsNothingToThePage(t *testing.T) {
+func TestVoteFloodKeepsNoticesAndBoundsDOMSize(t *testing.T) {
 	const evil = `<img src=x onerror=alert(1)>`
 	n := startNodes(t, dataset.Iris(), 1)[0]
 	members := crowd(func(int) string { return "" })

@@ -31,7 +31,7 @@ func (p *page) reloadAndHold(path string) {
 	p.wait("window.isHeld")
 }
 
-func TestWhatIsDroppedWhileThePageLoadsGoesToThePreview(t *testing.T) {
+func TestFileDroppedWhileLoadingOpensPreview(t *testing.T) {
 	for _, c := range []struct{ late, path, preview string }{
 		{"/settings", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
 		{"/files", skies(t, "photos", 10, 0), "20 images"},
@@ -51,7 +51,7 @@ func TestWhatIsDroppedWhileThePageLoadsGoesToThePreview(t *testing.T) {
 	}
 }
 
-func TestAFileThatAGuestDropsWhileThePageLoadsIsAnswered(t *testing.T) {
+func TestGuestFileDroppedWhileLoadingIsPredicted(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.reloadAndHold("/card?told")
 	p.drop("petal_length,petal_width\n1.4,0.2\n5.8,2.2\n")
@@ -61,7 +61,7 @@ func TestAFileThatAGuestDropsWhileThePageLoadsIsAnswered(t *testing.T) {
 }
 
 // An answer that arrives can replace the element under the pointer, so the browser sees no "dragover" on the new one.
-func TestAFileIsTakenByAnElementThatItHasJustEntered(t *testing.T) {
+func TestDropWorksWithoutDragoverEvent(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.ready()
 	path := p.file("petal_length,petal_width\n1.4,0.2\n5.8,2.2\n")

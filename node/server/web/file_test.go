@@ -15,7 +15,7 @@ import (
 )
 
 // The node reads the file for the page, so it may have a title, decimal commas and a total below it.
-func TestAFileAsExcelSavesIt(t *testing.T) {
+func TestExcelStyleCSVIsPredictedInItsFormat(t *testing.T) {
 	var csv strings.Builder
 	csv.WriteString("\ufeffFlowers of May;;\r\nplant;petal_length;petal_width\r\n")
 	for i := range 40 {
@@ -32,7 +32,7 @@ func TestAFileAsExcelSavesIt(t *testing.T) {
 	p.clean()
 }
 
-func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
+func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 	p := open(t, flowers(t)[0].PageLink())
 	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // the last row goes into a second request
 	p.see("#scored .headline", "5,001 confident, 1 to check")
@@ -66,7 +66,7 @@ func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
 	p.clean()
 }
 
-func TestAParquetFileIsAnsweredAndMeasured(t *testing.T) {
+func TestParquetFileIsPredictedAndEvaluated(t *testing.T) {
 	type flower struct {
 		Length  float64 `parquet:"petal_length"`
 		Species string  `parquet:"species"`
@@ -87,7 +87,7 @@ func TestAParquetFileIsAnsweredAndMeasured(t *testing.T) {
 	p.clean()
 }
 
-func TestAFolderOfPicturesIsAnsweredAndMeasured(t *testing.T) {
+func TestImageFolderIsPredictedAndEvaluated(t *testing.T) {
 	skies := func(lighter int) string {
 		folder := filepath.Join(t.TempDir(), "sky")
 		for i := range 20 { // more than one question takes

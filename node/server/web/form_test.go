@@ -31,7 +31,7 @@ func buyers(t *testing.T, cities ...string) *dataset.Dataset {
 }
 
 // All people of the first node live in Wien, so its model does not use the city.
-func TestAColumnThatOnlyOthersUse(t *testing.T) {
+func TestFormPrefillsConstantColumnThatTeammateUses(t *testing.T) {
 	nodes := startNodes(t, buyers(t, "Wien"), 1)
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.getElementById("decided")`)
@@ -51,7 +51,7 @@ func TestAColumnThatOnlyOthersUse(t *testing.T) {
 }
 
 // The file of the first node has no column for the pet, so its owner may not know it.
-func TestAColumnThatIsOnlyInTheFileOfATeammate(t *testing.T) {
+func TestFormShowsTeammateOnlyFeatureEmpty(t *testing.T) {
 	var tables []*dataset.Dataset
 	for _, rows := range []string{"age,buys\n" + strings.Repeat("20,no\n50,yes\n", 20), "age,pet,buys\n" + strings.Repeat("20,cat,yes\n50,dog,no\n", 20)} {
 		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
@@ -76,7 +76,7 @@ func TestAMostlyEmptyColumnBeginsEmpty(t *testing.T) {
 }
 
 // Both nodes have the same name, in lower case. The second one has learnt the reverse.
-func TestNamesStayAsTyped(t *testing.T) {
+func TestMemberNamesKeepTheirCase(t *testing.T) {
 	n := startNodes(t, buyers(t, "Wien"), 1, buyers(t, "Graz"))[0]
 	labelled := "age,buys\n"
 	for i := range 60 {
@@ -90,7 +90,7 @@ func TestNamesStayAsTyped(t *testing.T) {
 	p.wait(`/` + regexp.QuoteMeta(n.Name()) + ` \(\w+\) scored best/.test(document.getElementById("learning").textContent)`)
 }
 
-func TestADateHasItsHour(t *testing.T) {
+func TestDateInputKeepsTimeOfDay(t *testing.T) {
 	csv := "when,shop\n"
 	for i := range 28 * 24 {
 		csv += fmt.Sprintf("%02d.03.2024 %02d:00,%s\n", 1+i/24, i%24, map[bool]string{true: "open", false: "closed"}[i%24 >= 8 && i%24 < 20])

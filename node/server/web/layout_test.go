@@ -16,7 +16,7 @@ import (
 const nothingScrollsInside = `[...document.querySelectorAll("main *")].every((part) =>
 	!/auto|scroll/.test(getComputedStyle(part).overflowY) || part.scrollHeight <= part.clientHeight + 1)`
 
-func TestElevenVotesAndWhyAreInView(t *testing.T) {
+func TestElevenVotesAndExplanationFitOnScreen(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 11)
 	p := open(t, nodes[0].PageLink())
 	p.do(chromedp.EmulateViewport(1280, 720))
@@ -41,7 +41,7 @@ func TestElevenVotesAndWhyAreInView(t *testing.T) {
 	p.wait(`document.querySelector("#votes tbody tr:last-child").checkVisibility() && ` + nothingScrollsInside)
 }
 
-func TestManyColumnsAndLabelsNeedNoScrollingInside(t *testing.T) {
+func TestManyFeaturesAndClassesNeedNoInnerScrolling(t *testing.T) {
 	var csv strings.Builder
 	for column := range 40 {
 		fmt.Fprintf(&csv, "c%d,", column)
@@ -65,7 +65,7 @@ func TestManyColumnsAndLabelsNeedNoScrollingInside(t *testing.T) {
 	p.clean()
 }
 
-func TestAReloadKeepsTheTabAndAddsNoRecentQuestion(t *testing.T) {
+func TestReloadKeepsTabAndAddsNoRecentRequest(t *testing.T) {
 	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.PageLink())
 	p.ready()
@@ -82,7 +82,7 @@ func TestAReloadKeepsTheTabAndAddsNoRecentQuestion(t *testing.T) {
 }
 
 // On a busy machine, news come faster than maps. If each began a new map, none would ever be drawn.
-func TestNewsWaitForTheMapThatIsUnderWay(t *testing.T) {
+func TestMapUpdatesAreCoalescedWhileOneIsLoading(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.ready()
 	p.eval(`((real, held = new Promise((go) => { window.release = go; })) => {
@@ -98,7 +98,7 @@ func TestNewsWaitForTheMapThatIsUnderWay(t *testing.T) {
 	}
 }
 
-func TestTheMapShowsThatItWorks(t *testing.T) {
+func TestMapShowsBusyIndicator(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.ready()
 	const isShown = `document.getElementById("map-busy").checkVisibility({visibilityProperty: true})`

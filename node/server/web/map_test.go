@@ -48,7 +48,7 @@ func texts(elements string) string {
 	return fmt.Sprintf(`[...document.querySelectorAll(%q)].map((element) => element.textContent).sort().join()`, elements)
 }
 
-func TestTheMapBeginsWithThePetalsAndAllLabels(t *testing.T) {
+func TestMapStartsWithTopFeaturesAndAllClasses(t *testing.T) {
 	nodes := flowers(t)
 	p := open(t, nodes[0].URL())
 	for _, n := range nodes {
@@ -60,7 +60,7 @@ func TestTheMapBeginsWithThePetalsAndAllLabels(t *testing.T) {
 	p.clean()
 }
 
-func TestTheMapOfEachKindOfModelBeginsWithThePetals(t *testing.T) {
+func TestMapStartsWithTopFeaturesForKNNForestAndSVM(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	for _, kind := range []string{"knn", "randforest", "svm"} {
 		model, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: kind})
@@ -74,7 +74,7 @@ func TestTheMapOfEachKindOfModelBeginsWithThePetals(t *testing.T) {
 }
 
 // With the own values in the other eight columns, the whole map would have the own label.
-func TestManyColumnsHideNoLabel(t *testing.T) {
+func TestMapShowsAllClassesDespiteManyFeatures(t *testing.T) {
 	var tables []*dataset.Dataset
 	for k, label := range []string{"low", "middle", "high"} {
 		csv := "a,b,c,d,e,f,g,h,i,j,label\n"
@@ -92,7 +92,7 @@ func TestManyColumnsHideNoLabel(t *testing.T) {
 	p.see("#decided", "middle")
 }
 
-func TestNumbersComeBeforeWords(t *testing.T) {
+func TestMapPrefersNumericToCategoricalAxes(t *testing.T) {
 	csv := "club,shoe,age,income,buys\n"
 	for i := range 400 {
 		age, income := i*7%41, i*11%37
@@ -103,7 +103,7 @@ func TestNumbersComeBeforeWords(t *testing.T) {
 	p.wait(texts("#map-say .axis") + ` === "age,income"`)
 }
 
-func TestMovingOverTheMapShowsTheAnswerThere(t *testing.T) {
+func TestMapShowsPredictionAtPointerOrKeyboardCursor(t *testing.T) {
 	p := open(t, flowers(t)[2].URL())
 	p.ready()
 	p.eval(`((map, box = map.getBoundingClientRect()) => map.dispatchEvent(new MouseEvent("mousemove", {clientX: box.left, clientY: box.bottom})))(document.getElementById("map-say"))`)
@@ -119,7 +119,7 @@ func TestMovingOverTheMapShowsTheAnswerThere(t *testing.T) {
 	p.clean()
 }
 
-func TestTheMapShowsWords(t *testing.T) {
+func TestMapShowsCategoricalAxes(t *testing.T) {
 	passengers, err := dataset.Read(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,1,yes\nfemale,3,yes\nmale,1,no\nmale,3,no\nmale,2,no\n", 10)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -133,7 +133,7 @@ func TestTheMapShowsWords(t *testing.T) {
 	p.clean()
 }
 
-func TestTheMarkerCoversNoName(t *testing.T) {
+func TestMapMarkerCoversNoClassName(t *testing.T) {
 	passengers, err := dataset.Read(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,A,yes\nfemale,B,yes\nmale,A,no\nmale,B,no\n", 10)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-func TestATeacherBeginsANewContestAndSavesTheOldMarks(t *testing.T) {
+func TestNewCompetitionKeepsOldScoresDownloadable(t *testing.T) {
 	teacher := newPerson(t)
 	teacher.ready()
 	teacher.press("#welcome-data", kb.Enter)

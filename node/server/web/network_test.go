@@ -98,7 +98,7 @@ func predictOn(t *testing.T, n *node.Node) {
 	}
 }
 
-func TestTheDiagramShowsWhatHappens(t *testing.T) {
+func TestDiagramShowsJoinsRelaysVotesAndFailures(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	bo := startNode(t, contestant(t, "bo", 3), nil)
 	ana, _ := startBehindFirewall(t, contestant(t, "ana", 5), bo)
@@ -183,7 +183,7 @@ func TestReducedMotionShowsTheSameWithoutMovement(t *testing.T) {
 	p.clean()
 }
 
-func TestPastEventsAreListedOnceAndDoNotTravel(t *testing.T) {
+func TestPastEventsAreListedOnceAndNotAnimated(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 2)
 	p := openInFront(t, nodes[0].PageLink())
 	p.see("#node", "Team of 2")

@@ -10,7 +10,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-func TestATableArrivesAndIsCorrected(t *testing.T) {
+func TestHandedOutTableAndItsCorrectionReachMember(t *testing.T) {
 	teacher, ana := newPerson(t), newPerson(t)
 	teacher.ready()
 	teacher.copyInvitation("#invite")

@@ -32,7 +32,7 @@ func houses(t *testing.T) *dataset.Dataset {
 	return table
 }
 
-func TestANumber(t *testing.T) {
+func TestRegressionWorkflowInWebUI(t *testing.T) {
 	nodes := startNodes(t, houses(t), 3)
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
@@ -112,7 +112,7 @@ func thermometers(t *testing.T, most float64) *node.Node {
 }
 
 // One degree is not much in a year, although it is much more than 0.
-func TestNumbersAroundZeroAreClose(t *testing.T) {
+func TestUnmeasuredVotesNearZeroAreNotCalledFarApart(t *testing.T) {
 	p := open(t, thermometers(t, 0).PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
@@ -121,7 +121,7 @@ func TestNumbersAroundZeroAreClose(t *testing.T) {
 }
 
 // What labelled rows say counts more than what the members think of themselves.
-func TestNumbersAreCloseIfAnswersAreFurtherOff(t *testing.T) {
+func TestRegressionAgreementUsesErrorOnLabelledRows(t *testing.T) {
 	n := thermometers(t, 0.1)
 	p := open(t, n.PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)

@@ -28,7 +28,7 @@ func shade(t *testing.T, grey uint8, width int) string {
 	return file.String()
 }
 
-func TestAskingAboutAPictureOnAPhone(t *testing.T) {
+func TestImagePredictionOnPhone(t *testing.T) {
 	folder := t.TempDir()
 	for i := range 20 {
 		path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".png"))

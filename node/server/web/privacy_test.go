@@ -35,7 +35,7 @@ func labs(t *testing.T, switches privacy.Switches) *node.Node {
 	return nodes[0]
 }
 
-func TestTheSheetAndTakingLabelsBack(t *testing.T) {
+func TestPrivacyReportAndUndoingLabels(t *testing.T) {
 	p := open(t, labs(t, privacy.Switches{}).PageLink())
 	p.ready()
 	p.see("#words-value-2", "Quill")
@@ -92,7 +92,7 @@ func TestSharingWithheldLabels(t *testing.T) {
 	p.clean()
 }
 
-func TestKeepingRowsHereOnThePage(t *testing.T) {
+func TestPredictLocallyToggleAppliesToAllTabs(t *testing.T) {
 	n := labs(t, privacy.Switches{})
 	p := open(t, n.URL())
 	p.ready()
@@ -133,7 +133,7 @@ func TestKeepingRowsHereOnThePage(t *testing.T) {
 	p.wait(`document.querySelector("#here:checked:disabled")`)
 }
 
-func TestAGuestAtANodeForMembersOnly(t *testing.T) {
+func TestMembersOnlyNodeShowsLoginToGuest(t *testing.T) {
 	n := labs(t, privacy.Switches{MembersOnly: true})
 	p := open(t, n.URL())
 	p.see("#login[open]", "serves nobody without its password")

@@ -111,7 +111,7 @@ func TestAGuestSendsFewRequests(t *testing.T) {
 	p.clean()
 }
 
-func TestAGuestWithoutAStreamAsksRarely(t *testing.T) {
+func TestGuestWithoutEventStreamPollsRarely(t *testing.T) {
 	teacher, _ := startClass(t)
 	for _, status := range []int32{http.StatusTooManyRequests, http.StatusOK} { // too many guests, and a proxy that passes no events
 		proxy := newCountingProxy(t, teacher)
@@ -143,7 +143,7 @@ func TestAHiddenTabClosesItsStream(t *testing.T) {
 	}
 }
 
-func TestAStudentAsksHerClassOnlyOnRequest(t *testing.T) {
+func TestMapAndScoreboardOfStudentLoadOnlyOnRequest(t *testing.T) {
 	_, student := startClass(t)
 	p := open(t, student.PageLink())
 	p.wait(`document.getElementById("map-draw").offsetParent`)

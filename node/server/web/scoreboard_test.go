@@ -14,7 +14,7 @@ import (
 	"caucus/node"
 )
 
-func TestAClassFitsOnAProjector(t *testing.T) {
+func TestScoreboardOfThirteenFitsProjectorAndPhone(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	table := dataset.Iris()
 	student := func(i int, others []*node.Node) *node.Node {

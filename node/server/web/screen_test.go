@@ -23,7 +23,7 @@ func onScreen(element string) string {
 	return fmt.Sprintf(`(({top, bottom, height}) => height > 0 && top >= 0 && bottom <= innerHeight)(document.querySelector(%q).getBoundingClientRect())`, element)
 }
 
-func TestThePageIsShort(t *testing.T) {
+func TestWebUIFitsDesktopAndPhoneScreens(t *testing.T) {
 	n := flowers(t)[2]
 	p := open(t, n.PageLink())
 	p.ready()
@@ -77,7 +77,7 @@ func (h held) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 	return h.Model.Predict(ctx, rows)
 }
 
-func TestNothingMovesWhileVotesComeIn(t *testing.T) {
+func TestLayoutDoesNotShiftWhileVotesArrive(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	var lock sync.RWMutex
 	n := startNode(t, node.Config{Name: "bo", Model: thermometer{1, 5}}, nil)
@@ -102,7 +102,7 @@ func TestNothingMovesWhileVotesComeIn(t *testing.T) {
 	}
 }
 
-func TestAPictureHasTheAnswerAndNoSecret(t *testing.T) {
+func TestSavedImageHasPredictionAndNoSecret(t *testing.T) {
 	n := flowers(t)[2]
 	p := open(t, n.PageLink())
 	p.see("#invite-line", "#join=")

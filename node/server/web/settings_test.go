@@ -9,7 +9,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-func TestAnInvitedDropAndTheControlsLastUntilTheNextDay(t *testing.T) {
+func TestInvitationDropAppliesAndSettingsSurviveRestart(t *testing.T) {
 	ana, bo := newPerson(t), newPerson(t)
 	table := write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers())
 	const isTicked = `[...document.querySelectorAll("#preview-rows th")].find((th) => th.innerText.includes("Sex")).querySelector("input").checked`

@@ -15,7 +15,7 @@ import (
 	"caucus/ml/dataset"
 )
 
-func TestWhatIsDroppedBecomesTheDataOrTheTest(t *testing.T) {
+func TestDroppedFilesBecomeTrainingOrTestData(t *testing.T) {
 	p := newPerson(t)
 	p.see("#welcome", "Use my own data")
 	folder := skies(t, "photos", 120, 0) // a browser lists 100 files at a time
@@ -74,7 +74,7 @@ func TestARefusedChangeSaysWhyAndChangesNothing(t *testing.T) {
 	p.look("refused-3-switch")
 }
 
-func TestAWideTableOfNumbers(t *testing.T) {
+func TestWideRegressionTableIsPreviewedAndTrained(t *testing.T) {
 	table := "name"
 	for j := range 30 {
 		table += fmt.Sprint(",column", j)
@@ -159,7 +159,7 @@ func workbook(t *testing.T, sheets ...string) string {
 	return file.String()
 }
 
-func TestTicksAndTheTargetStayInANewFile(t *testing.T) {
+func TestDroppedColumnsAndTargetCarryOverToNewFile(t *testing.T) {
 	p := newPerson(t)
 	upload := func(button, name, rows string) {
 		p.press(button, kb.Enter)
@@ -218,7 +218,7 @@ func TestTicksAndTheTargetStayInANewFile(t *testing.T) {
 	p.holds(isFeature)
 }
 
-func TestTheSwitchesShowHowItIs(t *testing.T) {
+func TestPrivacyTogglesReflectCurrentSettings(t *testing.T) {
 	t.Setenv("CAUCUS_TUNNEL", "127.0.0.1:1") // nobody listens there
 	p := newPerson(t)
 	p.ready()

@@ -14,7 +14,7 @@ import (
 	"caucus/node"
 )
 
-func TestJoiningWithoutDataSaysWhatToBring(t *testing.T) {
+func TestJoiningWithoutDataShowsTeamsTargetAndFeatures(t *testing.T) {
 	houses := "area,price,rooms\n"
 	for i := range 60 {
 		houses += fmt.Sprintf("%d,%d,%d\n", 50+i*7%90, 1000*(50+i*7%90)+i, 1+i%3)
@@ -42,7 +42,7 @@ func TestJoiningWithoutDataSaysWhatToBring(t *testing.T) {
 	p.wait(`document.getElementById("team-task").hidden`)
 }
 
-func TestTheTeamsTargetLiftsNoDrop(t *testing.T) {
+func TestTeamTargetDoesNotOverrideDrop(t *testing.T) {
 	team := towns(t, "", false)
 	p := newPerson(t)
 	p.click("#welcome-join")

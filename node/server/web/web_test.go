@@ -18,7 +18,7 @@ import (
 	"caucus/node"
 )
 
-func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
+func TestOwnerPredictsLabelsAndRemovesMember(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 3)
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
@@ -55,7 +55,7 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 	p.see("#trouble", "no connection")
 }
 
-func TestAskingWithoutThePassword(t *testing.T) {
+func TestGuestPredictsWithoutOwnerControls(t *testing.T) {
 	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.URL())
 	p.click("#typical")
@@ -79,7 +79,7 @@ func TestAskingWithoutThePassword(t *testing.T) {
 	p.clean()
 }
 
-func TestThoseWhoAbstainDoNotAgree(t *testing.T) {
+func TestAbstentionIsNotShownAsAgreement(t *testing.T) {
 	petals, err := dataset.Read(strings.NewReader("petal_length,species\n"+strings.Repeat("1.4,setosa\n4.5,versicolor\n5.8,virginica\n", 20)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestThoseWhoAbstainDoNotAgree(t *testing.T) {
 	p.see("#answer .banner", "Not all members voted")
 }
 
-func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
+func TestMemberWithSimilarRowsHasMostWeight(t *testing.T) {
 	small, large := lengths(t, 0), lengths(t, 100)
 	p := open(t, startNodes(t, small, 1, large, large)[0].PageLink())
 	p.see("#decided", "long") // the page asks about typical values without a click
@@ -125,7 +125,7 @@ func (s shared) Card() ml.Card {
 	return card
 }
 
-func TestALongNameOfAModelHasRoom(t *testing.T) {
+func TestLongModelNameFitsMembersTable(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 1)
 	knn, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
 	if err != nil {
@@ -139,7 +139,7 @@ func TestALongNameOfAModelHasRoom(t *testing.T) {
 	p.clean()
 }
 
-func TestWhoKnowsSuchRowsIsMissing(t *testing.T) {
+func TestBannerWarnsIfMostSimilarMemberIsOffline(t *testing.T) {
 	nodes := startNodes(t, lengths(t, 0), 1, lengths(t, 100))
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
@@ -176,7 +176,7 @@ func (late) Predict(ctx context.Context, _ []ml.Row) ([]ml.Prediction, error) {
 	return nil, ctx.Err()
 }
 
-func TestAVoteThatIsNotNeededIsNoFault(t *testing.T) {
+func TestUnneededVoteKeepsPredictionConfident(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 3)
 	model, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
 	if err != nil {
@@ -190,7 +190,7 @@ func TestAVoteThatIsNotNeededIsNoFault(t *testing.T) {
 	p.see("#answer .banner", "Confident prediction")
 }
 
-func TestAWholeFileIsAnswered(t *testing.T) {
+func TestLargeCSVIsPredictedCompletely(t *testing.T) {
 	const rows = 6000 // more than one question has
 	var csv strings.Builder
 	csv.WriteString("plant,petal_length,petal_width\n")
@@ -213,7 +213,7 @@ func TestAWholeFileIsAnswered(t *testing.T) {
 	p.clean()
 }
 
-func TestHowGoodTheMembersAre(t *testing.T) {
+func TestEvaluationShowsScoresAndConfusionMatrix(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 3)[0].PageLink())
 	p.click("#to-test")
 	p.enter("#column", "kind")

@@ -43,7 +43,7 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 	return nodes[0]
 }
 
-func TestWhoseRowItIs(t *testing.T) {
+func TestForSelectorTogglesSelfWeight(t *testing.T) {
 	p := open(t, towns(t, "", false).PageLink())
 	p.see("#test-tab .headline", "Does the team beat your model? No.")
 	p.see("#worth", "are higher than yours")
@@ -65,7 +65,7 @@ func TestWhoseRowItIs(t *testing.T) {
 	p.clean()
 }
 
-func TestAloneAndTogetherAtANodeForAnyone(t *testing.T) {
+func TestForAnyoneSettingIsDefaultAndCanBeOverridden(t *testing.T) {
 	p := open(t, towns(t, api.ForAnyone, true).PageLink())
 	p.wait(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
 	p.see("#worth", "of your own rows: MAE 1,")
@@ -75,7 +75,7 @@ func TestAloneAndTogetherAtANodeForAnyone(t *testing.T) {
 }
 
 // Three members are 53 % sure, and it does not matter whose row it is.
-func TestAnAnswerThatIsNotSureHasNoTick(t *testing.T) {
+func TestLowConfidencePredictionShowsWarning(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	var nodes []*node.Node
 	for range 3 {

@@ -99,7 +99,7 @@ func TestFindingsInOneColumn(t *testing.T) {
 	}
 }
 
-func TestOnlyTheTableAsksAboutOneOddColumnOfEach(t *testing.T) {
+func TestSingleUnmatchedColumnPairIsOnlyShownInTable(t *testing.T) {
 	sex, gender, age := words("sex", "male female", 0), words("gender", "M F", 0), numbers("age", 18, 45, 80)
 	for _, c := range []struct {
 		name, want string
@@ -197,7 +197,7 @@ func BenchmarkTable(b *testing.B) {
 	}
 }
 
-func TestLabelsThatLookAlike(t *testing.T) {
+func TestSimilarClassNamesAreReported(t *testing.T) {
 	for _, c := range []struct{ ana, bo, want string }{
 		{"paper,rock,scissors", "Paper,Rock,Scissor", `bo has the class "Scissor", and you have "scissors". They count as two classes.`},
 		{"bean,tomato", "bean,Tomatoes", `"Tomatoes", and you have "tomato"`},

@@ -43,7 +43,7 @@ func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
 	}
 }
 
-func TestOnlyEvidenceStopsAVote(t *testing.T) {
+func TestOtherScaleExcludesMemberOnlyOnEvidence(t *testing.T) {
 	random, standard := rand.New(rand.NewPCG(1, 1)), times(1/17.3, -40/17.3)
 	own := shop{"Ely", same, same}.file(t, random)
 	for name, c := range map[string]struct {
@@ -79,7 +79,7 @@ func TestOnlyEvidenceStopsAVote(t *testing.T) {
 	}
 }
 
-func TestWhoseRowsAreMovedOrLargerKeepsItsVote(t *testing.T) {
+func TestShiftedOrScaledDataKeepsItsVote(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	own := shop{"Ely", same, same}.file(t, random)
 	for range 60 {

@@ -31,7 +31,7 @@ func check(t *testing.T, name string, got compare.Doubt, want string) {
 	}
 }
 
-func TestMixedUpLabels(t *testing.T) {
+func TestSwappedClassesAreDetected(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		set  weight.ValidationSet
@@ -49,7 +49,7 @@ func TestMixedUpLabels(t *testing.T) {
 	}
 }
 
-func TestOtherCodes(t *testing.T) {
+func TestDifferentClassEncodingIsDetected(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		near  float64
@@ -71,7 +71,7 @@ func TestOtherCodes(t *testing.T) {
 	}
 }
 
-func TestNumbersOnAnotherScale(t *testing.T) {
+func TestTargetOnAnotherScaleIsDetected(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range []struct {
 		name string

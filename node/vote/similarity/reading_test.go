@@ -44,7 +44,7 @@ func written(format string) func(int) string {
 	return func(i int) string { return fmt.Sprintf(format, 10+i%80) }
 }
 
-func TestTeammatesHelpToReadACell(t *testing.T) {
+func TestTeammatesColumnFormatsHelpParseInput(t *testing.T) {
 	for _, test := range []struct{ own, second, third, asked, want string }{
 		{"%d", "%d m²", "%d", "75 m²", "75"},
 		{"%d", "%d m²", "%d sqft", "75 m²", "75 m²"},
@@ -62,7 +62,7 @@ func TestTeammatesHelpToReadACell(t *testing.T) {
 	}
 }
 
-func TestTheNightShiftKnowsTheNight(t *testing.T) {
+func TestSimilarityUsesTimeOfDay(t *testing.T) {
 	shift := func(from int) func(int) string {
 		return func(i int) string { return time.Date(2024, 1, i, from+i%8, 0, 0, 0, time.UTC).Format(time.DateTime) }
 	}

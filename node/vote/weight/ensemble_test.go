@@ -24,7 +24,7 @@ func yes(p float64) vote.Ballot {
 
 func answer(f weight.Formula, all ballots) vote.Result { return f.Personalize(all, f.Ensemble(all)) }
 
-func TestAnswers(t *testing.T) {
+func TestEnsembleProbabilities(t *testing.T) {
 	with := func(b vote.Ballot, change func(*vote.Ballot)) vote.Ballot { change(&b); return b }
 	mine := func(b *vote.Ballot) { b.OwnRowScore = 1 }
 	sameTable := func(b *vote.Ballot) { b.TableID = 1 }
@@ -50,7 +50,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-func TestAfterValidationOnMeansANumberStaysWithinReach(t *testing.T) {
+func TestCentroidValidationBoundsShiftFromOwnPrediction(t *testing.T) {
 	for _, c := range []struct {
 		name               string
 		blurred            bool
@@ -71,7 +71,7 @@ func TestAfterValidationOnMeansANumberStaysWithinReach(t *testing.T) {
 	}
 }
 
-func TestAWideIntervalOfALargeNumberGivesTheTeamNoMoreReach(t *testing.T) {
+func TestShiftBoundUsesOverallMarginNotRowMargin(t *testing.T) {
 	own := vote.Ballot{Number: 100, Margin: 200, OverallMargin: 10, OwnRowScore: 1, Weight: 1}
 	got := answer(weight.Formula{FromGroupMeans: true}, ballots{own, {Number: 500, Weight: 9}}).Number
 	if math.Abs(got-110) > 1e-9 {
@@ -105,7 +105,7 @@ func randomTeam(random *rand.Rand) (weight.Formula, ballots) {
 	return f, all
 }
 
-func TestWhatHoldsForAllVotes(t *testing.T) {
+func TestEnsembleInvariantsHoldForRandomVotes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	near := func(a, b float64) bool { return math.Abs(a-b) < 1e-9 }
 	for range 5000 {
@@ -132,7 +132,7 @@ func TestWhatHoldsForAllVotes(t *testing.T) {
 	}
 }
 
-func TestWhatAModelCouldRead(t *testing.T) {
+func TestMissingShareAndExtraMarginFollowImportance(t *testing.T) {
 	needs := weight.ImportanceOf(ml.Card{Number: &ml.NumberCard{Max: 1000}, Columns: []ml.Column{
 		{Name: "age", Min: 20, Max: 60, Tells: 10},
 		{Name: "pain", Text: true, Values: []string{"rest", "effort"}, Tells: 60},
@@ -156,7 +156,7 @@ func TestWhatAModelCouldRead(t *testing.T) {
 }
 
 // A program in Python computed these joint answers.
-func TestJoint(t *testing.T) {
+func TestEnsembleMatchesPythonReference(t *testing.T) {
 	var cases []struct {
 		P    [][]float64
 		Seen [][]bool
@@ -188,7 +188,7 @@ func TestJoint(t *testing.T) {
 	}
 }
 
-func TestOnlyAMeasurementShowsThatTheMainColumnIsNotNeeded(t *testing.T) {
+func TestMissingKeyFeatureCountsUnlessMeasuredUnneeded(t *testing.T) {
 	for name, c := range map[string]struct {
 		facts   *ml.Facts
 		isBlind bool

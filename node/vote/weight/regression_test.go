@@ -25,7 +25,7 @@ func middle(ballots []vote.Ballot) float64 {
 	return sum / float64(len(all)/5)
 }
 
-func TestNumbers(t *testing.T) {
+func TestRegressionEnsembleMatchesNaiveAndIgnoresOrder(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 1000 {
 		ballots := make([]vote.Ballot, 1+random.IntN(6))
@@ -44,7 +44,7 @@ func TestNumbers(t *testing.T) {
 }
 
 // The mean of a pool must not be rounded away from an equal number outside of it.
-func TestEqualNumbersShareTheirPartWithAPool(t *testing.T) {
+func TestEqualVotesShareWeightWithPoolDespiteRounding(t *testing.T) {
 	const number = 337.67645533842983
 	for i := range 100 {
 		own := 0.5 + float64(i)/101
@@ -60,7 +60,7 @@ func TestEqualNumbersShareTheirPartWithAPool(t *testing.T) {
 	}
 }
 
-func TestAgreementOnNumbers(t *testing.T) {
+func TestRegressionAgreement(t *testing.T) {
 	number := func(x, off float64) vote.Ballot { return vote.Ballot{Number: x, Margin: off, Weight: 1} }
 	for _, c := range []struct {
 		ballots   []vote.Ballot

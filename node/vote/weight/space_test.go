@@ -71,7 +71,7 @@ func slow(c testCase, row []float64) []float64 {
 	return near
 }
 
-func TestWeights(t *testing.T) {
+func TestSimilarityMatchesReference(t *testing.T) {
 	for n, c := range readCases(t) {
 		starts := make([]int, len(c.Rows[0]))
 		has := make([]bool, len(starts))
@@ -104,7 +104,7 @@ func equal(a, b []float64) bool {
 }
 
 // Here the first column is a number, the second has the words red and blue.
-func TestGapsAndWords(t *testing.T) {
+func TestLocateHandlesMissingValuesAndCategories(t *testing.T) {
 	group := func(means ...float64) []weight.Group { return []weight.Group{{Rows: 50, Means: means}} }
 	all := []bool{true, true}
 	number := func(x float64) weight.Cell { return weight.Cell{Known: true, Feature: 0, X: x} }
@@ -143,7 +143,7 @@ func TestGapsAndWords(t *testing.T) {
 	}
 }
 
-func TestColumnsOfOthersMakeNoRowUnlikeMine(t *testing.T) {
+func TestOwnRowScoreIgnoresTeammateOnlyFeatures(t *testing.T) {
 	mine := weight.MemberData{Has: []bool{true, false}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}}}
 	other := weight.MemberData{Has: []bool{true, true}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}, {Rows: 50, Means: []float64{1, 1}}}}
 	row := func(a, b float64) []weight.Cell {
@@ -156,7 +156,7 @@ func TestColumnsOfOthersMakeNoRowUnlikeMine(t *testing.T) {
 }
 
 // A row of an exam has the place that it would have if its group were made without it.
-func TestAnOwnRowIsPlacedAsIfItWereNew(t *testing.T) {
+func TestOwnRowIsLeftOutOfItsCentroid(t *testing.T) {
 	place := func(ownMean float64, groups []int) []float64 {
 		has := []bool{true}
 		own := weight.MemberData{Has: has, Groups: []weight.Group{{Rows: 5, Means: []float64{ownMean}}}}

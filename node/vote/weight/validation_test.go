@@ -11,8 +11,8 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// TestTrust compares with what a program in Python computed.
-func TestTrust(t *testing.T) {
+// TestFitWeightsMatchesPythonReference compares with what a program in Python computed.
+func TestFitWeightsMatchesPythonReference(t *testing.T) {
 	var cases []struct {
 		P    [][][]float64 // indexed by member, row and label
 		Y    []int
@@ -42,7 +42,7 @@ func TestTrust(t *testing.T) {
 	}
 }
 
-func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
+func TestAlwaysWrongVoterNeverGainsWeight(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	for range 300 {
 		labels, voters := 2*random.IntN(2), 2+random.IntN(4)
@@ -73,7 +73,7 @@ func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
 	}
 }
 
-func TestTheOwnPartAndTheVerdict(t *testing.T) {
+func TestFitSelfWeightAndCompareWithTeam(t *testing.T) {
 	for _, c := range []struct {
 		name             string
 		rows             int
@@ -99,7 +99,7 @@ func TestTheOwnPartAndTheVerdict(t *testing.T) {
 	}
 }
 
-func TestSeveralRowsOfAPersonMakeNoVerdict(t *testing.T) {
+func TestCompareAccountsForRepeatedRowsOfAPerson(t *testing.T) {
 	const persons, rowsOfEach, teams = 60, 10, 200
 	verdicts := func(teamOff float64) (reported int) {
 		for seed := range uint64(teams) {

@@ -116,7 +116,7 @@ func TestARemovalIsShownWithBothNames(t *testing.T) {
 	}
 }
 
-func TestAnotherMembersRemovalOnlyLocksOutThatMember(t *testing.T) {
+func TestRemovalByNonAdminLocksOutOnlyTheRemover(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newClass(t, "bo", "cy", "eve")
 		ana, bo, cy, eve := team[0], team[1], team[2], team[3]
@@ -168,7 +168,7 @@ func TestAMemberThatMissedARemovalIsToldSoWhileTheAdministratorIsOffline(t *test
 	})
 }
 
-func TestNobodyIsSentToTheLinkOfARemovalThatDoesNotCount(t *testing.T) {
+func TestRejectedRemovalPromptsNobodyToRejoin(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newClass(t, "bo", "eve")
 		ana, bo, eve := team[0], team[1], team[2]
@@ -190,7 +190,7 @@ func TestNobodyIsSentToTheLinkOfARemovalThatDoesNotCount(t *testing.T) {
 	})
 }
 
-func TestNobodyCanClaimAnExistingTeam(t *testing.T) {
+func TestNobodyCanBecomeAdminOfExistingTeam(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo", "eve")
 		eve := team[2]
@@ -300,7 +300,7 @@ func TestAnAdministratorReturnsFromABackup(t *testing.T) {
 	})
 }
 
-func TestACrashDuringARemovalLosesNoPin(t *testing.T) {
+func TestPinnedAdminSurvivesCrashDuringRemoval(t *testing.T) {
 	for write := 1; write <= 6; write++ {
 		for _, crashing := range []int{0, 1} {
 			simulation.RunCase(t, fmt.Sprintf("node %d at write %d", crashing, write), func(t *simulation.T) {
@@ -321,7 +321,7 @@ func TestACrashDuringARemovalLosesNoPin(t *testing.T) {
 	}
 }
 
-func TestAnAdministratorWhoLeftUnheardCanTellHerTeamLater(t *testing.T) {
+func TestUndeliveredAdminResignationArrivesOnRejoin(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newClass(t, "bo")
 		ana, bo := team[0], team[1]

@@ -13,7 +13,7 @@ import (
 	"caucus/tests/simulation/laptop"
 )
 
-func TestARepeatedStartLineDoesNotUndoARemoval(t *testing.T) {
+func TestRestartWithOldJoinLinkDoesNotUndoRemoval(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "cy", "bo")
 		cy, bo := team[0], team[1]
@@ -36,7 +36,7 @@ func TestARepeatedStartLineDoesNotUndoARemoval(t *testing.T) {
 	})
 }
 
-func TestASleeperIsReadyOnlyIfItWasKept(t *testing.T) {
+func TestOfflineMemberIsReadyOnlyIfRemovalKeptIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		isKept        bool
 		votes, status int
@@ -62,7 +62,7 @@ func TestASleeperIsReadyOnlyIfItWasKept(t *testing.T) {
 	}
 }
 
-func TestASleeperCatchesUpWithAnyOldLink(t *testing.T) {
+func TestOfflineMemberCatchesUpWithAnyOldLink(t *testing.T) {
 	for name, inviter := range map[string]int{"of the remover": 0, "of the removed member": 2} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			team := newTeam(t, "ana", "bo", "cy")
@@ -80,7 +80,7 @@ func TestASleeperCatchesUpWithAnyOldLink(t *testing.T) {
 	}
 }
 
-func TestAMemberThatMissedALeaveIsConfident(t *testing.T) {
+func TestMissedLeaveDoesNotLowerPredictionConfidence(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo", "cy")
 		bo := team[1]

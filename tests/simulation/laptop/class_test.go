@@ -21,7 +21,7 @@ import (
 	"caucus/tests/simulation/laptop"
 )
 
-func TestAStudentsOwnTestLeavesTheTeachersBoard(t *testing.T) {
+func TestStudentsOwnTestKeepsTeachersLeaderboard(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		l := newLesson(t, 300)
 		l.addStudents(2)
@@ -41,7 +41,7 @@ func TestAStudentsOwnTestLeavesTheTeachersBoard(t *testing.T) {
 	})
 }
 
-func TestPagesFollowATeacherWhoRestarts(t *testing.T) {
+func TestWebUIsKeepUpdatingAfterTeacherChangesModel(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		l := newLesson(t, 300)
 		l.addStudents(2)
@@ -55,7 +55,7 @@ func TestPagesFollowATeacherWhoRestarts(t *testing.T) {
 }
 
 // Students at home probe rarely, and rely on the teacher's node.
-func TestAClassNoticesWhoIsCutOff(t *testing.T) {
+func TestStudentsBehindTunnelDetectPartition(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		l := newLesson(t, 300)
 		l.addStudents(4)
@@ -104,7 +104,7 @@ func TestGuestsGetALimitedNumberOfStreams(t *testing.T) {
 	})
 }
 
-func TestATunnelsRefusalIsNotBlamedOnTheLink(t *testing.T) {
+func TestTunnelErrorIsNotReportedAsInvalidLink(t *testing.T) {
 	for _, c := range []struct {
 		status             int
 		header, body, want string

@@ -67,7 +67,7 @@ func expectVotes(t *simulation.T, want int, nodes ...*laptop.Laptop) {
 	}
 }
 
-func TestReplicasFormOneTeamFromOneName(t *testing.T) {
+func TestReplicasFormOneTeamFromOneDNSName(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		s := newService(t)
 		s.publish(s.add(4)...)
@@ -168,7 +168,7 @@ func TestTheSameListOfAddressesWorksOnEachNode(t *testing.T) {
 }
 
 // Only bo can dial, and after an hour he does so once in five minutes.
-func TestARequestOrAPageReconnectsWithinTenSeconds(t *testing.T) {
+func TestRequestOrWebUITriggersReconnectWithinTenSeconds(t *testing.T) {
 	for name, wake := range map[string]func(*simulation.T, *laptop.Laptop){
 		"a request":         func(t *simulation.T, l *laptop.Laptop) { askAt(t, l, api.Options{}) },
 		"a private request": func(t *simulation.T, l *laptop.Laptop) { askAt(t, l, api.Options{Here: true}) },
@@ -213,7 +213,7 @@ func TestDoctorNoticesAProxyWithoutWebSockets(t *testing.T) {
 	}
 }
 
-func TestAnOldCopyUnderTheSameNameIsPointedOut(t *testing.T) {
+func TestStaleLentModelWithSameNameIsReported(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana")
 		ana, lost := team[0], join(t, "cy", team, "--model", "tree", "--lend")

@@ -186,7 +186,7 @@ func TestAReplicaThatMissedARemovalCatchesUpByItsTokenFile(t *testing.T) {
 	}
 }
 
-func TestANodeOnOneAddressHasWorkingLocalLinks(t *testing.T) {
+func TestNodeBoundToOneAddressHasWorkingLocalURLs(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := laptop.New(t, "ana")
 		mustServe(t, ana, "--name", "ana", "--listen", ana.Address().String()+":5001")
@@ -252,7 +252,7 @@ func TestABatchThatWantsAllVotesWaitsForANewcomersCard(t *testing.T) {
 	})
 }
 
-func TestANameThatLedToTheNodeItselfIsFollowedWhenItMoves(t *testing.T) {
+func TestDNSNameResolvingToSelfIsFollowedWhenItChanges(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		s := newService(t)
 		first, second := s.add(1)[0], s.add(1)[0]

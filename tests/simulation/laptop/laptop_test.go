@@ -19,7 +19,7 @@ import (
 )
 
 // The scenarios assume that a record has all that leaves, so here something must be in it.
-func TestAQuestionIsRecordedBeforeItIsEncrypted(t *testing.T) {
+func TestTrafficRecorderSeesInputRowBeforeEncryption(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
 		bo.Prepare = func(p *simulation.Process, _ *agent.Host) { p.Record() }
@@ -80,7 +80,7 @@ func TestANodeLeavesThePortOfItsLinkToATeammateOnTheSameMachine(t *testing.T) {
 	})
 }
 
-func TestWhoIsKilledWhileLeavingIsInTheTeamOrWaitsForNobody(t *testing.T) {
+func TestCrashDuringLeaveLeavesNoMemberMissing(t *testing.T) {
 	for write := 1; write <= 4; write++ {
 		simulation.RunCase(t, fmt.Sprint("at write ", write), func(t *simulation.T) {
 			ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")

@@ -47,7 +47,7 @@ func expectStates(t *simulation.T, l *laptop.Laptop, online, offline, left float
 	}
 }
 
-func TestAMemberIsOfflineUntilItReturnsUnlessItSaidGoodbye(t *testing.T) {
+func TestMetricsCountCrashButNotShutdownAsOffline(t *testing.T) {
 	for name, flags := range map[string][]string{"voters": nil, "lenders": {"--lend"}} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			team := newTeam(t, "ana")
@@ -149,7 +149,7 @@ func matches(series, name, labels string) bool {
 	return ownName == name
 }
 
-func TestStreamsAreNoRequestLatency(t *testing.T) {
+func TestStreamsAreExcludedFromLatencyMetric(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := join(t, "ana", nil)
 		page := ana.OpenEvents()
@@ -167,7 +167,7 @@ func TestStreamsAreNoRequestLatency(t *testing.T) {
 	})
 }
 
-func TestOnlyLostVotesMakeAMinorityRound(t *testing.T) {
+func TestMinorityMetricCountsOnlyRoundsWithLostVotes(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		const minority = `caucus_rounds_total{status="minority"}`
 		team := newTeam(t, "ana", "bo")

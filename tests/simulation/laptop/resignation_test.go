@@ -55,7 +55,7 @@ func TestAResignationCountsInOneTeamOnly(t *testing.T) {
 	})
 }
 
-func TestAPinCountsInNoOtherTeam(t *testing.T) {
+func TestPinnedAdminDoesNotCarryOverToAnotherTeam(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newClass(t, "bo")
 		ana, bo := team[0], team[1]
@@ -124,7 +124,7 @@ func TestAMemberLearnsOfAResignationThatItsInviterHasMissed(t *testing.T) {
 	})
 }
 
-func TestAMemberThatMissedHerLeaveDoesNotWaitForHer(t *testing.T) {
+func TestOfflineMemberLearnsThatAdminHasLeft(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newClass(t, "bo", "cy")
 		ana, cy := team[0], team[2]

@@ -87,7 +87,7 @@ func expectRounds(t *simulation.T, l *laptop.Laptop, want ...string) {
 	}
 }
 
-func TestAnOfflineMemberGetsARoundAfterItsAskerHasLeft(t *testing.T) {
+func TestOfflineMemberGetsRoundAfterRequesterStops(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo", "cy")
 		ana, bo, cy := team[0], team[1], team[2]
@@ -113,7 +113,7 @@ func TestAnOfflineMemberGetsARoundAfterItsAskerHasLeft(t *testing.T) {
 	})
 }
 
-func TestGossipSpreadsARoundAfterItsAskerHasCrashed(t *testing.T) {
+func TestGossipSpreadsRoundAfterRequesterCrashes(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo", "cy", "di", "ed", "flo", "gil", "hal")
 		id := askAt(t, team[0], api.Options{}).Round
@@ -150,7 +150,7 @@ func TestABatchOfOneRowIsNotGossiped(t *testing.T) {
 	})
 }
 
-func TestRoundsStayInTheirAudience(t *testing.T) {
+func TestRoundsReachOnlyMembersAtTimeOfRequest(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo", "cy")
 		ana, bo, cy := team[0], team[1], team[2]
@@ -175,7 +175,7 @@ func TestRoundsStayInTheirAudience(t *testing.T) {
 	})
 }
 
-func TestANodeWithHereGetsRoundsButPassesNoneOn(t *testing.T) {
+func TestNodeWithHereFlagReceivesButDoesNotRelayRounds(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "cy")
 		ana, cy, lab := team[0], team[1], join(t, "lab", team, "--here")
@@ -190,7 +190,7 @@ func TestANodeWithHereGetsRoundsButPassesNoneOn(t *testing.T) {
 	})
 }
 
-func TestOnlyABurstOfRoundsIsShared(t *testing.T) {
+func TestRoundSharingIsRateLimited(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo")
 		var ids []string

@@ -261,7 +261,7 @@ func (s *scenario) checkTaken(p *person) {
 	}
 }
 
-func TestAnEditLeavesTheClassAlone(t *testing.T) {
+func TestUnitOrSortEditOfTableKeepsScores(t *testing.T) {
 	for _, edit := range []string{"unit", "sort"} {
 		t.Run(edit, func(t *testing.T) {
 			play(t, `
@@ -276,7 +276,7 @@ func TestAnEditLeavesTheClassAlone(t *testing.T) {
 	}
 }
 
-func TestRewrittenLabelsCostNoMark(t *testing.T) {
+func TestRewrittenClassesLoseNoScore(t *testing.T) {
 	for name, edits := range map[string]string{"case": "ana edits case\nana edits delete", "swap": "ana edits swap"} {
 		t.Run(name, func(t *testing.T) {
 			play(t, `

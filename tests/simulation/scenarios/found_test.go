@@ -6,7 +6,7 @@ import "testing"
 
 // These are scenarios that "make simulate" has found.
 
-func TestADeadLinkOnThePageSendsNothingNew(t *testing.T) {
+func TestFailedWebUIJoinLendsNothingToOldTeam(t *testing.T) {
 	play(t, `
 		ana types data=shared model=tree
 		bo types join=ana
@@ -14,7 +14,7 @@ func TestADeadLinkOnThePageSendsNothingNew(t *testing.T) {
 	`)
 }
 
-func TestWhoLosesAllMembersAtOnceSoonKnows(t *testing.T) {
+func TestRemovedMemberDetectsLossOfAllPeers(t *testing.T) {
 	play(t, `
 		ana types
 		bo types join=ana
@@ -41,7 +41,7 @@ func TestANewTokenIsPassedOn(t *testing.T) {
 	`)
 }
 
-func TestWhoIsCutOffFromAllSoonKnows(t *testing.T) {
+func TestIsolatedNodeDetectsPartition(t *testing.T) {
 	play(t, `
 		ana types
 		bo types join=ana
@@ -134,7 +134,7 @@ func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
 	`)
 }
 
-func TestWhoIsOfflineDoesNotJoinTwoTables(t *testing.T) {
+func TestRestartWhileMemberIsOfflineKeepsWeights(t *testing.T) {
 	play(t, `
 		ana types data=shared model=linear
 		bo types data=shared drop=true join=ana model=knn
@@ -146,7 +146,7 @@ func TestWhoIsOfflineDoesNotJoinTwoTables(t *testing.T) {
 	`)
 }
 
-func TestWhoPastesTheirOwnLinkKeepsTheirPort(t *testing.T) {
+func TestJoiningOwnLinkKeepsPort(t *testing.T) {
 	play(t, `
 		ana types
 		bo types join=ana
@@ -158,7 +158,7 @@ func TestWhoPastesTheirOwnLinkKeepsTheirPort(t *testing.T) {
 	`)
 }
 
-func TestAKillDuringAChangeLeavesNoDropBehind(t *testing.T) {
+func TestCrashDuringChangeLeavesNoStaleDropSetting(t *testing.T) {
 	play(t, `
 		ana types data=own hand-out=true lend=true
 		ana crashes-at 4
@@ -176,7 +176,7 @@ func TestADroppedColumnStaysDroppedInAnotherTable(t *testing.T) {
 	`)
 }
 
-func TestAnExportKeepsBackWhatTheNodeDoes(t *testing.T) {
+func TestExportWithholdsSameDataAsNode(t *testing.T) {
 	play(t, `
 		ana types data=own drop=true model=tree
 		ana exports table
@@ -185,7 +185,7 @@ func TestAnExportKeepsBackWhatTheNodeDoes(t *testing.T) {
 	`)
 }
 
-func TestARefusedChangeLeavesNoDropBehind(t *testing.T) {
+func TestRefusedChangeLeavesNoStaleDropSetting(t *testing.T) {
 	play(t, `
 		ana types data=own hand-out=true lend=true
 		ana clicks data=shared drop=true join=nowhere yes
@@ -193,7 +193,7 @@ func TestARefusedChangeLeavesNoDropBehind(t *testing.T) {
 	`)
 }
 
-func TestAKillMixesNoOldAndNewSettings(t *testing.T) {
+func TestCrashDoesNotMixOldAndNewSettings(t *testing.T) {
 	play(t, `
 		ana types data=shared hand-out=true
 		ana types data=other
@@ -204,7 +204,7 @@ func TestAKillMixesNoOldAndNewSettings(t *testing.T) {
 	`)
 }
 
-func TestAnUndoAfterARestartReachesAll(t *testing.T) {
+func TestLabelUndoAfterRestartReachesAllMembers(t *testing.T) {
 	play(t, `
 		bo lags flo 120ms
 		cy lags flo 250ms
@@ -228,7 +228,7 @@ func TestAnUndoAfterARestartReachesAll(t *testing.T) {
 	`)
 }
 
-func TestARemovalDuringAMeasurementLosesNoMark(t *testing.T) {
+func TestRemovalDuringScoringLosesNoScore(t *testing.T) {
 	play(t, `
 		ana types data=own drop=true hand-out=true model=knn lend=true
 		bo types join=ana model=linear
@@ -276,7 +276,7 @@ func TestALinkMayLeadToAnotherTeamLater(t *testing.T) {
 	`)
 }
 
-func TestAnAbsentLendersVotesOutlastLateLabelledRows(t *testing.T) {
+func TestOfflineLendersVotesSurviveLateLabelledRows(t *testing.T) {
 	play(t, `
 		cy lags ana 250ms
 		ana types data=own model=linear
@@ -290,7 +290,7 @@ func TestAnAbsentLendersVotesOutlastLateLabelledRows(t *testing.T) {
 	`)
 }
 
-func TestLeavingJustAfterAStartTakesTheCopyBack(t *testing.T) {
+func TestLeavingJustAfterStartWithdrawsLentModel(t *testing.T) {
 	play(t, `
 		bo lags ana 40ms
 		cy lags ana 250ms
@@ -310,7 +310,7 @@ func TestLeavingJustAfterAStartTakesTheCopyBack(t *testing.T) {
 	`)
 }
 
-func TestAFileWithTheNameOfAnEarlierMemberGetsItsOwnMark(t *testing.T) {
+func TestModelFileNamedAsFormerMemberGetsOwnScore(t *testing.T) {
 	play(t, `
 		ana types data=own hand-out=true
 		bo types join=ana
@@ -322,7 +322,7 @@ func TestAFileWithTheNameOfAnEarlierMemberGetsItsOwnMark(t *testing.T) {
 }
 
 // A student behind a tunnel calls seldom after so long, but her request brings the teacher back.
-func TestAStudentAtHomeFindsHerTeacherAfterABreak(t *testing.T) {
+func TestStudentBehindNATReconnectsAfterLongOutage(t *testing.T) {
 	play(t, `
 		ana is-at-home
 		ana tunnels
@@ -337,7 +337,7 @@ func TestAStudentAtHomeFindsHerTeacherAfterABreak(t *testing.T) {
 	`)
 }
 
-func TestRoundsSurviveAPartitionAndTheirAskers(t *testing.T) {
+func TestRoundsSurvivePartitionAndLossOfRequesters(t *testing.T) {
 	play(t, `
 		ana types data=shared
 		bo types join=ana data=shared

@@ -209,7 +209,7 @@ func (s *scenario) expectRanked(p *person, names []string) {
 	}
 }
 
-func TestRowsAreMatchedByIDAmongThoseWhoAgree(t *testing.T) {
+func TestRowsAreMatchedByIDOnlyAmongConsentingMembers(t *testing.T) {
 	play(t, `
 		all have numbers ids
 		ana types data=shared model=tree id=id
@@ -240,7 +240,7 @@ const cyHasLent = `
 	di stops
 `
 
-func TestTheLastWordOfALenderWinsInAnyOrder(t *testing.T) {
+func TestLatestLendingStateWinsInAnyOrder(t *testing.T) {
 	for name, c := range map[string]struct{ change, votes string }{
 		"nothing new":      {"", "cy"},
 		"a newer copy":     {"cy types model=tree", "cy"},
@@ -281,7 +281,7 @@ func TestTheLastWordOfALenderWinsInAnyOrder(t *testing.T) {
 	}
 }
 
-func TestACopyOutlivesTheRemovalOfAnotherMember(t *testing.T) {
+func TestLentModelSurvivesRemovalOfAnotherMember(t *testing.T) {
 	play(t, cyHasLent+`
 		cy stops
 		bo removes di
@@ -294,7 +294,7 @@ func TestACopyOutlivesTheRemovalOfAnotherMember(t *testing.T) {
 		bo has`)
 }
 
-func TestACopyStaysInItsTeam(t *testing.T) {
+func TestLentModelStaysInItsTeam(t *testing.T) {
 	play(t, cyHasLent+`
 		cy stops
 		ana types data=shared model=tree
@@ -304,7 +304,7 @@ func TestACopyStaysInItsTeam(t *testing.T) {
 		ana has`)
 }
 
-func TestAFileCountsOnceAndIsNotPassedOn(t *testing.T) {
+func TestExportedModelVotesOnceAndIsNotPassedOn(t *testing.T) {
 	t.Run("from a node", func(t *testing.T) { playMail(t, "cy exports") })
 	t.Run("from a table", func(t *testing.T) { playMail(t, "cy exports table") })
 }
@@ -333,7 +333,7 @@ func playMail(t *testing.T, export string) {
 		ana has`)
 }
 
-func TestTheCopyOfAnOnlineLenderWinsOverHisFile(t *testing.T) {
+func TestLentModelOfOnlineMemberOverridesItsExport(t *testing.T) {
 	play(t, `
 		bo types data=shared lend=true
 		ed types data=shared join=bo
@@ -341,7 +341,7 @@ func TestTheCopyOfAnOnlineLenderWinsOverHisFile(t *testing.T) {
 		ed types with=bo`)
 }
 
-func TestAModelThatIsTrainedOnTestRowsIsTakenBack(t *testing.T) {
+func TestLentModelTrainedOnTestRowsIsWithdrawn(t *testing.T) {
 	play(t, `
 		ana types data=own lend=true
 		bo types data=own join=ana
@@ -356,7 +356,7 @@ func TestAModelThatIsTrainedOnTestRowsIsTakenBack(t *testing.T) {
 		bo has ana`)
 }
 
-func TestLentAnswersKeepTheirWeightFromAHiddenTest(t *testing.T) {
+func TestLentPredictionsKeepWeightFromHiddenTest(t *testing.T) {
 	play(t, `
 		ana types data=own hand-out=true
 		bo types data=own join=ana lend=true answers=asked
@@ -366,7 +366,7 @@ func TestLentAnswersKeepTheirWeightFromAHiddenTest(t *testing.T) {
 		ana types`)
 }
 
-func TestATeacherPassesOnNoCopyWithAColumnThatSheHasDropped(t *testing.T) {
+func TestTeacherPassesOnNoLentModelWithDroppedColumn(t *testing.T) {
 	play(t, `
 		ana types data=shared hand-out=true
 		bo types join=ana lend=true
@@ -391,7 +391,7 @@ func TestARestartReadsAnOverwrittenExport(t *testing.T) {
 }
 
 // di's tree fails on bo's centroids, which ana needs, but not on his rows. Muting it would last only until she restarts.
-func TestCentroidsDoNotMuteASoundLentModel(t *testing.T) {
+func TestFailureOnCentroidsDoesNotDisableLentModel(t *testing.T) {
 	play(t, `
 		ana types data=own
 		bo types data=own join=ana

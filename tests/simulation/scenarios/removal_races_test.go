@@ -5,7 +5,7 @@ package scenarios
 import "testing"
 
 // The remover crashes before it can say who was offline. Those members must still be told that they are locked out.
-func TestARemovalOutlastsTheCrashOfItsNode(t *testing.T) {
+func TestRemovalSurvivesCrashOfRemover(t *testing.T) {
 	play(t, `
 		bo lags cy 250ms
 		bo lags di 250ms

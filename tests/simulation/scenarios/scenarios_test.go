@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-func TestSeeds(t *testing.T) {
+func TestGeneratedScenariosWithFixedSeeds(t *testing.T) {
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { play(t, generate(seed)) })
 	}
 }
 
-func TestANewNameKeepsTheClassAndItsMarks(t *testing.T) {
+func TestRenamingKeepsStudentsAndScores(t *testing.T) {
 	play(t, `
 		ana types data=own hand-out=true drop=true model=tree
 		bo types join=ana model=tree

@@ -55,7 +55,7 @@ func (s *scenario) checkCopiesAreOfTeam(p *person, team api.Members) {
 	}
 }
 
-func TestWhoFollowsATeammateToAnotherTeamTakesNoCopyAlong(t *testing.T) {
+func TestSwitchingTeamsCarriesNoLentModelAlong(t *testing.T) {
 	for _, inviter := range []string{"ana", "di"} {
 		t.Run(inviter, func(t *testing.T) {
 			play(t, cyHasLent+`
@@ -66,7 +66,7 @@ func TestWhoFollowsATeammateToAnotherTeamTakesNoCopyAlong(t *testing.T) {
 	}
 }
 
-func TestACopyThatIsLeftBehindEndsWithARemoval(t *testing.T) {
+func TestLentModelLeftInOldTeamIsDeletedOnRemoval(t *testing.T) {
 	play(t, cyHasLent+`
 		ana types data=shared model=tree
 		cy types join=ana lend=false
@@ -76,7 +76,7 @@ func TestACopyThatIsLeftBehindEndsWithARemoval(t *testing.T) {
 		bo has`)
 }
 
-func TestAFileDoesNotOpenAPassedOnCopyToStrangers(t *testing.T) {
+func TestExportDoesNotExposeMembersOnlyLentModel(t *testing.T) {
 	play(t, `
 		bo types data=shared model=tree
 		cy types data=shared model=tree lend=true members-only=true join=bo

@@ -28,7 +28,7 @@ func TestAPastedCommandSendsWhatItsSourceSent(t *testing.T) {
 	}
 }
 
-func TestACommandThatHasLostLettersIsRefusedButKeepsItsIdentity(t *testing.T) {
+func TestCommandWithLostCharactersIsRejectedButKeepsIdentity(t *testing.T) {
 	const command = `curl ^"http://h/p^" --data-raw ^"^{^\^"^ ge^\^":1^}^"`
 	if _, err := Parse(command); !errors.Is(err, errLostLetters) || Identity(command) != "http://h/p" {
 		t.Error(Identity(command), err)

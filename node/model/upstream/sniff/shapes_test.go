@@ -42,7 +42,7 @@ func voteText(p ml.Prediction, err error, card ml.Card) string {
 	return card.Labels[p.Label]
 }
 
-func TestAnswers(t *testing.T) {
+func TestClassificationReplyShapesAreParsed(t *testing.T) {
 	for _, test := range []struct {
 		answer, labels string
 		label          int // -1: it abstains

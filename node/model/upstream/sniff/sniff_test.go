@@ -32,7 +32,7 @@ func labelled(card ml.Card, replies [2]string, targets string) Evidence {
 	return e
 }
 
-func TestOneReadingHoldsForAllReplies(t *testing.T) {
+func TestOneReplyInterpretationAppliesToAllReplies(t *testing.T) {
 	type pair = [2]string
 	for name, c := range map[string]struct {
 		card                 ml.Card
@@ -110,7 +110,7 @@ func check(t *testing.T, e Evidence, wantVotes, wantNote string) {
 	}
 }
 
-func TestWhatIsStatedIsNeverOverridden(t *testing.T) {
+func TestExplicitReplySettingsAreNeverOverridden(t *testing.T) {
 	type flags = contract.Settings
 	for name, c := range map[string]struct {
 		card                       ml.Card
@@ -159,7 +159,7 @@ func TestALaterReplyCannotPromoteAFieldThatLost(t *testing.T) {
 	}
 }
 
-func TestALaterPercentage(t *testing.T) {
+func TestLaterPercentageReplyRevisesDetection(t *testing.T) {
 	revise := func(later string, samples ...string) Result {
 		e := evidence(digits, samples...)
 		result, _ := Detect(e)
@@ -185,7 +185,7 @@ func TestPredictionsOutsideTheTablesRangeGetAWarning(t *testing.T) {
 	check(t, labelled(card, [2]string{"800", "2981"}, "1097 2981"), "800 2981", "")
 }
 
-func TestSuggestionsReadThePagesThatTheyComeFrom(t *testing.T) {
+func TestSuggestedSelectorsParseTheirSampleReplies(t *testing.T) {
 	for name, c := range map[string]struct {
 		card                   ml.Card
 		first, second, targets string
